@@ -28,6 +28,11 @@ pub fn far_certificate_has_expired(error: &(dyn StdError + 'static)) -> bool {
     })
 }
 
+/// Whether the other side refused our certificate as expired or not yet valid.
+pub fn own_certificate_was_out_of_date(error: &(dyn StdError + 'static)) -> bool {
+    explain_tls_error(error).is_some_and(|text| text == explain_alert(AlertDescription::CertificateExpired))
+}
+
 /// Explains an error if TLS was involved: this side refused a certificate, the other side refused ours with an alert, or the other side
 /// does not speak TLS.
 pub fn explain_tls_error(error: &(dyn StdError + 'static)) -> Option<String> {
@@ -197,6 +202,7 @@ mod tests {
             // h2 keeps only the text.
             let error = Transport(io::Error::other(rustls::Error::AlertReceived(alert).to_string()));
             assert_eq!(explain_tls_error(&error).unwrap(), text);
+            assert_eq!(own_certificate_was_out_of_date(&error), alert == AlertDescription::CertificateExpired);
         }
     }
 

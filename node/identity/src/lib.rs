@@ -41,7 +41,9 @@ pub use causes::{causes, root_cause, with_causes};
 pub use connector::{ConnectError, ConnectorLimits, MemberConnector};
 pub use credentials::{Credentials, CredentialsError};
 pub use dns::{DnsCredentials, DnsName};
-pub use explain::{explain_tls_error, far_certificate_has_expired, refused_certificate};
+pub use explain::{
+    explain_tls_error, far_certificate_has_expired, own_certificate_was_out_of_date, refused_certificate,
+};
 pub use first_failure::FirstFailure;
 pub use peer::Peer;
 pub use pki::{Authority, Issued, PkiError};

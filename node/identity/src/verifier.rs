@@ -112,6 +112,10 @@ impl MemberVerifier {
         // INVARIANT: webpki gets only the roots of the leaf's own trust domain.
         let anchors = match trust.anchors_at(&trust_domain, now_seconds) {
             None => return Err(RefusedCertificate::UnknownTrustDomain { trust_domain }),
+            // A clock that is before the root's beginning is before the leaf's, too. The other side is told so, and looks at the clocks.
+            Some(anchors) if anchors.is_empty() && now_seconds < leaf.not_before.as_seconds() => {
+                return Err(RefusedCertificate::NotYetValid { not_before: leaf.not_before });
+            }
             Some(anchors) if anchors.is_empty() => return Err(RefusedCertificate::RootNotValid { trust_domain }),
             Some(anchors) => anchors,
         };

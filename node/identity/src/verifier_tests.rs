@@ -75,6 +75,12 @@ fn certificates_outside_their_validity_are_refused() {
     world.trust.replace(TrustStore::new(&[old.anchors()]).unwrap());
     let refused = world.check(Expectation::peers(), &der(&old, Role::Node, "a-1", later(-9)));
     assert!(matches!(refused, Err(RefusedCertificate::RootNotValid { .. })), "{refused:?}");
+
+    // As seen by a clock that is a day behind.
+    let new = Authority::create(world.fr.member(), world.fr.trust_domain(), later(1), 9).unwrap();
+    world.trust.replace(TrustStore::new(&[new.anchors()]).unwrap());
+    let refused = world.check(Expectation::peers(), &der(&new, Role::Node, "a-1", later(1)));
+    assert!(matches!(refused, Err(RefusedCertificate::NotYetValid { .. })), "{refused:?}");
 }
 
 #[test]
