@@ -61,5 +61,6 @@ pub use pool::PendingCommand;
 pub use read::{Observes, ReadError};
 pub use replay::ReplayError;
 pub use roster_file::RosterRefused;
+pub use route::Detour;
 pub use server::PeerConsensus;
 pub use submit::{SUBMIT_TIMEOUT, SubmitError};

@@ -26,7 +26,7 @@ use tonic_types::StatusExt as _;
 
 use crate::peer_answer::{ConfirmedEntries, ImplausibleAnswer, SentEntries};
 use crate::random::jitter;
-use crate::route::{RelayCandidate, RelayCandidates, Route};
+use crate::route::{Detour, RelayCandidate, RelayCandidates, Route, SharedDetour};
 use crate::types::NodeId;
 use crate::wire::{AppendResponse, InvalidMessage, MESSAGE_MAX_BYTES, Sender};
 
@@ -67,6 +67,7 @@ impl Dial {
         endpoint: &Endpoint,
         role: PeerRole,
         others: RelayCandidates,
+        detour: SharedDetour,
     ) -> Result<Channel, String> {
         match self {
             Self::Tls { credentials, trust } => {
@@ -74,12 +75,12 @@ impl Dial {
                 let limits = ConnectorLimits { connect_timeout_ms: 2_000, handshake_timeout_ms: 3_000 };
                 let expectation = Expectation::node_of(row.member);
                 let connector = MemberConnector::new(credentials, trust, expectation, limits);
-                let route = connector.map(|connector| Route::new(row.member, connector, others));
+                let route = connector.map(|connector| Route::new(row.member, connector, others, detour));
                 route.map(|route| endpoint.connect_with_connector_lazy(route)).map_err(|e| e.to_string())
             }
             #[cfg(feature = "simulation")]
             Self::Simulated(dialler) => {
-                drop(others);
+                drop((others, detour));
                 Ok(dialler(row.member, endpoint))
             }
         }
@@ -166,6 +167,7 @@ struct Peer {
     address: String,
     role: PeerRole,
     channel: Channel,
+    detour: SharedDetour,
     backoff: Mutex<CallBackoff>,
     confirmed: Mutex<ConfirmedEntries>,
 }
@@ -265,9 +267,10 @@ impl Peers {
             .keep_alive_while_idle(true)
             .initial_stream_window_size(STREAM_WINDOW_BYTES)
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES);
-        let channel = self.dial.channel(row, &endpoint, role, self.relay_candidates(member))?;
+        let detour = SharedDetour::default();
+        let channel = self.dial.channel(row, &endpoint, role, self.relay_candidates(member), Arc::clone(&detour))?;
         let (backoff, confirmed) = (Mutex::default(), Mutex::default());
-        Ok(Peer { member, address, role, channel, backoff, confirmed })
+        Ok(Peer { member, address, role, channel, detour, backoff, confirmed })
     }
 
     /// The nodes that may relay a connection to this member's node.
@@ -312,6 +315,12 @@ impl Peers {
     /// Why nodes cannot be reached, by member. Nodes that are reached are not in it.
     pub(crate) fn problems(&self) -> BTreeMap<MemberId, String> {
         self.known().values().filter_map(|peer| peer.backoff().problem.clone().map(|p| (peer.member, p))).collect()
+    }
+
+    /// The detour to a member's node, if the connection to it takes one.
+    pub(crate) fn detour(&self, member: MemberId) -> Option<Detour> {
+        let peer = self.known().values().find(|peer| peer.member == member).cloned()?;
+        peer.detour.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// The voting members whose nodes cannot be reached or answer too late.

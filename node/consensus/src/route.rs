@@ -10,7 +10,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_identity::{Bounded, ConnectError, MemberConnector};
+use comity_identity::{Bounded, ConnectError, MemberConnector, explain_tls_error, root_cause};
 use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -52,6 +52,18 @@ impl<T: AsyncRead + AsyncWrite + Send + Unpin> Bytes for T {}
 
 type Line = Box<dyn Bytes>;
 
+/// A connection that goes through another member's node, because the direct one keeps failing.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Detour {
+    /// The member whose node is in between.
+    pub through: MemberId,
+    /// Why the direct connection failed the last time.
+    pub problem: String,
+}
+
+/// Where a [`Route`] notes its present detour.
+pub(crate) type SharedDetour = Arc<Mutex<Option<Detour>>>;
+
 /// Connects to the node of one member. Clones share the state of earlier attempts.
 #[derive(Clone)]
 pub(crate) struct Route {
@@ -59,6 +71,7 @@ pub(crate) struct Route {
     connector: MemberConnector,
     others: RelayCandidates,
     tried: Arc<Mutex<Tried>>,
+    detour: SharedDetour,
 }
 
 #[derive(Debug, Default)]
@@ -69,8 +82,17 @@ struct Tried {
 }
 
 impl Route {
-    pub(crate) fn new(member: MemberId, connector: MemberConnector, others: RelayCandidates) -> Self {
-        Self { member, connector, others, tried: Arc::default() }
+    pub(crate) fn new(
+        member: MemberId,
+        connector: MemberConnector,
+        others: RelayCandidates,
+        detour: SharedDetour,
+    ) -> Self {
+        Self { member, connector, others, tried: Arc::default(), detour }
+    }
+
+    fn note(&self, detour: Option<Detour>) {
+        *self.detour.lock().unwrap_or_else(PoisonError::into_inner) = detour;
     }
 
     fn tried(&self) -> MutexGuard<'_, Tried> {
@@ -154,20 +176,22 @@ impl Route {
                 () = relayed::write_to(writes, answers) => {}
                 () = dropped.cancelled() => {}
                 // This connection ends, and the channel makes a new, direct one.
-                () = route.until_direct(&direct) => tracing::info!(member = %route.member, "reached directly again"),
+                () = route.until_direct(&direct, member) => tracing::info!(member = %route.member, "reached directly again"),
             }
+            route.note(None);
         });
         let secured = Bounded::new(self.connector.connect_over(near, address).await?)?;
         tracing::info!(to = %self.member, through = %member, "a node that is not reached directly is reached through another");
         Ok(Box::new(secured))
     }
 
-    async fn until_direct(&self, address: &str) {
+    /// The detour is noted only after another failure, because a node that was just restarting needs no warning.
+    async fn until_direct(&self, address: &str, through: MemberId) {
         loop {
             tokio::time::sleep(DIRECT_AGAIN_EVERY).await;
-            if self.connector.connect(address).await.is_ok() {
-                return;
-            }
+            let Err(error) = self.connector.connect(address).await else { return };
+            let problem = explain_tls_error(&error).unwrap_or_else(|| root_cause(&error));
+            self.note(Some(Detour { through, problem }));
         }
     }
 }

@@ -3,6 +3,7 @@
 use std::io;
 
 use crate::handshake::HandshakeTimedOut;
+use crate::refusal::RefusedCertificate;
 
 /// Why there is no connection. It is inside the [`io::Error`] that [`MemberConnector::connect`](crate::MemberConnector::connect) returns.
 #[derive(Debug, thiserror::Error)]
@@ -26,15 +27,15 @@ pub enum ConnectError {
 }
 
 impl ConnectError {
-    /// Whether the node was not reached. False if it was reached and refused the connection. `error` must come from an attempt to
-    /// connect.
+    /// Whether the node was not reached: nothing answered, or something that is no node. False if it was reached and one side refused the
+    /// other. `error` must come from an attempt to connect.
     pub fn is_unreached(error: &io::Error) -> bool {
         match error.get_ref().and_then(|inner| inner.downcast_ref::<Self>()) {
             Some(Self::Tcp { .. } | Self::TimedOut { .. }) => true,
             // A node that refuses a certificate sends an alert. If the connection ends without an alert, it was interrupted.
             Some(Self::Tls { source, .. }) => {
                 let timed_out = source.get_ref().is_some_and(|inner| inner.is::<HandshakeTimedOut>());
-                timed_out || is_cut(source)
+                timed_out || is_cut(source) || is_no_node(source)
             }
             Some(Self::Address { .. }) | None => false,
         }
@@ -58,6 +59,14 @@ fn is_cut(error: &io::Error) -> bool {
     matches!(error.kind(), BrokenPipe | ConnectionAborted | ConnectionReset | UnexpectedEof)
 }
 
+/// Whether what answered does not speak TLS or has no SPIFFE id, as a proxy that answers in place of a node.
+fn is_no_node(error: &io::Error) -> bool {
+    error.get_ref().is_some_and(|inner| {
+        matches!(inner.downcast_ref(), Some(rustls::Error::InvalidMessage(_)))
+            || matches!(inner.downcast_ref(), Some(RefusedCertificate::NoUri))
+    })
+}
+
 impl From<ConnectError> for io::Error {
     fn from(error: ConnectError) -> Self {
         let kind = match &error {
@@ -66,5 +75,25 @@ impl From<ConnectError> for io::Error {
             ConnectError::Tcp { source, .. } | ConnectError::Tls { source, .. } => source.kind(),
         };
         Self::new(kind, error)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn handshake(cause: impl std::error::Error + Send + Sync + 'static) -> io::Error {
+        let source = io::Error::new(io::ErrorKind::InvalidData, cause);
+        ConnectError::Tls { address: "node.fr.example:7443".to_owned(), source }.into()
+    }
+
+    #[test]
+    fn a_node_behind_a_proxy_that_answers_itself_is_not_reached_and_has_not_ended() {
+        let plain = rustls::Error::InvalidMessage(rustls::InvalidMessage::InvalidContentType);
+        for error in [handshake(plain), handshake(RefusedCertificate::NoUri)] {
+            assert!(ConnectError::is_unreached(&error) && !ConnectError::is_turned_away(&error), "{error}");
+        }
+        let expired = RefusedCertificate::Expired { not_after: "2026-01-01T00:00:00Z".parse().unwrap() };
+        assert!(!ConnectError::is_unreached(&handshake(expired)));
     }
 }

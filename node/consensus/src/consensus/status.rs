@@ -8,6 +8,7 @@ use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver as _;
 
 use super::Consensus;
+use crate::route::Detour;
 
 /// How this node stands.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -45,6 +46,11 @@ pub struct ListStatus {
 }
 
 impl Consensus {
+    /// The detour to a member's node, if the connection to it has taken one for half a minute or longer.
+    pub fn detour(&self, member: MemberId) -> Option<Detour> {
+        self.peers.detour(member)
+    }
+
     /// How this node stands.
     pub fn status(&self) -> ListStatus {
         let position = *self.applied.position().borrow();
