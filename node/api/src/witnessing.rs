@@ -361,6 +361,21 @@ fn timed<T>(message: T) -> Request<T> {
 fn problem(status: &Status) -> String {
     match status.get_details_error_info() {
         Some(info) => info.reason,
+        None if comity_consensus::ran_out_of_time(status) => "no answer in time".to_owned(),
+        // A status from the other node has no source. A status for a broken connection has one.
+        None if std::error::Error::source(status).is_some() => "no connection".to_owned(),
         None => format!("{:?}", status.code()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_slow_witness_is_told_from_one_that_is_gone() {
+        assert_eq!(problem(&Status::from_error(Box::new(tonic::TimeoutExpired(())))), "no answer in time");
+        let reset = std::io::Error::from(std::io::ErrorKind::ConnectionReset);
+        assert_eq!(problem(&Status::from_error(Box::new(reset))), "no connection");
     }
 }
