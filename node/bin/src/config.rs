@@ -88,7 +88,14 @@ impl Config {
     /// other run with such values.
     pub fn unfit(&self, voting: bool) -> Option<(&'static str, String)> {
         let consensus = if voting { self.consensus.unfit() } else { None };
-        consensus.map(|problem| ("consensus", problem)).or_else(|| Some(("peer", self.peer.unfit()?)))
+        let list = if voting { self.list.unfit() } else { None };
+        let sections = [
+            ("consensus", consensus),
+            ("peer", self.peer.unfit()),
+            ("exchange", self.exchange.unfit()),
+            ("list", list),
+        ];
+        sections.into_iter().find_map(|(section, problem)| Some((section, problem?)))
     }
 
     fn under(mut self, folder: &Path) -> Self {

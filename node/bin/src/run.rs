@@ -10,7 +10,7 @@ use comity_api::{
     follow_recalls, follow_roster, greet_forever, offer_head_with_timeout, receive_from_partners, trust_roster,
     witness_forever,
 };
-use comity_app::{Node, Standing};
+use comity_app::{Node, Standing, Warning};
 use comity_identity::AcceptorLimits;
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
@@ -62,6 +62,10 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     };
     if let Some(refused) = materials.dns.as_ref().and_then(|dns| dns.refused.as_ref()) {
         tracing::warn!(%refused, "standard clients will refuse operator.dns.certificate");
+    }
+    if let Some((key, problem)) = config.unfit(materials.own.voting) {
+        let warning = Warning { reason: "TIMING_UNFIT", message: format!("{key}: {problem}"), within_days: None };
+        node.upkeep.note_setting("timing", Some(warning));
     }
     let shutdown = CancellationToken::new();
     let front = Front {

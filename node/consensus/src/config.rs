@@ -85,15 +85,16 @@ impl Timing {
     /// Whether the values fit together, independent of the distance between the nodes.
     pub fn is_consistent(&self) -> bool {
         self.heartbeat_ms >= 10
-            && self.election_min_ms >= 2 * self.heartbeat_ms
+            && self.election_min_ms >= self.heartbeat_ms.saturating_mul(2)
             && self.election_max_ms > self.election_min_ms
     }
 
     /// Whether a leader with this timing and a follower with another one work together: the follower does not ask for an election between
     /// two heartbeats, and does not wait much longer than the others after the leader is lost.
     pub fn fits_follower(&self, follower: &Self) -> bool {
-        2 * self.heartbeat_ms <= follower.election_max_ms + follower.election_min_ms
-            && follower.election_max_ms <= 4 * self.election_max_ms
+        // A partner's node may name any values.
+        self.heartbeat_ms.saturating_mul(2) <= follower.election_max_ms.saturating_add(follower.election_min_ms)
+            && follower.election_max_ms <= self.election_max_ms.saturating_mul(4)
     }
 }
 
@@ -109,6 +110,8 @@ mod tests {
         // Votes arrive within one round trip, plus the time to open a connection.
         assert!(timing.election_min_ms > 3 * FARTHEST_ROUND_TRIP_MS);
         assert!(timing.fits_follower(&timing));
+        let endless = Timing { heartbeat_ms: u64::MAX, election_min_ms: u64::MAX, election_max_ms: u64::MAX };
+        assert!(!timing.fits_follower(&endless) && !endless.fits_follower(&timing));
     }
 
     #[test]

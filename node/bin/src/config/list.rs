@@ -25,6 +25,8 @@ pub struct Consensus {
 
 /// Longer waits for an election leave members without decisions for too long.
 const LONGEST_ELECTION_MS: u64 = 10_000;
+/// With longer pauses between rounds of cosigning, what was decided does not become binding for hours.
+const LONGEST_COSIGN_INTERVAL_MS: u64 = 3_600_000;
 /// The defaults that the sample configuration of comity 0.1.0 spelled out. They are replaced by today's defaults, because they fail with a
 /// round trip of more than 100 ms.
 const DEFAULT_OF_0_1: Timing = Timing { heartbeat_ms: 150, election_min_ms: 800, election_max_ms: 1_600 };
@@ -32,13 +34,20 @@ const DEFAULT_OF_0_1: Timing = Timing { heartbeat_ms: 150, election_min_ms: 800,
 impl Consensus {
     /// How fast failures are noticed.
     pub fn timing(&self) -> Timing {
-        // A single configured time was chosen to fit the old defaults of the other two.
-        let written = Timing {
-            heartbeat_ms: self.heartbeat_ms.unwrap_or(DEFAULT_OF_0_1.heartbeat_ms),
-            election_min_ms: self.election_min_ms.unwrap_or(DEFAULT_OF_0_1.election_min_ms),
-            election_max_ms: self.election_max_ms.unwrap_or(DEFAULT_OF_0_1.election_max_ms),
+        let filled_from = |default: Timing| Timing {
+            heartbeat_ms: self.heartbeat_ms.unwrap_or(default.heartbeat_ms),
+            election_min_ms: self.election_min_ms.unwrap_or(default.election_min_ms),
+            election_max_ms: self.election_max_ms.unwrap_or(default.election_max_ms),
         };
-        if written == DEFAULT_OF_0_1 { Timing::default() } else { written }
+        let (today, before) = (filled_from(Timing::default()), filled_from(DEFAULT_OF_0_1));
+        if before == DEFAULT_OF_0_1 {
+            Timing::default()
+        } else if before.is_consistent() && !today.is_consistent() {
+            // A time that was chosen to fit the defaults of 0.1.0 must still start the node.
+            before
+        } else {
+            today
+        }
     }
 
     pub(super) fn check(&self) -> Result<(), Problem> {
@@ -138,5 +147,17 @@ impl List {
             return Err(("list.cosign_interval_ms", "expected at least 10".into()));
         }
         Ok(())
+    }
+
+    /// Why entries cannot become binding in time, if they cannot.
+    pub(super) fn unfit(&self) -> Option<String> {
+        (self.cosign_interval_ms > LONGEST_COSIGN_INTERVAL_MS).then(|| {
+            format!(
+                "cosign_interval_ms = {}: for so long this node may not know that an entry is binding; expected at most \
+                 {LONGEST_COSIGN_INTERVAL_MS}. Leave it out, or write {}",
+                self.cosign_interval_ms,
+                Self::default().cosign_interval_ms
+            )
+        })
     }
 }

@@ -2,9 +2,13 @@
 
 use std::path::PathBuf;
 
+use comity_consensus::FARTHEST_ROUND_TRIP_MS;
 use serde::Deserialize;
 
 use super::error::Problem;
+
+/// A receipt comes after a round trip, and after the partner has verified the page and synced it to its disk.
+const SHORTEST_RECEIPT_MS: u64 = FARTHEST_ROUND_TRIP_MS + 600;
 
 /// The national store.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -68,5 +72,17 @@ impl Exchange {
             return Err(("exchange.answer_tick_ms", "expected 0 to 1000".into()));
         }
         Ok(())
+    }
+
+    /// Why the exchange with members on other continents keeps breaking off, if it does.
+    pub(super) fn unfit(&self) -> Option<String> {
+        (self.receipt_timeout_ms < SHORTEST_RECEIPT_MS).then(|| {
+            format!(
+                "receipt_timeout_ms = {}: members up to {FARTHEST_ROUND_TRIP_MS} ms away cannot store a page and sign for it in this time; \
+                 expected at least {SHORTEST_RECEIPT_MS}. Leave it out, or write {}",
+                self.receipt_timeout_ms,
+                Self::default().receipt_timeout_ms
+            )
+        })
     }
 }

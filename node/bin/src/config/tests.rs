@@ -97,7 +97,11 @@ fn times_that_do_not_hold_between_continents_are_told_from_the_default() {
     let copied = consensus("heartbeat_ms = 150\nelection_min_ms = 800\nelection_max_ms = 1600");
     assert_eq!((copied.timing(), copied.unfit()), (Timing::default(), None));
     assert_eq!((consensus("").timing(), consensus("").unfit()), (Timing::default(), None));
-    // A single time is combined with the old defaults of the other two.
+    // A single time is combined with today's defaults, or with those of 0.1.0 if it fits only these.
+    for line in ["heartbeat_ms = 600", "election_min_ms = 1300", "election_max_ms = 2600"] {
+        assert_eq!(consensus(line).timing(), Timing::default(), "{line}");
+    }
+    assert_eq!(consensus("election_max_ms = 5000").unfit(), None);
     assert_eq!(consensus("election_min_ms = 1000").timing().heartbeat_ms, 150);
     let long = consensus("heartbeat_ms = 600\nelection_min_ms = 60000\nelection_max_ms = 120000");
     assert!(long.unfit().unwrap().contains("expected at most 10000"));
@@ -117,6 +121,16 @@ fn a_time_for_handshakes_that_shuts_out_far_members_is_told() {
     assert_eq!((with(1_000), with(5_000)), (None, None));
     let (key, problem) = with(999).unwrap();
     assert!(key == "peer" && problem.contains("expected at least 1000"), "{problem}");
+}
+
+#[test]
+fn times_for_receipts_and_cosigning_that_cannot_work_are_told() {
+    let unfit = |section: &str| load(&GOOD.replace("[keys]", &format!("{section}\n[keys]")), &[]).unwrap().unfit(true);
+    let (key, problem) = unfit("[exchange]\nreceipt_timeout_ms = 500").unwrap();
+    assert!(key == "exchange" && problem.contains("write 60000"), "{problem}");
+    let (key, problem) = unfit("[list]\ncosign_interval_ms = 86400000").unwrap();
+    assert!(key == "list" && problem.contains("write 500"), "{problem}");
+    assert_eq!(unfit("[exchange]\nreceipt_timeout_ms = 1000\n[list]\ncosign_interval_ms = 60000"), None);
 }
 
 #[test]
