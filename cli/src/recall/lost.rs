@@ -51,6 +51,16 @@ pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
              still has as much: share it again (comity incident share, comity proposal share, comity evidence share), or withdraw it",
         );
     }
+    note_unknown_holdings(session).await
+}
+
+/// Names the parties that have not reported their copies, because what is listed or recalled is incomplete without them.
+async fn note_unknown_holdings(session: &mut Session<'_>) -> Result<(), Failure> {
+    let node = session.node().await?;
+    let status = node.node().get_node_status(v1::GetNodeStatusRequest {}).await.map_err(|s| about_lost().refused(s))?;
+    for warning in status.into_inner().warnings.iter().filter(|warning| warning.reason == "HOLDINGS_UNKNOWN") {
+        session.output.note(&format!("warning: {}", warning.message));
+    }
     Ok(())
 }
 
@@ -61,6 +71,7 @@ pub(super) async fn recall_all(
 ) -> Result<Response<v1::Approval>, Failure> {
     let what = "everything that partners hold and this node's store has lost will be taken back from them, which cannot be undone: \
                 nobody has it then";
+    note_unknown_holdings(session).await?;
     session.confirm(what, "lost", yes)?;
     let node = session.node().await?;
     let asked = node.recalls().recall_lost_records(v1::RecallLostRecordsRequest { reason, ..Default::default() }).await;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use comity_app::{AppError, Node, VerifiedPage};
+use comity_app::{AppError, Fetch, Node, VerifiedPage};
 use comity_core::MemberId;
 use comity_proto::v1;
 use comity_proto::v1::exchange_request::Message as Ask;
@@ -110,10 +110,11 @@ impl Stream {
             if began.elapsed() > backoff_max {
                 backoff = BACKOFF_MIN;
             }
-            if let Err(problem) = ended
-                && self.node.exchange.note_problem(self.partner, problem.clone())
-            {
-                tracing::warn!(partner = %self.partner, %problem, "the exchange broke off");
+            if let Err(problem) = ended {
+                self.node.upkeep.note_not_fetched(self.partner, Fetch::Pages);
+                if self.node.exchange.note_problem(self.partner, problem.clone()) {
+                    tracing::warn!(partner = %self.partner, %problem, "the exchange broke off");
+                }
             }
             let pause = jittered(backoff);
             backoff = (backoff * 2).min(backoff_max);
@@ -175,6 +176,7 @@ impl Stream {
                 Some(Answer::Notice(notice)) => {
                     self.node.exchange.note_heard(self.partner, notice.up_to_date);
                     if notice.up_to_date {
+                        self.node.upkeep.note_fetched(self.partner, Fetch::Pages);
                         let restored =
                             convert::from_time("restore_time", notice.restore_time).map_err(|s| explain(&s))?;
                         self.node.exchange.note_lost(self.partner, notice.lost, restored);
@@ -226,6 +228,7 @@ impl Stream {
     ) -> Result<(), String> {
         while let Some(page) = pages.recv().await {
             let receipt = self.node.exchange.store_page(page).await.map_err(error_text)?;
+            self.node.upkeep.note_fetched(self.partner, Fetch::Pages);
             let receipt = v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)) };
             asks.send(receipt).await.map_err(|_| "the line broke")?;
         }

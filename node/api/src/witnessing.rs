@@ -85,14 +85,18 @@ pub async fn confirm_late(node: Arc<Node>, shutdown: CancellationToken) {
     }
 }
 
-/// A warning for a node that has only the genesis roster and cannot reach the others.
+/// A warning for a node that cannot reach the others, perhaps because its roster is older than their keys or addresses.
 fn lacks_roster(node: &Node) -> Option<Warning> {
     let is_founding = node.members.roster(|roster| roster.version()) == 0;
     let unheard: Vec<String> = node.confirmation.unheard_witnesses().iter().map(ToString::to_string).collect();
-    (is_founding && !unheard.is_empty()).then(|| Warning {
-        reason: "ROSTER_OF_GENESIS",
+    let known = match is_founding {
+        true => "no file here has a newer roster than the genesis",
+        false => "this node knows them as they were when its files were last written",
+    };
+    (!unheard.is_empty()).then(|| Warning {
+        reason: if is_founding { "ROSTER_OF_GENESIS" } else { "ROSTER_MAY_BE_OLD" },
         message: format!(
-            "{} did not say how far they saw the access log, and no file here has a newer roster than the genesis: if their keys, authorities or \
+            "{} did not say how far they saw the access log, and {known}: if their keys, authorities or \
              addresses have changed since, this node does not find them. Have any other member's people run `comity list export --commands -O \
              list.json`, name that file in this node's configuration as bootstrap = \"list.json\", before the first [section], and start the node again",
             unheard.join(", ")

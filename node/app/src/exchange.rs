@@ -53,6 +53,7 @@ pub struct Fields {
     recalls: Recalls,
     ticks: Ticks,
     receipt_timeout: Duration,
+    started: Timestamp,
     /// At most one item per partner in the roster.
     lines: Mutex<BTreeMap<MemberId, Arc<PartnerState>>>,
     peers: Mutex<BTreeMap<MemberId, PeerHealth>>,
@@ -86,6 +87,7 @@ impl Exchange {
             recalls,
             ticks: Ticks::new(settings.answer_tick),
             receipt_timeout: settings.receipt_timeout,
+            started: fresh::now(),
             lines: Mutex::default(),
             peers: Mutex::default(),
         }))
@@ -119,6 +121,12 @@ impl Exchange {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         let health = peers.entry(from).or_default();
         *health = PeerHealth { last_heard: Some(fresh::now()), up_to_date, problem: None, ..*health };
+    }
+
+    /// Notes that a peer has signed for a page, or has everything that this node released to it.
+    pub fn note_confirmed(&self, by: MemberId) {
+        let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
+        peers.entry(by).or_default().last_confirmed = Some(fresh::now());
     }
 
     /// Notes whether a peer's position in this node's releases is unknown.

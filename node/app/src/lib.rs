@@ -75,6 +75,7 @@ pub use records::{Records, Withdrawal};
 pub use reminders::{Reminder, Reminders};
 pub use upkeep::Upkeep;
 pub use upkeep::ends::{Ends, FILE_REFUSED, WARNED_DAYS};
+pub use upkeep::fetches::Fetch;
 pub use upkeep::greetings::{Greeting, PartnerConnection, Unanswered};
 pub use upkeep::warning::Warning;
 pub use witness::{OfferedHead, TakenHead, Witness, Witnessing};

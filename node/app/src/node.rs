@@ -168,7 +168,7 @@ impl Node {
             ballots.clone(),
             approvals.clone(),
         );
-        let upkeep = Upkeep::new(members.clone());
+        let upkeep = Upkeep::new(members.clone(), parts.receipt_timeout);
         let reminders = Reminders::new(
             store.clone(),
             reminders::Rooms {

@@ -2,11 +2,13 @@
 //! connections.
 
 pub(crate) mod ends;
+pub(crate) mod fetches;
 pub(crate) mod greetings;
 mod list_time;
 pub(crate) mod warning;
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use comity_core::{KnownSync, MemberId, Timestamp};
 use tokio::time::Instant;
@@ -15,6 +17,7 @@ use crate::fresh;
 use crate::members::Members;
 use crate::room::room;
 use crate::upkeep::ends::{DAY_S, Ends, Expiries};
+use crate::upkeep::fetches::{FailingFetches, Fetch};
 use crate::upkeep::greetings::{Greeting, Greetings, Moment, PartnerConnection, Unanswered, WrongClock};
 use crate::upkeep::warning::Warning;
 
@@ -28,11 +31,24 @@ pub struct Fields {
     members: Members,
     ends: Expiries,
     greetings: Greetings,
+    fetches: FailingFetches,
 }
 
 impl Upkeep {
-    pub(crate) fn new(members: Members) -> Self {
-        Self(KnownSync::new(Fields { members, ends: Expiries::default(), greetings: Greetings::default() }))
+    /// A partner's changes that cannot be fetched for `warn_after` are warned of.
+    pub(crate) fn new(members: Members, warn_after: Duration) -> Self {
+        let fetches = FailingFetches::new(warn_after);
+        Self(KnownSync::new(Fields { members, ends: Expiries::default(), greetings: Greetings::default(), fetches }))
+    }
+
+    /// Notes that a partner's changes were fetched and stored, or that it has none.
+    pub fn note_fetched(&self, partner: MemberId, fetch: Fetch) {
+        self.fetches.succeeded(partner, fetch);
+    }
+
+    /// Notes that a partner's changes could not be fetched, or were refused.
+    pub fn note_not_fetched(&self, partner: MemberId, fetch: Fetch) {
+        self.fetches.failed(partner, fetch, Instant::now());
     }
 
     /// Notes what a partner's node answered to a short call.
@@ -57,12 +73,14 @@ impl Upkeep {
     pub fn retain_partners(&self, members: &[MemberId]) {
         self.greetings.known().retain(|member, _| members.contains(member));
         self.ends.forget_partners_but(members);
+        self.fetches.forget_partners_but(members);
     }
 
     /// All current warnings.
     pub fn warnings(&self) -> Vec<Warning> {
         let mut warnings = self.greetings.warnings(self.members.timing(), Moment::now());
         warnings.extend(self.ends.warnings(fresh::now()));
+        warnings.extend(self.fetches.warnings(!self.members.roster_row().voting, Instant::now()));
         warnings.extend(list_time::warning(self.members.list_time(), fresh::now()));
         warnings.extend(self.members.list_stopped().map(|why| Warning {
             reason: "LIST_STOPPED",

@@ -68,15 +68,29 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_knows_the_genesis_alone_says_what_to_get_from_whom() {
+async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
     let mut field =
         Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", "[access_log]\ncheckpoint_interval_s = 1\n");
     field.federation.start(PATIENCE).await.unwrap();
+    let fr = field.seat_of("FR");
+    let data = field.federation.seats[fr].folder.join("data");
+    field.approved("FR", Admin, &["member", "contact", "--email", "sanctions@fr.example"]).await;
+    let kept = || fs::read_to_string(data.join("roster.json")).unwrap_or_default();
+    until_status(&field, "FR", |_| kept().contains("sanctions@fr.example")).await;
+    let older = kept();
     renew(&mut field, "DE").await;
     renew(&mut field, "CA").await;
-    let fr = field.seat_of("FR");
     field.federation.stop(fr, STOP).await;
-    fs::remove_dir_all(field.federation.seats[fr].folder.join("data")).unwrap();
+
+    // A roster from a backup is as useless as the genesis.
+    fs::remove_dir_all(&data).unwrap();
+    fs::create_dir(&data).unwrap();
+    fs::write(data.join("roster.json"), older).unwrap();
+    field.federation.spawn(fr).unwrap();
+    until_status(&field, "FR", |status| status["warnings"].to_string().contains("ROSTER_MAY_BE_OLD")).await;
+    field.federation.stop(fr, STOP).await;
+
+    fs::remove_dir_all(&data).unwrap();
     field.federation.spawn(fr).unwrap();
     let told = until_status(&field, "FR", |status| status["warnings"].to_string().contains("ROSTER_OF_GENESIS")).await;
     assert!(told["warnings"].to_string().contains("comity list export --commands"), "{told}");

@@ -92,10 +92,14 @@ async fn what_waited_for_a_partner_in_the_copy_is_not_given_after_it_was_withdra
     until_seen(&field).await;
 
     put_back(&mut field, &[(FR, &older)]).await;
+    // The list is not taken for complete while DE is away.
+    let listed = field.run("FR", Role::Operator, &["recall", "lost"]).await;
+    assert!(listed.err.contains("DE has not said yet what it holds"), "{}", listed.err);
     field.federation.spawn(DE).unwrap();
     field.federation.wait_serving(DE, PATIENCE).await.unwrap();
     let new = shared(&staff, 1).await;
     until_held(&field, &names(&[&first, &new])).await;
+    until_warned(&field, "FR", "HOLDINGS_UNKNOWN", false).await;
     until_withheld(&field, &names(&[&waiting])).await;
     staff.share(&waiting[1..], member("DE")).await.unwrap();
     until_held(&field, &names(&[&first, &new, &waiting[1..]])).await;

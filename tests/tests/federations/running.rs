@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
+use crate::support::renewal::renew;
 use crate::support::{Field, PATIENCE, flat, program};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{self, Admin, Operator, Policy};
@@ -20,6 +21,7 @@ use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
+const BRISK: &str = "\n[exchange]\nbackoff_max_ms = 500\nreceipt_timeout_ms = 1000\n";
 const DAY: Duration = Duration::from_secs(86_400);
 
 fn folder(field: &Field, member: &str) -> PathBuf {
@@ -278,17 +280,35 @@ async fn a_recipient_takes_up_a_newer_roster_while_it_runs() {
     let (config, list) = (field.federation.seats[seat].config(), folder(&field, "OPCW").join("list.json"));
     fs::copy(&older, &list).unwrap();
     let text = fs::read_to_string(&config).unwrap();
-    fs::write(&config, format!("bootstrap = \"list.json\"\n{text}")).unwrap();
+    fs::write(&config, format!("bootstrap = \"list.json\"\n{text}{BRISK}")).unwrap();
     field.federation.start(PATIENCE).await.unwrap();
     let commands = |status: &Value| status["commands"].as_u64().unwrap();
     let first = commands(&field.ok("OPCW", Admin, &["node", "status"]).await);
     assert!(first > 0);
 
-    field.listed("DE", &["FR", "DE"], "ROE, Rita").await;
+    let policy = field.file("opcw.cedar", crate::restored::READS);
+    field.approved("FR", Policy, &["policy", "apply", "--party", "OPCW", &policy]).await;
+    let proposal = field.draft("FR", &["OPCW"]).await;
+    field.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "OPCW"]).await;
+    let (reader, list_all) = (field.context("OPCW", Operator), ["proposal", "list"]);
+    let holds = |listed: &Value| listed.to_string().contains(&proposal);
+    field.desk.until("the proposal", &reader, &list_all, holds).await.unwrap();
+
+    // With its old roster it does not learn of a withdrawal, and both sides say so.
+    let of_fr = field.federation.seat("FR").unwrap().config();
+    fs::write(&of_fr, fs::read_to_string(&of_fr).unwrap() + BRISK).unwrap();
+    renew(&mut field, "FR").await;
+    field.ok("FR", Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
+    warned(&field, "FR", "CHANGES_NOT_CONFIRMED", &["changes wait for OPCW", "comity member invite"]).await;
+    warned(&field, "OPCW", "CHANGES_NOT_FETCHED", &["FR's changes", "comity member join"]).await;
     let newer = field.export("FR", "newer.json", &["--commands"]).await;
     fs::copy(&newer, &list).unwrap();
     let opcw = field.context("OPCW", Admin);
     field.desk.until("a newer roster", &opcw, &["node", "status"], |status| commands(status) > first).await.unwrap();
+    field.desk.until("the withdrawal", &reader, &list_all, |listed| !holds(listed)).await.unwrap();
+    for member in ["FR", "OPCW"] {
+        not_warned(&field, member).await;
+    }
     fs::copy(&older, &list).unwrap();
     warned(&field, "OPCW", "FILE_REFUSED", &["opcw/list.json", "ask a member for a newer one"]).await;
     fs::write(&list, "half a li").unwrap();

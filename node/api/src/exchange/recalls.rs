@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::Node;
+use comity_app::{Fetch, Node};
 use comity_core::MemberId;
 use comity_proto::v1;
 use comity_proto::v1::peer_service_client::PeerServiceClient;
@@ -50,9 +50,12 @@ pub async fn follow_recalls(node: Arc<Node>, mut told: watch::Receiver<u64>, shu
             };
             failed.remove(&origin);
             if let Err(problem) = exchanged {
+                node.upkeep.note_not_fetched(origin, Fetch::Recalls);
                 failed.insert(origin);
                 due |= answers || is_told;
                 tracing::debug!(%origin, %problem, "its recalls were not exchanged");
+            } else {
+                node.upkeep.note_fetched(origin, Fetch::Recalls);
             }
         }
         let pause = jittered(if due { ASK_AGAIN / 4 } else { ASK_AGAIN }).max(BACKOFF_MIN);

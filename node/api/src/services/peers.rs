@@ -308,6 +308,7 @@ impl Sender {
     async fn up_to_date(&self, recalls: bool) -> Result<(), Status> {
         let notice = self.node.exchange.loss_notice(self.partner).await.map_err(status::of)?;
         let LossNotice { held_up_to, lost, restored } = notice;
+        self.node.exchange.note_confirmed(self.partner);
         let restore_time = restored.and_then(convert::time);
         self.notice(v1::ExchangeNotice { up_to_date: true, recalls, held_up_to, lost, restore_time }).await
     }

@@ -57,6 +57,8 @@ pub struct PeerHealth {
     pub restored: Option<Timestamp>,
     /// Whether its last request had an unknown cursor and no position.
     pub is_position_unknown: bool,
+    /// When it last signed for a page of this node, or had everything.
+    pub last_confirmed: Option<Timestamp>,
 }
 
 /// What a partner's streams share.

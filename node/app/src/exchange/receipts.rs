@@ -48,6 +48,7 @@ impl Exchange {
             OutboxError::NoSuchNumber { .. } => refuse("names a number that was not given yet".into()),
             other => outbox_error(other),
         })?;
+        self.note_confirmed(partner);
         Ok(statement.last_number)
     }
 }
