@@ -136,7 +136,7 @@ fn load(config: &std::path::Path) -> Result<Config, StartError> {
 fn check(path: &std::path::Path) -> Result<(), StartError> {
     let config = load(path)?;
     let materials = Materials::load(&config)?;
-    signing_keys::ensure_fit_last(&config, &materials.keys())?;
+    materials.ensure_fit_last(&config)?;
     if let Some((key, problem)) = config.unfit(materials.own.voting) {
         return Err(config::ConfigError::Value { path: path.to_owned(), key, problem }.into());
     }
@@ -193,7 +193,7 @@ fn status(path: &std::path::Path, json: bool) -> Result<(), StartError> {
         Err(error @ AskError::NotRunning { .. }) => {
             // Say why it cannot start, if that can be found out.
             Materials::load(&config)
-                .and_then(|materials| Ok(signing_keys::ensure_fit_last(&config, &materials.keys())?))
+                .and_then(|materials| materials.ensure_fit_last(&config))
                 .map_err(|why| StartError::NotRunning { data_dir: config.data_dir.clone(), why: Box::new(why) })?;
             return Err(error.into());
         }

@@ -62,6 +62,16 @@ impl LocalStatus {
         }
     }
 
+    /// Why a node whose stores are open serves nothing, and what to do.
+    fn why_held(&self) -> Option<&'static str> {
+        match self.standing.as_str() {
+            "waiting" => Some("too few members have said how far they saw the access log: see comity node status"),
+            "behind" => Some("national.db came from a backup, or is gone: see comity node restore --help"),
+            "put-back" => Some("consensus.db came from a backup, or is gone: see comity node restore --help"),
+            _ => None,
+        }
+    }
+
     /// For people, in lines.
     pub(crate) fn lines(&self) -> Vec<String> {
         let mut lines = vec![format!("node of {}, version {}: {}", self.member, self.version, self.standing)];
@@ -77,10 +87,14 @@ impl LocalStatus {
                 problem => line("access log", &format!("CANNOT BE WRITTEN, so that nobody is answered: {problem}")),
             }
             match self.leader.as_str() {
-                _ if self.recipient => {}
+                // A node that does not serve has not looked for a leader yet.
+                _ if self.recipient || self.why_held().is_some() => {}
                 "" => line("leader", "none is known: too few members' nodes reach one another"),
                 leader => line("leader", leader),
             }
+        }
+        if let Some(why) = self.why_held() {
+            line("serves nothing", why);
         }
         for Notice { about, message } in &self.unreachable {
             line("not reached", &format!("{about}: {message}"));
@@ -124,6 +138,8 @@ mod tests {
         let mut status = LocalStatus::of("FR", "serving");
         status.certificate_ends = Some("2026-12-31T12:00:00Z".parse().unwrap());
         assert!(status.lines().last().unwrap().contains("none is known"));
+        let held = LocalStatus { standing: "put-back".to_owned(), ..status.clone() }.lines().join("\n");
+        assert!(held.contains("comity node restore --help") && !held.contains("reach one another"), "{held}");
         status.leader = "DE".to_owned();
         assert_eq!(status.lines().last().unwrap(), "nothing to see to");
         status.access_log_problem = "the disk is full".to_owned();

@@ -106,7 +106,43 @@ impl Materials {
             node,
         };
         signing_keys::ensure_fit_at_first(config, &read.keys(), &read.own, begins)?;
+        if begins {
+            read.ensure_authority_fits(config, None)?;
+        }
         Ok(read)
+    }
+
+    /// Checks keys and certificate against what the node stored when it last ran, without opening its log.
+    ///
+    /// # Errors
+    /// Names the file.
+    pub(crate) fn ensure_fit_last(&self, config: &Config) -> Result<(), StartError> {
+        signing_keys::ensure_fit_last(config, &self.keys())?;
+        // The first release kept no roster, so that only the log knows of a newer authority.
+        if self.kept_roster.is_some() { self.ensure_authority_fits(config, None) } else { Ok(()) }
+    }
+
+    /// Checks that one of the member's authorities issued the node's certificate. `in_log` is its row in the opened log.
+    ///
+    /// # Errors
+    /// Every other node would refuse the certificate because of its issuer.
+    pub(crate) fn ensure_authority_fits(
+        &self,
+        config: &Config,
+        in_log: Option<RosterMember>,
+    ) -> Result<(), StartError> {
+        use RefusedCertificate as R;
+        let (credentials, member) = (self.credentials.load(), self.own.member);
+        let now = comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
+        for row in [Some(self.own.clone()), in_log, signing_keys::awaited(config)].into_iter().flatten() {
+            let trust = SharedTrust::new(TrustStore::new(&anchors(&[&row])?)?);
+            match credentials.check(&trust, member, now) {
+                Err(R::WrongIssuer { .. } | R::BadSignature { .. } | R::UnknownTrustDomain { .. }) => {}
+                // A wrong clock, for example, must not prevent the start.
+                Ok(()) | Err(_) => return Ok(()),
+            }
+        }
+        Err(StartError::WrongAuthority { path: config.tls.certificate.clone(), member })
     }
 
     /// Where the national store is: in the data folder, or at the server that the configuration names.

@@ -85,6 +85,7 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
     cosigner.restore(|size| consensus.roster(|roster| Arc::clone(roster.voters_at(size)))).await?;
     signing_keys::ensure_not_replaced(config, &consensus)?;
     signing_keys::ensure_fit(config, &keys, &materials.own, &consensus)?;
+    materials.ensure_authority_fits(config, signing_keys::row_of(config, &consensus))?;
     let node = Arc::new(Node::new(NodeParts {
         own: materials.own.clone(),
         genesis: Arc::clone(&materials.genesis),

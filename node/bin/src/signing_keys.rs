@@ -17,8 +17,8 @@ use crate::config::Config;
 
 /// The member's last known row of the roster, in the data folder. `config check` reads it, because a running node locks the log.
 const ROW_FILE: &str = "roster-row.json";
-/// If the data folder is lost, the genesis may be the only known roster.
-const NEWER_LIST: &str = ". If the members have agreed on this key since the federation was founded, name their list in the configuration, before the \
+/// If the data folder is lost or from a backup, the known roster may be older than the keys.
+const NEWER_LIST: &str = ". If the members have agreed on this key and this node cannot know that, name their list in the configuration, before the \
     first [section]: bootstrap = \"list.json\", which any other member's people write with `comity list export --commands -O list.json`";
 /// After the file could not be written.
 const AGAIN_AFTER: Duration = Duration::from_secs(60);
@@ -164,7 +164,10 @@ pub(crate) fn ensure_fit(
     }
     let own = Some(own.clone()).filter(|own| row.is_none() || !keyring.knows(own.node_key));
     let rows = row.into_iter().chain(own).chain(awaited(config)).collect();
-    Known { rows, knows: Some(&|key| keyring.knows(key)) }.ensure_fit(config, keys)
+    Known { rows, knows: Some(&|key| keyring.knows(key)) }.ensure_fit(config, keys).map_err(|unfit| match unfit.what {
+        WrongKey::Unknown(_) => UnfitKey { hint: NEWER_LIST.to_owned(), ..unfit },
+        _ => unfit,
+    })
 }
 
 pub(crate) fn ensure_not_replaced(config: &Config, consensus: &Consensus) -> Result<(), ReplacedNode> {
@@ -172,7 +175,7 @@ pub(crate) fn ensure_not_replaced(config: &Config, consensus: &Consensus) -> Res
 }
 
 /// The row that the roster has for this very node.
-fn row_of(config: &Config, consensus: &Consensus) -> Option<RosterMember> {
+pub(crate) fn row_of(config: &Config, consensus: &Consensus) -> Option<RosterMember> {
     consensus.roster(|roster| {
         let standing = roster.get(config.member).filter(|standing| standing.incarnation == config.incarnation);
         standing.map(|standing| standing.row.clone())
@@ -180,7 +183,7 @@ fn row_of(config: &Config, consensus: &Consensus) -> Option<RosterMember> {
 }
 
 /// The row of the member's own file, whose keys the members may have agreed on while this node was away.
-fn awaited(config: &Config) -> Option<RosterMember> {
+pub(crate) fn awaited(config: &Config) -> Option<RosterMember> {
     let bytes = std::fs::read(config.member_file.as_ref()?).ok()?;
     canonical::from_slice::<RosterMember>(&bytes).ok().filter(|row| row.member == config.member)
 }

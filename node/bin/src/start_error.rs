@@ -38,6 +38,13 @@ pub enum StartError {
     Credentials(#[from] CredentialsError),
     #[error("tls.certificate {path}: it is {found}; expected {expected}: issue it with `comity pki issue --role node`")]
     WrongCertificate { path: PathBuf, found: String, expected: String },
+    #[error(
+        "tls.certificate {path}: no authority that the roster names for {member} has issued it: it is of a former authority, or of another \
+         federation. Issue one with `comity pki issue --role node`. If the members have agreed on its authority and this node cannot know that, name \
+         their list in the configuration, before the first [section]: bootstrap = \"list.json\", which any other member's people write with `comity \
+         list export --commands -O list.json`"
+    )]
+    WrongAuthority { path: PathBuf, member: MemberId },
     #[error("tls.certificate {path}: it ended at {ended}: issue a new one with `comity pki issue --role node`")]
     CertificateEnded { path: PathBuf, ended: comity_core::Timestamp },
     #[error(

@@ -1,4 +1,4 @@
-//! Signing keys that are not those of the roster: the check and the start name the file, before anything is signed with them.
+//! Signing keys and certificates that are not those of the roster: the check and the start name the file, before anything is signed with them.
 
 use std::fs;
 use std::path::Path;
@@ -7,8 +7,9 @@ use std::time::Duration;
 
 use crate::support::{Field, PATIENCE, program};
 use comity_cli::NODE_PROCESS;
-use comity_core::Role::Admin;
-use comity_identity::SigningKeyFile;
+use comity_core::Role::{self, Admin};
+use comity_core::Timestamp;
+use comity_identity::{Authority, SigningKeyFile};
 
 const FR: usize = 0;
 
@@ -60,6 +61,14 @@ async fn keys_that_do_not_fit_are_named_by_the_check_and_at_the_start() {
         fs::write(&config, text).unwrap();
         refused(&mut field, what, &words).await;
     }
+    // A certificate with this node's name, from another federation's authority.
+    let (now, domain) = (Timestamp::from_jiff(jiff::Timestamp::now()), "fr.comity.example".parse().unwrap());
+    let other = Authority::create("FR".parse().unwrap(), &domain, now, 30).unwrap();
+    let elsewhere = field.federation.seats[FR].folder.join("other");
+    fs::create_dir(&elsewhere).unwrap();
+    other.issue(Role::Node, "node-1", now, Duration::from_secs(86_400)).unwrap().save(&elsewhere, false).unwrap();
+    fs::write(&config, right.replace("\"node-node-1.", "\"other/node-node-1.")).unwrap();
+    refused(&mut field, "another authority", &["tls.certificate", "fr/other/node-node-1.pem", "no authority"]).await;
     fs::write(&config, &right).unwrap();
     field.federation.start(PATIENCE).await.unwrap();
 
