@@ -10,7 +10,7 @@ use clap::Args;
 use comity_client::{Context, ContextsFile, read_row, write_whole};
 use comity_core::counted;
 use comity_core::genesis::RosterMember;
-use comity_core::roster::MemberStatus;
+use comity_core::roster::{MemberStatus, Standing};
 use comity_core::{MemberId, Role, Tier, TrustDomain};
 use comity_identity::{Authority, pki as authority};
 use serde::Serialize;
@@ -68,8 +68,8 @@ pub(crate) struct JoinOptions {
     /// The highest tier that its node is accredited for
     #[arg(long, default_value = "secret", value_name = "TIER")]
     ceiling: Tier,
-    /// It receives and has no vote: its node knows the roster of the invitation, and whom members replaced since once it is given a
-    /// newer one and started again
+    /// It receives and has no vote: its node knows the members from the invitation. When their keys or addresses change, run this
+    /// again with a newer one, and the folder of its node.toml as --dir
     #[arg(long)]
     recipient: bool,
     /// Start the node right away, and keep it running here until it is stopped
@@ -81,6 +81,10 @@ pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Resu
     let proven = Invite::read(&options.invite)?;
     compare(session, &proven, options.federation.as_deref())?;
     let folder = options.dir.clone().unwrap_or_else(|| PathBuf::from(options.member.to_lowercase()));
+    if let Some(standing) = existing::recipient_without_authority(&proven, options.member, &folder) {
+        renew_list(session, &proven, standing, &folder)?;
+        return run_if_asked(&options, session, &folder.join(CONFIG_FILE)).await;
+    }
     agreed_keys::ensure_here(&proven, options.member, &folder)?;
     fs::create_dir_all(&folder).map_err(|e| Failure::error(format!("{}: cannot be made: {e}", folder.display())))?;
     let (authority, row) = identity(session, &options, &folder)?;
@@ -94,15 +98,50 @@ pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Resu
         let known = existing::ensure_fits(&config, &row, place.incarnation)?;
         session.output.note(&format!("{}: {known}", config.display()));
     } else {
+        if place.is_in_roster && !row.voting {
+            session.output.note(&format!(
+                "warning: {} is in the roster already. If its node is set up in another folder, do not start this second, empty one: repeat this \
+                 with --dir and the folder of its {CONFIG_FILE}",
+                row.member
+            ));
+        }
         write(&config, config_text(&options, &row, place.incarnation).as_bytes())?;
     }
     contexts(&options, &folder)?;
     tell(session, &proven, &options, &row, place, &folder, certificates)?;
+    run_if_asked(&options, session, &config).await
+}
+
+async fn run_if_asked(options: &JoinOptions, session: &mut Session<'_>, config: &Path) -> Result<(), Failure> {
     if !options.run {
         return Ok(());
     }
     session.output.flush()?;
-    node_process::run(&config).await
+    node_process::run(config).await
+}
+
+/// Gives a recipient's node the invitation's list, and makes nothing else.
+fn renew_list(session: &mut Session<'_>, proven: &Proven, standing: &Standing, folder: &Path) -> Result<(), Failure> {
+    let (config, list) = (folder.join(CONFIG_FILE), folder.join(LIST_FILE));
+    let known = existing::ensure_fits(&config, &standing.row, standing.incarnation)?;
+    write(&list, &proven.export)?;
+    let view = RenewedView {
+        member: standing.row.member.to_string(),
+        federation: proven.genesis.federation().to_string(),
+        config: config.display().to_string(),
+        list: list.display().to_string(),
+        commands: proven.state.commands().size(),
+    };
+    session.output.show(&view, |_| {
+        format!(
+            "{}: the list for the node of {}; {}, all replayed",
+            view.list,
+            view.member,
+            counted(view.commands, "command")
+        )
+    })?;
+    session.output.note(&format!("{}: {known}", view.config));
+    Ok(())
 }
 
 /// All trust depends on the genesis, so a person compares its hash with one received through another channel.
@@ -353,6 +392,15 @@ fn tell(
         session.output.note(&format!("{}{step}", if i == 0 { "next:  " } else { "       " }));
     }
     Ok(())
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct RenewedView {
+    member: String,
+    federation: String,
+    config: String,
+    list: String,
+    commands: u64,
 }
 
 #[derive(Debug, Clone, Serialize)]

@@ -67,6 +67,19 @@ async fn a_recipient_that_joins_once_more_stays_the_node_that_it_is() {
     let (joined, said) = typed(&folder, &format!("{join} --dir opcw"));
     assert!(joined && said.contains("bootstrap = \"list.json\""), "{said}");
     assert!(opcw.folder.join("list.json").exists());
+
+    // With its keys in another folder, it is still led to its node, and not to them.
+    let keys = folder.join("pki/opcw");
+    fs::create_dir_all(&keys).unwrap();
+    for name in ["member.json", "ca.key"] {
+        fs::rename(opcw.folder.join(name), keys.join(name)).unwrap();
+    }
+    fs::remove_file(opcw.folder.join("list.json")).unwrap();
+    let (joined, said) = typed(&folder, &format!("{join} --dir second"));
+    assert!(!joined && said.contains("where DIR has the node.toml of its node"), "{said}");
+    let (joined, said) = typed(&folder, &format!("{join} --dir opcw"));
+    assert!(joined && said.contains("bootstrap = \"list.json\""), "{said}");
+    assert!(opcw.folder.join("list.json").exists() && !opcw.folder.join("ca.key").exists());
     field.ok("OPCW", Operator, &["--stale-ok", "member", "list"]).await;
 }
 

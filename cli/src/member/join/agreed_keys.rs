@@ -7,6 +7,7 @@ use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::{MemberStatus, Standing};
 
+use super::CONFIG_FILE;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::member::invite::Proven;
@@ -24,6 +25,15 @@ pub(super) fn ensure_here(proven: &Proven, member: MemberId, folder: &Path) -> R
     let failure = Failure::new(Exit::Conflict, message);
     let Standing { row, .. } = known;
     Err(match find(row) {
+        // The folder with a recipient's keys need not be that of its node.
+        there if !row.voting && there.as_ref().is_none_or(|there| !there.join(CONFIG_FILE).exists()) => {
+            let keys = there.map_or_else(|| format!("the one with its {MEMBER_FILE}"), |there| there.display().to_string());
+            failure.next(format!(
+                "comity member join ... --member {member} --endpoint {} --dir DIR, where DIR has the {CONFIG_FILE} of its node; only if it has no \
+                 node yet, DIR is {keys}. Where the keys are lost: docs/recovery in the source",
+                row.endpoint
+            ))
+        }
         Some(there) => failure.next(format!(
             "comity member join ... --member {member} --endpoint {} --dir {}",
             row.endpoint,

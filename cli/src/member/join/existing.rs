@@ -3,18 +3,44 @@
 use std::fs;
 use std::path::Path;
 
+use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
+use comity_core::roster::{MemberStatus, Standing};
+use comity_identity::pki::AUTHORITY_KEY_FILE;
 
-use super::LIST_FILE;
+use super::{CONFIG_FILE, LIST_FILE};
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::member::invite::Proven;
+use crate::pki::MEMBER_FILE;
+
+/// The recipient whose node is set up in this folder for this federation, if its authority is kept elsewhere, as it should be.
+pub(super) fn recipient_without_authority<'a>(
+    proven: &'a Proven,
+    member: MemberId,
+    folder: &Path,
+) -> Option<&'a Standing> {
+    let standing = proven.state.roster().get(member)?;
+    let config = read(&folder.join(CONFIG_FILE));
+    let setting = |name: &str| config.get(name).and_then(toml::Value::as_str);
+    let is_its_node = setting("member")?.parse::<MemberId>().ok()? == member
+        && fs::read(folder.join(setting("genesis")?)).ok()? == proven.genesis_bytes;
+    let has_authority = folder.join(MEMBER_FILE).exists() && folder.join(AUTHORITY_KEY_FILE).exists();
+    let is_recipient = !standing.row.voting && standing.status != MemberStatus::Expelled;
+    (is_recipient && is_its_node && !has_authority).then_some(standing)
+}
+
+/// Empty if the file cannot be read.
+fn read(config: &Path) -> toml::Table {
+    fs::read_to_string(config).ok().and_then(|text| text.parse().ok()).unwrap_or_default()
+}
 
 /// Checks an existing configuration, and returns a note for the user.
 ///
 /// # Errors
 /// It belongs to a node of this member that was replaced.
 pub(super) fn ensure_fits(config: &Path, row: &RosterMember, incarnation: u32) -> Result<&'static str, Failure> {
-    let table = fs::read_to_string(config).ok().and_then(|text| text.parse::<toml::Table>().ok()).unwrap_or_default();
+    let table = read(config);
     let found = table.get("incarnation").and_then(toml::Value::as_integer).unwrap_or(1);
     if found != i64::from(incarnation) {
         let message = format!(
