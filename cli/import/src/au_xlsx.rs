@@ -21,8 +21,9 @@ use crate::dates::{self, DayOrder, Evidence};
 use crate::element::filled;
 use crate::error::ImportError;
 use crate::hints::Hints;
-use crate::input::{Input, Progress};
+use crate::input::Progress;
 use crate::layout::{self, Layout, has_columns};
+use crate::rows::UNCLOSED_QUOTE;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
 use crate::text::{record_number, word};
@@ -67,6 +68,32 @@ const MEASURES: [(&str, &str); 4] = [
     ("Arms Embargo", "arms_embargo"),
     ("Maritime Restriction", "maritime_restriction"),
 ];
+/// What these columns hold. A spreadsheet that saves a table writes `TRUE` and `FALSE` in its own language.
+const YES: &[&str] = &[
+    "1",
+    "true",
+    "yes",
+    "y",
+    "x",
+    "wahr",
+    "vrai",
+    "verdadero",
+    "verdadeiro",
+    "vero",
+    "waar",
+    "sant",
+    "sand",
+    "sann",
+    "tosi",
+    "prawda",
+    "pravda",
+    "igaz",
+    "истина",
+];
+const NO: &[&str] = &[
+    "0", "false", "no", "n", "-", "falsch", "faux", "falso", "onwaar", "falskt", "falsk", "usann", "epätosi", "fałsz",
+    "nepravda", "hamis", "ложь",
+];
 const COLUMNS: [&str; 19] = [
     REFERENCE,
     NAME,
@@ -94,13 +121,9 @@ const ROWS_MAX_BYTES: usize = 96 * 1024 * 1024;
 /// What a cell costs beside its text.
 const CELL_BYTES: usize = 48;
 
-/// Whether a workbook is Australia's, or a table that was saved of it.
+/// Whether a workbook is Australia's.
 pub(crate) fn is_list(file: &Path) -> bool {
-    let is_table = || {
-        let mut input = Input::open(file, &Progress::default())?;
-        input.peek().map(|start| has_columns(start, TABLE.needed))
-    };
-    Sheet::open(file, &Progress::default(), TABLE.needed).is_ok() || is_table().unwrap_or(false)
+    Sheet::open(file, &Progress::default(), TABLE.needed).is_ok()
 }
 
 /// The sheet as a table. Which number of a date is the day is told by the same rules as in the workbook.
@@ -119,7 +142,8 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         sink.read_as(layout.guessed);
         Sheet::of_table(input, &layout)?
     } else {
-        Sheet::open(file, source.progress, TABLE.needed)?
+        Sheet::open(file, source.progress, TABLE.needed)
+            .map_err(|error| source.other_workbook(file).unwrap_or(error))?
     };
     let malformed = |line, record: Option<&str>, problem: String| ImportError::Malformed {
         file: file.to_owned(),
@@ -165,6 +189,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
             }
         }
     }
+    sheet.take_unclosed().into_iter().for_each(|line| sink.leave_out(line, None, UNCLOSED_QUOTE.to_owned()));
     let orders = orders(&subjects, &columns, source.hints).map_err(|problem| {
         let options = DayOrder::OPTIONS;
         ImportError::Unclear { file: file.to_owned(), line: 1, problem, options }
@@ -176,6 +201,18 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         sink.put(file, line, designation, unread)?;
     }
     Ok(sheet.saved_on())
+}
+
+/// The numbers in a cell, without the `IMO` before them: one, or several of seven digits each.
+fn imo_numbers(text: &str) -> Vec<String> {
+    const DIGITS: usize = 7;
+    let bare = |text: &str| {
+        let text = text.trim();
+        let labelled = text.split_at_checked(3).filter(|(label, _)| label.eq_ignore_ascii_case("IMO"));
+        record_number(labelled.map_or(text, |(_, number)| number.trim_start_matches([':', ' ']))).into_owned()
+    };
+    let several: Vec<String> = text.split([',', ';', '\n']).map(bare).collect();
+    if several.iter().all(|number| number.len() == DIGITS) { several } else { vec![bare(text)] }
 }
 
 /// Which number of a date is the day, where dates came as texts.
@@ -255,8 +292,8 @@ impl Reader<'_> {
         subject.addresses = self.texts(ADDRESS).iter().flat_map(items).filter_map(|a| places::address(&a)).collect();
         let reasons = self.texts(INFORMATION);
         subject.identifiers = reasons.iter().flat_map(|text| documents::find(text)).collect();
-        let numbers = self.texts(IMO_NUMBER).into_iter();
-        let numbers = numbers.map(|text| text.trim_start_matches("IMO").trim().to_owned());
+        let numbers = self.texts(IMO_NUMBER);
+        let numbers = numbers.iter().flat_map(|text| imo_numbers(text));
         subject.identifiers.extend(numbers.filter_map(|value| {
             Some(Identifier { kind: "imo_number".parse().ok()?, value, country: None, scheme: None })
         }));
@@ -291,7 +328,7 @@ impl Reader<'_> {
     fn kind(&mut self) -> SubjectKind {
         let stated = self.texts(TYPE).into_iter().next().unwrap_or_default();
         match word(&stated).as_str() {
-            "individual" => SubjectKind::Person,
+            "individual" | "person" => SubjectKind::Person,
             "vessel" => SubjectKind::Vessel,
             "entity" => SubjectKind::Organization,
             _ => {
@@ -307,8 +344,8 @@ impl Reader<'_> {
         for (column, measure) in MEASURES {
             for text in self.texts(column) {
                 match word(&text).as_str() {
-                    "1" | "true" | "yes" | "y" | "x" => imposed.extend(measure.parse::<Slug>()),
-                    "0" | "false" | "no" | "n" | "-" => {}
+                    said if YES.contains(&said) => imposed.extend(measure.parse::<Slug>()),
+                    said if NO.contains(&said) => {}
                     _ => self.unread.push((column.to_owned(), text)),
                 }
             }
@@ -364,10 +401,9 @@ impl Reader<'_> {
                     None => written_dates::read(text),
                 },
                 Cell::Number(number) => {
-                    // Four digits are a year: nobody on the list was born before 1928, to which such numbers of days go.
                     let date = match number.len() {
-                        4 => dates::parse(number),
-                        5.. => self.sheet.day(number).map(DateRange::single),
+                        4 if !dates::is_serial(number) => dates::parse(number),
+                        4.. => self.sheet.day(number).map(DateRange::single),
                         _ => None,
                     };
                     (date.into_iter().collect(), date.is_some())

@@ -15,7 +15,7 @@ pub(crate) use self::claim::{day_first, of_parts, parse};
 pub(crate) use self::day_order::Evidence;
 pub use self::day_order::{DayOrder, UnknownDayOrder};
 pub(crate) use self::months::month;
-pub(crate) use self::numbers::of_serial;
+pub(crate) use self::numbers::{is_serial, of_serial};
 pub(crate) use self::parts::{FIRST_YEAR, LAST_YEAR};
 pub(crate) use self::saved::{in_any_order, saved, saved_of_list};
 pub use self::typed::typed_date;

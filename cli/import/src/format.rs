@@ -13,6 +13,7 @@ use crate::hints::Hints;
 use crate::input::Progress;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
+use crate::workbook::Sheet;
 use crate::{
     au_xlsx, ca_xml, ch_xml, eu_fsf, fr_json, ftm, ofac, ofac_advanced, ofac_csv, ofac_enhanced, ofac_xml, uk_ofsi_csv,
     uk_xml, un_xml, us_csl,
@@ -108,7 +109,7 @@ impl Format {
         hints: &'a Hints,
         progress: &'a Progress,
     ) -> Source<'a> {
-        Source { spec: self.0, recognise, confirm, files, list, hints, progress }
+        Source { spec: self.0, recognise, recognise_workbook, files, list, hints, progress }
     }
 
     pub(crate) fn read(self, source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
@@ -121,8 +122,11 @@ fn recognise(start: &[u8]) -> Option<&'static Spec> {
 }
 
 /// Every workbook begins alike: what is in it tells whose list it is.
-fn confirm(spec: &Spec, file: &Path) -> bool {
-    spec.name != au_xlsx::SPEC.name || au_xlsx::is_list(file)
+fn recognise_workbook(file: &Path) -> Option<&'static Spec> {
+    FORMATS.iter().find(|spec| match spec.columns {
+        [] => spec.name == au_xlsx::SPEC.name && au_xlsx::is_list(file),
+        columns => Sheet::open(file, &Progress::default(), columns).is_ok(),
+    })
 }
 
 impl fmt::Display for Format {

@@ -8,7 +8,7 @@ mod pays;
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{
-    Address, Contact, Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,
+    Address, Contact, FALSE_SCHEME, Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind,
 };
 
 use crate::element::Element;
@@ -18,7 +18,7 @@ use crate::script;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
 use crate::text::record_number;
-use crate::tidy::shared;
+use crate::tidy::{calls_false, shared};
 
 pub(crate) const SPEC: Spec = Spec {
     name: "fr-json",
@@ -120,8 +120,8 @@ fn read_detail(designation: &mut Designation, kind: &str, value: &Element) {
             None => {}
         },
         "ADRESSE_PP" | "ADRESSE_PM" => subject.addresses.extend(address(value)),
-        "PASSEPORT" => identifier(subject, "passport", text("NumeroPasseport"), None),
-        "AUTRE_IDENTITE" => identifier(subject, "other_id", text("NumeroCarte"), None),
+        "PASSEPORT" => identifier(subject, "passport", text("NumeroPasseport"), false_mark(value)),
+        "AUTRE_IDENTITE" => identifier(subject, "other_id", text("NumeroCarte"), false_mark(value)),
         "NUMERO_OMI" => identifier(subject, "imo_number", text("NumeroOMI"), None),
         "IDENTIFICATION" => identification(subject, value),
         "TELEPHONE" => contact(subject, "phone", text("Telephone")),
@@ -133,6 +133,11 @@ fn read_detail(designation: &mut Designation, kind: &str, value: &Element) {
         "MOTIFS" => designation.reasons.extend(text("Motifs")),
         _ => {}
     }
+}
+
+/// The scheme of a paper whose comment calls it false. The comment itself goes into the notes.
+fn false_mark(paper: &Element) -> Option<String> {
+    paper.child("Commentaire")?.peek().filter(|comment| calls_false(comment)).map(|_| FALSE_SCHEME.to_owned())
 }
 
 /// Any part but the year may be missing, empty or 0.

@@ -16,6 +16,7 @@ use crate::error::ImportError;
 use crate::script;
 use crate::sink::Sink;
 use crate::source::{Source, Spec};
+use crate::tidy::calls_false;
 
 pub(crate) const SPEC: Spec = Spec {
     name: "ftm",
@@ -57,6 +58,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         let changed = entity.last_change.as_deref().and_then(|day| day.get(..10)?.parse().ok());
         published = published.max(changed);
         let (mut designation, mut unread) = designation(source, &entity.id, described, changed);
+        designation.subject.notes.extend(around.iter().copied().flat_map(false_papers));
         if index.marks_targets && !entity.target && designation.delisted_on.is_none() {
             designation.delisted_on = changed.or_else(|| source.hints.today().to_string().parse().ok());
             unread.push(("target".to_owned(), "not any more; the file does not say since when".to_owned()));
@@ -104,6 +106,17 @@ fn designation(
         designation.reasons.extend(sanction.reasons);
     }
     (designation, unread)
+}
+
+/// Notes on a paper whose remarks call it false, with its number: by these it is marked later.
+fn false_papers(paper: &Entity) -> Vec<String> {
+    if !matches!(&*paper.schema, "Passport" | "Identification") {
+        return Vec::new();
+    }
+    let mut remarks = ["notes", "summary", "description", "type"].into_iter().flat_map(|field| paper.values(field));
+    let Some(remark) = remarks.find(|remark| calls_false(remark)) else { return Vec::new() };
+    let numbers = ["number", "passportNumber"].into_iter().flat_map(|field| paper.values(field));
+    numbers.map(|number| format!("{number}: {remark}")).collect()
 }
 
 /// The day on which the last sanction ended, where none is left.

@@ -98,7 +98,7 @@ impl Layout {
         let holds_dates: Vec<bool> = columns.iter().map(|column| expected.dates.contains(&column.as_str())).collect();
 
         let is_from_1904 = input.is_from_1904();
-        let mut rows = Rows::open(input, separator, hints.code_page.unwrap_or_default());
+        let mut rows = Rows::open(input, separator, hints.code_page.unwrap_or_default()).with_columns(columns.len());
         let (mut recognition, mut whole) = (Recognition::default(), Evidence::default());
         let mut by_column: HashMap<usize, Evidence> = HashMap::new();
         let mut first_strange = None;

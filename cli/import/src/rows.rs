@@ -1,7 +1,7 @@
 //! CSV, row by row: one at a time is held, and its size is bounded.
 
 use std::borrow::Cow;
-use std::io::{self, BufRead};
+use std::io::{self, BufRead, Read, Seek, SeekFrom};
 use std::path::{Path, PathBuf};
 
 use crate::error::ImportError;
@@ -13,13 +13,25 @@ const ROW_MAX_BYTES: u64 = 1024 * 1024;
 
 const BUFFER_BYTES: usize = 64 * 1024;
 
+/// The most rows with an open quote that are passed over: what each has swallowed is read twice.
+const UNCLOSED_MAX: usize = 100;
+
+/// Why a row with a stray quote is left out.
+pub(crate) const UNCLOSED_QUOTE: &str = "a quote is not closed, so nobody can tell which cell is which";
+
 /// The rows of a file.
 pub(crate) struct Rows {
     file: PathBuf,
-    reader: csv::Reader<Metered<Box<dyn BufRead>>>,
+    reader: csv::Reader<Rereadable>,
     record: csv::ByteRecord,
     line: u64,
     code_page: CodePage,
+    separator: u8,
+    /// How many columns the header has, if there is one.
+    header_columns: Option<usize>,
+    /// The lines that were passed over for an open quote, and how many of them were reported.
+    unclosed: Vec<u64>,
+    reported: usize,
 }
 
 impl Rows {
@@ -33,8 +45,37 @@ impl Rows {
             // Not CRLF: the reader would leave each LF to the next record and count lines wrong.
             .terminator(csv::Terminator::Any(b'\n'))
             .buffer_capacity(BUFFER_BYTES)
-            .from_reader(Metered::new(input.into_reader()));
-        Self { file, reader, record: csv::ByteRecord::new(), line: 1, code_page }
+            .from_reader(Rereadable { inner: Metered::new(input.into_reader()), kept: Vec::new(), first: 0, at: 0 });
+        let record = csv::ByteRecord::new();
+        Self {
+            file,
+            reader,
+            record,
+            line: 1,
+            code_page,
+            separator,
+            header_columns: None,
+            unclosed: Vec::new(),
+            reported: 0,
+        }
+    }
+
+    /// Says how many columns the header has. Then a line whose open quote swallows the rows below is passed over.
+    pub(crate) fn with_columns(self, columns: usize) -> Self {
+        Self { header_columns: Some(columns), ..self }
+    }
+
+    /// The lines that were passed over since this was last asked.
+    pub(crate) fn take_unclosed(&mut self) -> Vec<u64> {
+        let from = std::mem::replace(&mut self.reported, self.unclosed.len());
+        self.unclosed.get(from..).unwrap_or_default().to_vec()
+    }
+
+    /// Whether a quote in the row is not closed where its cell ends.
+    pub(crate) fn is_misquoted(&self) -> bool {
+        let begin = self.record.position().map_or(0, csv::Position::byte);
+        well_quoted_columns(self.reader.get_ref().between(begin, self.reader.position().byte()), self.separator)
+            .is_none()
     }
 
     /// The file's path.
@@ -49,11 +90,34 @@ impl Rows {
 
     /// Reads the next row; whether there was one.
     pub(crate) fn advance(&mut self) -> Result<bool, ImportError> {
-        self.line = self.reader.position().line();
-        self.reader.get_mut().allow(ROW_MAX_BYTES);
-        let found = self.reader.read_byte_record(&mut self.record).map_err(|error| self.failure(error))?;
-        self.line = self.record.position().map_or(self.line, csv::Position::line);
-        Ok(found)
+        loop {
+            let begin = self.reader.position().clone();
+            self.line = begin.line();
+            self.reader.get_mut().begin_row(begin.byte());
+            let found = self.reader.read_byte_record(&mut self.record);
+            let has_lines = found.is_err() || memchr::memchr(b'\n', self.record.as_slice()).is_some();
+            let Some(next) = has_lines.then(|| self.swallowed_row(&begin)).flatten() else {
+                return found.map_err(|error| self.failure(error));
+            };
+            self.unclosed.push(next.line() - 1);
+            self.reader.seek(next).map_err(|error| self.failure(error))?;
+        }
+    }
+
+    /// Where the second line of the row begins, if that is a whole row by itself and the row is none.
+    fn swallowed_row(&self, begin: &csv::Position) -> Option<csv::Position> {
+        let columns = self.header_columns.filter(|_| self.unclosed.len() < UNCLOSED_MAX)?;
+        let is_whole = |row: &[u8]| well_quoted_columns(row, self.separator) == Some(columns);
+        let row = self.reader.get_ref().between(begin.byte(), self.reader.position().byte());
+        let blank = row.iter().take_while(|byte| **byte == b'\n').count();
+        let mut lines = row.get(blank..)?.split_inclusive(|byte| *byte == b'\n');
+        let (first, second) = (lines.next()?, lines.next()?);
+        if is_whole(row) || !is_whole(second) {
+            return None;
+        }
+        let mut next = begin.clone();
+        next.set_byte(begin.byte() + (blank + first.len()) as u64).set_line(begin.line() + blank as u64 + 1);
+        Some(next)
     }
 
     /// How long the row is, in bytes.
@@ -110,5 +174,82 @@ impl Rows {
             csv::ErrorKind::Io(source) => ImportError::Read { file: self.file.clone(), source },
             kind => self.malformed(format!("{kind:?}: not CSV")),
         }
+    }
+}
+
+/// How many cells a row has; nothing if a quoted cell does not end with its quote.
+fn well_quoted_columns(row: &[u8], separator: u8) -> Option<usize> {
+    #[derive(PartialEq)]
+    enum Place {
+        Start,
+        Plain,
+        Quoted,
+        AfterQuote,
+    }
+    let (mut place, mut columns) = (Place::Start, 1);
+    for byte in row.iter().copied().filter(|byte| !matches!(byte, b'\r' | b'\n')) {
+        place = match (place, byte) {
+            (Place::Quoted, b'"') => Place::AfterQuote,
+            (Place::Quoted, _) | (Place::Start | Place::AfterQuote, b'"') => Place::Quoted,
+            _ if byte == separator => {
+                columns += 1;
+                Place::Start
+            }
+            (Place::AfterQuote, byte) if byte != b' ' => return None,
+            _ => Place::Plain,
+        };
+    }
+    (place != Place::Quoted).then_some(columns)
+}
+
+/// A file whose bytes can be read again from the beginning of the present row.
+struct Rereadable {
+    inner: Metered<Box<dyn BufRead>>,
+    kept: Vec<u8>,
+    /// Where the first kept byte stands in the file.
+    first: u64,
+    /// How many of the kept bytes were read.
+    at: usize,
+}
+
+impl Rereadable {
+    fn place(&self, in_file: u64) -> Option<usize> {
+        usize::try_from(in_file.checked_sub(self.first)?).ok().filter(|place| *place <= self.kept.len())
+    }
+
+    /// Bounds the row that begins there, and forgets what stands before it.
+    fn begin_row(&mut self, in_file: u64) {
+        self.inner.allow(ROW_MAX_BYTES);
+        if let Some(done) = self.place(in_file).filter(|done| *done >= BUFFER_BYTES && *done <= self.at) {
+            self.kept.drain(..done);
+            (self.first, self.at) = (in_file, self.at - done);
+        }
+    }
+
+    fn between(&self, begin: u64, end: u64) -> &[u8] {
+        self.place(begin).zip(self.place(end)).and_then(|(begin, end)| self.kept.get(begin..end)).unwrap_or_default()
+    }
+}
+
+impl Read for Rereadable {
+    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+        let mut again = self.kept.get(self.at..).unwrap_or_default();
+        let read = if again.is_empty() {
+            let read = self.inner.read(buf)?;
+            self.kept.extend_from_slice(buf.get(..read).unwrap_or_default());
+            read
+        } else {
+            again.read(buf)?
+        };
+        self.at += read;
+        Ok(read)
+    }
+}
+
+impl Seek for Rereadable {
+    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
+        let SeekFrom::Start(in_file) = to else { return Err(io::ErrorKind::Unsupported.into()) };
+        self.at = self.place(in_file).ok_or(io::ErrorKind::InvalidInput)?;
+        Ok(in_file)
     }
 }

@@ -47,8 +47,8 @@ pub(crate) struct Source<'a> {
     pub(crate) spec: &'static Spec,
     /// Which format a file is in that begins so. The table of formats stands above the readers, so it is handed to them.
     pub(crate) recognise: fn(&[u8]) -> Option<&'static Spec>,
-    /// Whether what is in a file agrees with the format that its beginning suggests.
-    pub(crate) confirm: fn(&Spec, &Path) -> bool,
+    /// The same for a workbook, by the columns of its sheets.
+    pub(crate) recognise_workbook: fn(&Path) -> Option<&'static Spec>,
     pub(crate) files: &'a [PathBuf],
     pub(crate) list: Slug,
     pub(crate) hints: &'a Hints,
@@ -96,8 +96,21 @@ impl Source<'_> {
 
     /// Says what a file is that begins so.
     pub(crate) fn other_format(&self, file: &Path, start: &[u8]) -> ImportError {
-        let found = self.other(start).filter(|found| (self.confirm)(found, file)).map(Spec::called);
-        ImportError::OtherFormat { file: file.to_owned(), format: self.spec.called(), found, what: described(start) }
+        if workbook::looks_like(start) {
+            return self.other_workbook(file).unwrap_or_else(|| self.refusal(file, None, described(start)));
+        }
+        self.refusal(file, self.other(start), described(start))
+    }
+
+    /// Says whose list a workbook is, if it is that of another format.
+    pub(crate) fn other_workbook(&self, file: &Path) -> Option<ImportError> {
+        let found = (self.recognise_workbook)(file).filter(|found| found.name != self.spec.name)?;
+        Some(self.refusal(file, Some(found), String::new()))
+    }
+
+    fn refusal(&self, file: &Path, found: Option<&Spec>, what: String) -> ImportError {
+        let (format, found) = (self.spec.called(), found.map(Spec::called));
+        ImportError::OtherFormat { file: file.to_owned(), format, found, what }
     }
 }
 

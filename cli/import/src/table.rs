@@ -12,7 +12,7 @@ use crate::element::{Element, filled};
 use crate::error::ImportError;
 use crate::input::Input;
 use crate::layout::{ENDS, Layout};
-use crate::rows::Rows;
+use crate::rows::{Rows, UNCLOSED_QUOTE};
 use crate::sink::Sink;
 use crate::text::{record_number, whole_number};
 
@@ -26,7 +26,7 @@ pub(crate) struct Table<'a> {
 impl<'a> Table<'a> {
     /// Reads up to the first row behind the header.
     pub(crate) fn open(input: Input, layout: &'a Layout) -> Result<Self, ImportError> {
-        let rows = Rows::open(input, layout.separator, layout.code_page);
+        let rows = Rows::open(input, layout.separator, layout.code_page).with_columns(layout.columns.len());
         let mut table = Self { rows, layout, above: Vec::new() };
         while table.above.len() < layout.rows_above && table.rows.advance()? {
             let cells = table.rows.texts().map(|(_, cell)| filled(&cell).unwrap_or_default().to_owned()).collect();
@@ -48,15 +48,19 @@ impl<'a> Table<'a> {
 
     /// The day that a number stands for in a workbook that counts from 1904.
     fn since_1904(&self, text: &str) -> Option<PartialDate> {
-        let is_day = self.layout.is_from_1904 && text.len() == 5;
+        let is_day = self.layout.is_from_1904 && dates::is_serial(text);
         dates::of_serial(text.parse().ok().filter(|_| is_day)?, true)
     }
 
-    /// The next row that is not blank, or nothing at the end. Rows that have more cells than the header are left out: nobody can tell which
-    /// cell is which.
+    /// The next row that is not blank, or nothing at the end. Rows that have more cells than the header, or a quote that is not closed, are left
+    /// out: nobody can tell which cell is which.
     pub(crate) fn next_row(&mut self, sink: &mut Sink<'_>) -> Result<Option<Element>, ImportError> {
         sink.read_as(self.layout.guessed);
         while self.rows.advance()? {
+            self.rows
+                .take_unclosed()
+                .into_iter()
+                .for_each(|line| sink.leave_out(line, None, UNCLOSED_QUOTE.to_owned()));
             let line = self.rows.line();
             let mut row = Element::new("row", line);
             let mut beyond = false;
@@ -98,6 +102,10 @@ impl<'a> Table<'a> {
                     "expected {expected} columns as in the header, found {found}: the file is cut short, or a quote is missing; download it again"
                 );
                 return Err(self.rows.malformed(problem));
+            }
+            if found < expected && self.rows.is_misquoted() {
+                sink.leave_out(line, None, UNCLOSED_QUOTE.to_owned());
+                continue;
             }
             return Ok(Some(row));
         }

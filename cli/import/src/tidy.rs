@@ -180,23 +180,54 @@ impl Lines {
     }
 }
 
-const FALSE_WORDS: [&str; 8] =
-    ["false", "fake", "forged", "falsified", "fraudulent", "fraudulently", "counterfeit", "bogus"];
+/// In English, and in French for France's register.
+const FALSE_WORDS: [&str; 17] = [
+    "false",
+    "fake",
+    "forged",
+    "forgery",
+    "falsified",
+    "fraudulent",
+    "fraudulently",
+    "counterfeit",
+    "bogus",
+    "faux",
+    "fausse",
+    "falsifié",
+    "falsifiée",
+    "frauduleux",
+    "frauduleuse",
+    "frauduleusement",
+    "contrefait",
+];
 
 /// Marks papers as false that the list calls so, `false Indonesian passport number S335026`: whoever else shows that number is not the same
-/// person.
+/// person. The mark replaces the scheme, which goes into the notes.
 pub(crate) fn mark_false_papers(designation: &mut Designation) {
     let Designation { subject, reasons, .. } = designation;
-    if subject.identifiers.iter().all(|paper| paper.scheme.is_some()) {
+    let can_be_marked = |paper: &Identifier| match paper.scheme.as_deref() {
+        None => true,
+        Some(FALSE_SCHEME) => false,
+        Some(_) => matches!(paper.kind.as_str(), "passport" | "national_id" | "other_id"),
+    };
+    if !subject.identifiers.iter().any(can_be_marked) {
         return;
     }
     let texts = subject.notes.iter().chain(reasons.iter());
     let texts: Vec<&String> = texts.filter(|text| may_say_false(text)).collect();
-    for paper in subject.identifiers.iter_mut().filter(|paper| paper.scheme.is_none()) {
+    let mut schemes = Vec::new();
+    for paper in subject.identifiers.iter_mut().filter(|paper| can_be_marked(paper)) {
         if texts.iter().any(|text| says_false(text, &paper.value)) {
-            paper.scheme = Some(FALSE_SCHEME.to_owned());
+            let scheme = paper.scheme.replace(FALSE_SCHEME.to_owned());
+            schemes.extend(scheme.map(|scheme| format!("{} {}: {scheme}", paper.kind, paper.value)));
         }
     }
+    subject.notes.extend(schemes);
+}
+
+/// Whether a remark that is about one paper calls it false.
+pub(crate) fn calls_false(remark: &str) -> bool {
+    remark.split(is_between).any(is_false)
 }
 
 /// Whether one of the words stands in a text, or begins one: asked of each text of a list.
@@ -218,13 +249,17 @@ fn is_false(word: &str) -> bool {
     FALSE_WORDS.iter().any(|known| known.eq_ignore_ascii_case(word))
 }
 
-/// Whether a text calls a number false: close before it, or in the brackets that follow.
+/// Whether a text calls a number false: close before it, in the brackets that follow, or anywhere in a note about that paper alone, which
+/// importers write as `passport N001: REMARK`.
 fn says_false(text: &str, number: &str) -> bool {
     const NEAR_WORDS: usize = 5;
     text.match_indices(number).any(|(at, _)| {
         let (before, after) = (text.get(..at).unwrap_or_default(), text.get(at + number.len()..).unwrap_or_default());
         if before.ends_with(|c: char| c.is_alphanumeric()) || after.starts_with(|c: char| c.is_alphanumeric()) {
             return false;
+        }
+        if before.split_whitespace().nth(1).is_none() && after.strip_prefix(": ").is_some_and(calls_false) {
+            return true;
         }
         let before = before.rsplit(['(', ')', ';', ':']).next().unwrap_or_default();
         let in_brackets = after.trim_start().strip_prefix('(').and_then(|rest| rest.split(')').next());
@@ -348,6 +383,31 @@ mod tests {
         let values: Vec<_> = designation.subject.identifiers.iter().map(|paper| paper.value.as_str()).collect();
         assert_eq!(values, ["478882", "478883", "478884", "N0478885"]);
         assert!(notes.iter().any(|(_, note)| note.contains("2.87E+11")), "{notes:?}");
+    }
+
+    #[test]
+    fn a_paper_is_false_where_its_list_says_so() {
+        for (scheme, note, expected) in [
+            (None, "N001: fraudulently obtained and since cancelled", Some("false")),
+            (None, "passport N001: Issued in Homs; forged", Some("false")),
+            (Some("diplomatic"), "passport N001: False passport", Some("false")),
+            (None, "appears in false Syrian passport number N001", Some("false")),
+            (None, "N001 (fake)", Some("false")),
+            (Some("diplomatic"), "passport N001: expired", Some("diplomatic")),
+            (None, "passport N0012: forged", None),
+            (None, "He has passport N001: with it he sold forged papers", None),
+        ] {
+            let mut designation = designation();
+            let (kind, scheme) = ("passport".parse().unwrap(), scheme.map(str::to_owned));
+            let had_scheme = scheme.is_some();
+            designation.subject.identifiers = vec![Identifier { kind, value: "N001".into(), country: None, scheme }];
+            designation.subject.notes = vec![note.to_owned()];
+            mark_false_papers(&mut designation);
+            let Subject { identifiers, notes, .. } = designation.subject;
+            assert_eq!(identifiers[0].scheme.as_deref(), expected, "{note}");
+            let is_noted = notes.contains(&"passport N001: diplomatic".to_owned());
+            assert_eq!(is_noted, had_scheme && expected == Some("false"), "{note}");
+        }
     }
 
     #[test]

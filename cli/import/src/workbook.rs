@@ -132,6 +132,11 @@ impl Sheet {
         self.rows.next_row()
     }
 
+    /// Of a table, the lines that were passed over because a quote in them is not closed.
+    pub(crate) fn take_unclosed(&mut self) -> Vec<u64> {
+        self.rows.take_unclosed()
+    }
+
     /// The day that a number stands for, where it can be one.
     pub(crate) fn day(&self, number: &str) -> Option<PartialDate> {
         let days = number.parse::<f64>().ok().filter(|days| (1.0..3_000_000.0).contains(days))? as i32;

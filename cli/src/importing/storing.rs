@@ -98,8 +98,8 @@ pub(super) async fn run(format: Format, options: ListOptions, session: &mut Sess
         member: options.member.or_else(|| format.member()),
         published: options.published,
         anyway: options.anyway,
-        programmes: options.programme,
-        imposes: options.imposes,
+        programmes: options.programme.iter().map(|code| comity_import::text::title(code)).collect(),
+        imposes: options.imposes.into_iter().map(crate::typed::measure_kind).collect(),
         list,
     };
     let reading = Reading::begin(session, hints, format, what.list.clone(), options.files);

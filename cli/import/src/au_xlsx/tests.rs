@@ -3,7 +3,7 @@
 use comity_core::designation::Designation;
 use comity_core::subject::{NameKind, NameQuality};
 
-use crate::testing::{identifiers, import};
+use crate::testing::{identifiers, import, shown};
 use crate::{Tally, workbook};
 
 const HEADER: &str = "Reference|Name of Individual or Entity|Type|Name Type|Date of Birth|Place of Birth|Citizenship|\
@@ -195,4 +195,25 @@ fn a_sheet_that_was_saved_as_a_table_is_the_same_list() {
     // No date of its column shows which number is the month, and a spreadsheet of the United States writes it first.
     let unclear = saved_as_table(&rows.map(|row| row.replace("45303", "1/11/2024")).each_ref().map(String::as_str));
     assert!(unclear.unwrap_err().contains("--dates"));
+}
+
+#[test]
+fn a_day_before_1927_is_no_year() {
+    for read in [list, saved_as_table] {
+        let (all, _) = read(&[HEADER, "1|SAMPLE Ali|Individual|Primary Name|8818|||||||"]).unwrap();
+        assert_eq!(all[0].subject.birth_dates, ["1924-02-21".parse().unwrap()]);
+    }
+}
+
+#[test]
+fn measures_and_ships_numbers_are_read_as_spreadsheets_save_them() {
+    let header = "Reference|Name of Individual or Entity|Type|IMO Number|Targeted Financial Sanction|Travel Ban";
+    let rows = [header, "1|STAR|Vessel|imo 9999993, 9074729|WAHR|FALSCH", "2|SUN|Vessel|9,999,993|FAUX|VRAI"];
+    let (all, _) = saved_as_table(&rows).unwrap();
+    assert_eq!(identifiers(&all[0]), ["imo_number 9999993 -", "imo_number 9074729 -"]);
+    assert_eq!(identifiers(&all[1]), ["imo_number 9999993 -"]);
+    assert_eq!([shown(&all[0].imposes), shown(&all[1].imposes)], [["asset_freeze"], ["travel_ban"]]);
+
+    let rows = [header, "1|\"STAR|Vessel|||", "2|SUN|Vessel|||"];
+    assert!(saved_as_table(&rows).unwrap_err().starts_with("line 2: a quote is not closed"));
 }

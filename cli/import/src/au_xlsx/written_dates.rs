@@ -11,7 +11,8 @@ pub(super) fn read(text: &str) -> (Vec<DateRange>, bool) {
     while let Some(token) = reader.peek(0) {
         if let Some(date) = reader.range() {
             dates.push(date);
-        } else if reader.is_word(&["between"]) {
+        } else if reader.is_word(&["between", "before", "after", "prior", "earlier", "later"]) {
+            // Who was born before 1960 was not born in 1960.
             is_whole = false;
             reader.skip_claim();
         } else {
@@ -138,7 +139,7 @@ impl<'a> Reader<'a> {
     }
 
     fn circa(&mut self) -> bool {
-        let circa = self.take_word(&["approximately", "approx", "circa", "c"]);
+        let circa = self.take_word(&["approximately", "approx", "about", "around", "circa", "ca", "c"]);
         if circa {
             self.take_mark(&['.']);
         }
@@ -273,6 +274,8 @@ mod tests {
             ("Approximately (30-35 years old)", "…"),
             ("10/061962", "…"),
             ("Between 1960", "…"),
+            ("Before 1960", "…"),
+            ("a) After 3 May 1960 b) about 1962", "1962~ …"),
             ("", ""),
         ] {
             assert_eq!(dates(text), expected, "{text}");

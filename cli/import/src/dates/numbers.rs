@@ -26,6 +26,13 @@ pub(super) fn without_time(text: &str) -> &str {
     if is_midnight && day.bytes().any(|byte| byte.is_ascii_digit()) { day } else { text }
 }
 
+/// Whether digits are a spreadsheet's number of a day. Four digits can be a year: they count only beyond the years of every calendar, which
+/// is from June 1916 on. `9999` is typed to fill a field.
+pub(crate) fn is_serial(text: &str) -> bool {
+    const BEYOND_YEARS: u16 = 6_000;
+    text.len() == 5 || (text.len() == 4 && text.parse::<u16>().is_ok_and(|days| (BEYOND_YEARS..9_999).contains(&days)))
+}
+
 /// The day of a spreadsheet's number. Old Macintosh versions count from 1904.
 pub(crate) fn of_serial(days: i32, is_from_1904: bool) -> Option<PartialDate> {
     // Day 60 is 29 February 1900, which never was: it is there for Lotus 1-2-3.

@@ -4,7 +4,7 @@
 use comity_core::edtf::PartialDate;
 
 use super::day_order::DayOrder;
-use super::numbers::{of_serial, three_numbers, without_time};
+use super::numbers::{is_serial, of_serial, three_numbers, without_time};
 use super::parts::{date, digits, in_clear_order, is_of_this_calendar, plain};
 
 /// Somebody's day of birth, or its month where no more is said.
@@ -40,10 +40,11 @@ fn read(text: &str, order: DayOrder, is_of_list: bool) -> Option<PartialDate> {
         return date(year, Some(month), Some(day), false);
     }
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
-        // Four digits are a year.
         return match text.len() {
-            5 => of_serial(text.parse().ok()?, false),
             8 => without_hyphens(text),
+            // No list is as old as days of four digits.
+            4 if is_of_list => None,
+            _ if is_serial(text) => of_serial(text.parse().ok()?, false),
             _ => None,
         };
     }
@@ -89,6 +90,10 @@ mod tests {
             ("1961/02/07", DayOrder::MonthFirst, Some("1961-02-07")),
             ("19610207", DayOrder::DayFirst, Some("1961-02-07")),
             ("22660", DayOrder::DayFirst, Some("1962-01-14")),
+            ("8818", DayOrder::DayFirst, Some("1924-02-21")),
+            // A year of the Hebrew calendar, and a filler.
+            ("5721", DayOrder::DayFirst, None),
+            ("9999", DayOrder::DayFirst, None),
             ("19611307", DayOrder::DayFirst, None),
             ("2/7/1961 12:00:00 AM", DayOrder::MonthFirst, Some("1961-02-07")),
             ("1961-02-07T00:00:00+00:00", DayOrder::DayFirst, Some("1961-02-07")),

@@ -81,3 +81,17 @@ fn a_record_without_a_number_or_a_name_is_told() {
     let told = list(json!([{"IdRegistre": 5, "Nature": "Navire"}])).unwrap_err();
     assert!(told.contains("record 5: cannot be taken over: "), "{told}");
 }
+
+#[test]
+fn a_passport_that_its_comment_calls_false_is_marked() {
+    let passports = json!([
+        {"NumeroPasseport": "N001", "Commentaire": "faux passeport"},
+        {"NumeroPasseport": "N002", "Commentaire": "expiré"},
+    ]);
+    let details = [detail("PASSEPORT", passports)];
+    let record = json!({"IdRegistre": 1, "Nature": "Personne physique", "Nom": "ORLO", "RegistreDetail": details});
+    let subject = list(json!([record])).unwrap().0.remove(0).subject;
+    let schemes: Vec<_> = subject.identifiers.iter().map(|paper| paper.scheme.as_deref()).collect();
+    assert_eq!(schemes, [Some("false"), None]);
+    assert!(subject.notes.contains(&"PASSEPORT/Commentaire: faux passeport".to_owned()), "{:?}", subject.notes);
+}

@@ -130,3 +130,11 @@ fn wallets_and_securities_belong_to_somebody_or_are_counted() {
     assert_eq!((tally.records, tally.left_out), (1, 1));
     assert!(tally.left_out_first[0].to_string().starts_with("line 4, record w-2: `CryptoWallet`"));
 }
+
+#[test]
+fn a_passport_that_its_notes_call_false_is_marked() {
+    let passport = |number: &str, note: &str| json!({"id": number, "schema": "Passport", "properties": {"holder": ["p"], "number": [number], "notes": [note]}});
+    let (all, _) = list(&[person("p", "Ann Orlo", true), passport("N1", "Forged"), passport("N2", "Lost")]).unwrap();
+    let marked = all[0].subject.identifiers.iter().filter(|paper| paper.scheme.as_deref() == Some("false"));
+    assert_eq!(marked.map(|paper| paper.value.as_str()).collect::<Vec<_>>(), ["N1"]);
+}

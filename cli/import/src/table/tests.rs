@@ -146,6 +146,29 @@ fn a_bad_row_is_left_out_and_named() {
 }
 
 #[test]
+fn a_stray_quote_loses_its_own_row_and_no_other() {
+    let many: String = (0..60_000).map(|_| "3,Carla Longername,1963\n").collect();
+    for (bad, below, count) in [
+        ("2,\"B,1962\n", "3,C,1963\n4,D,1964\n", 2),
+        ("2,\"B,1962\r\n", "3,C,1963", 1),
+        ("2,\"B,1962\n", "3,\"C\",1963\n4,\"D\nE\",1964\n", 2),
+        ("\"2,B,1962\n", "3,C,\"1963\"\n4,D,1964\n", 2),
+        ("\"2\",\"B,\"1962\"\n", "3,C,1963\n", 1),
+        // It swallows more than a row may have.
+        ("2,\"B,1962\n", many.as_str(), 60_000),
+    ] {
+        let saved = format!("Id,Name,Born\n1,A,1961\n{bad}{below}");
+        let (rows, tally) = read(saved.as_bytes(), &Hints::default()).unwrap();
+        assert_eq!((rows.len(), tally.left_out), (1 + count, 1), "{bad}");
+        assert_eq!((rows[1].line, rows[1].child_text("Id"), rows[1].child_text("Born")), (4, Some("3"), Some("1963")));
+        assert!(tally.left_out_first[0].to_string().starts_with("line 3: a quote is not closed"), "{bad}");
+    }
+    // A cell of two lines is no stray quote, and a file that ends in one is cut short.
+    assert_eq!(cells(b"Name,Id\n\"A\nB\",1\n", "Name"), ["A\nB"]);
+    assert!(rows(b"Id,Name,Born\n1,A,1961\n2,\"B\nC").unwrap_err().to_string().contains("cut short"));
+}
+
+#[test]
 fn cells_are_children_named_as_their_columns() {
     let rows =
         rows(b"Last Updated,13/04/2018,\nId,Name,Place\r\n1,\"A, \"\"B\"\"\",\r\n,,\r\n2,\"C\nD\",E\r\n\x1A").unwrap();

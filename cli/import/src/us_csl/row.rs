@@ -1,6 +1,6 @@
 //! What the rows of a subject say.
 
-use comity_core::edtf::PartialDate;
+use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Address, Craft, NameKind, NameQuality, Programme, SourceRecord, SubjectKind};
 use jiff::civil::Date;
 
@@ -149,9 +149,11 @@ impl Entry {
 fn ended(row: &Element, today: Date) -> Option<PartialDate> {
     let stated = row.child("end_date")?;
     let end: PartialDate = stated.peek()?.parse().ok()?;
-    let day = Date::new(end.year(), end.month()?, end.day()?).ok().filter(|day| *day < today)?;
+    if DateRange::single(end).span().1 >= (today.year(), today.month(), today.day()) {
+        return None;
+    }
     stated.skip();
-    PartialDate::new(day.year(), Some(day.month()), Some(day.day()), false).ok()
+    Some(end)
 }
 
 /// The source writes `Mar 1945` as 1945-03-01, and a whole year as its first day: then a first of a month says no more than the month, and

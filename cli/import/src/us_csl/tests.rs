@@ -150,6 +150,8 @@ fn an_entry_whose_end_has_come_is_no_longer_in_force() {
     for (rows, expected) in [
         (vec![entry("2020-02-03")], Some("2020-02-03")),
         (vec![entry("02/13/2020")], Some("2020-02-13")),
+        (vec![entry("2020-02")], Some("2020-02")),
+        (vec![entry("2020")], Some("2020")),
         (vec![entry("2934-05-01")], None),
         (vec![entry("2020-02-03"), entry("")], None),
         (vec![entry("2020-02-03"), entry("2021-02-03")], Some("2021-02-03")),
@@ -194,6 +196,10 @@ fn a_list_that_was_saved_as_a_workbook_is_the_same_list() {
     let (as_published, _) = read_bytes("us-csl", rows.as_bytes()).unwrap();
     for book in [xlsx, ods_of(&cells), xls_of(&cells)] {
         assert_eq!(read_bytes("us-csl", &book).unwrap().0, as_published);
+        for other in ["au-xlsx", "uk-xml", "un-xml"] {
+            let told = crate::testing::import(other, &book).unwrap_err();
+            assert!(told.contains("(format `us-csl`)"), "{other}: {told}");
+        }
     }
 }
 

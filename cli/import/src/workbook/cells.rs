@@ -16,6 +16,11 @@ pub(super) trait Rows {
     /// The next row of the sheet that holds something; nothing at its end.
     fn next_row(&mut self) -> Result<Option<Row>, ImportError>;
 
+    /// Of a table, the lines that were passed over because a quote in them is not closed.
+    fn take_unclosed(&mut self) -> Vec<u64> {
+        Vec::new()
+    }
+
     /// Whether days are counted from 1904, as old Macintosh versions did.
     fn is_from_1904(&self) -> bool {
         false

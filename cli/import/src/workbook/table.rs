@@ -11,7 +11,8 @@ pub(super) struct Table(crate::rows::Rows);
 impl Table {
     /// Opens a table; its header is read next.
     pub(super) fn open(input: Input, layout: &Layout) -> Result<Self, ImportError> {
-        let mut rows = crate::rows::Rows::open(input, layout.separator, layout.code_page);
+        let mut rows =
+            crate::rows::Rows::open(input, layout.separator, layout.code_page).with_columns(layout.columns.len());
         for _ in 1..layout.rows_above {
             rows.advance()?;
         }
@@ -22,6 +23,10 @@ impl Table {
 impl Rows for Table {
     fn next_sheet(&mut self) -> Result<Option<String>, ImportError> {
         Ok(None)
+    }
+
+    fn take_unclosed(&mut self) -> Vec<u64> {
+        self.0.take_unclosed()
     }
 
     fn next_row(&mut self) -> Result<Option<Row>, ImportError> {
