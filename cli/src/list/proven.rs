@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use comity_core::canonical::Hex32;
+use comity_core::canonical::{self, Hex32};
 use comity_core::export::UnprovenExport;
 use comity_core::genesis::Genesis;
 use comity_publish::{UnprovenFolder, VerifiedFolder};
@@ -18,15 +18,8 @@ pub(crate) const FILE_MAX_BYTES: u64 = 1024 * 1024 * 1024;
 /// Converts a verification error into a failure that names the file.
 pub(crate) fn proven<T>(file: &Path, genesis: &Genesis, result: Result<T, UnprovenExport>) -> Result<T, Failure> {
     result.map_err(|unproven| {
-        if let UnprovenExport::OtherFederation { found, .. } = &unproven
-            && is_reformatted(genesis, *found)
-        {
-            let message = format!(
-                "{}: NOT PROVEN: the genesis was saved again: it says the same, but its exact bytes name the federation. Take the file as you received it, byte for byte",
-                file.display()
-            );
-            return Failure::new(Exit::VerificationFailed, message)
-                .next("copy the genesis anew from whoever gave it to you, without opening it in an editor");
+        if let Some(failure) = genesis_saved_again(file, genesis, &unproven) {
+            return failure;
         }
         Failure::new(Exit::VerificationFailed, format!("{}: NOT PROVEN: {unproven}", file.display())).next(
             "comity list export -O FILE from another member's node, then comity list verify FILE --genesis GENESIS",
@@ -34,15 +27,34 @@ pub(crate) fn proven<T>(file: &Path, genesis: &Genesis, result: Result<T, Unprov
     })
 }
 
+/// The failure for a list that is not proven only because an editor has rewritten the genesis.
+fn genesis_saved_again(list: &Path, genesis: &Genesis, unproven: &UnprovenExport) -> Option<Failure> {
+    let UnprovenExport::OtherFederation { found, .. } = unproven else { return None };
+    is_reformatted(genesis, *found).then(|| {
+        let message = format!(
+            "{}: NOT PROVEN: the genesis was saved again: it says the same, but its exact bytes name the federation. Take the file as you received it, byte for byte",
+            list.display()
+        );
+        Failure::new(Exit::VerificationFailed, message)
+            .next("copy the genesis anew from whoever gave it to you, without opening it in an editor")
+    })
+}
+
 /// Whether a genesis differs from the federation's only in formatting.
 fn is_reformatted(genesis: &Genesis, federation: Hex32) -> bool {
-    let written = written(genesis.document()).ok();
-    written.and_then(|bytes| Genesis::from_bytes(&bytes).ok()).is_some_and(|first| first.federation() == federation)
+    // `member genesis` indents it, and the demonstration writes one line.
+    let forms = [written(genesis.document()).ok(), Some(canonical::to_vec(genesis.document()))];
+    forms.iter().flatten().any(|bytes| Genesis::from_bytes(bytes).is_ok_and(|first| first.federation() == federation))
 }
 
 /// Proves a published folder, or says which of its files does not follow from the proof.
 pub(super) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, Failure> {
     comity_publish::verify(dir, genesis).map_err(|unproven| {
+        if let UnprovenFolder::Proof(proof) = &unproven
+            && let Some(failure) = genesis_saved_again(dir, genesis, proof)
+        {
+            return failure;
+        }
         let exit = match &unproven {
             UnprovenFolder::Io { source, .. } if source.kind() != std::io::ErrorKind::NotFound => Exit::Error,
             _ => Exit::VerificationFailed,

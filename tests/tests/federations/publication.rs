@@ -27,6 +27,9 @@ async fn the_list_is_published_decided_on_further_and_published_again() {
     assert_eq!((first["counts"]["entries"].as_u64(), first["deltas"][0]["added"].as_u64()), (Some(2), Some(2)));
     let said = field.read("DE", Operator, &verify).await;
     assert!(said.contains("PROVEN") && said.contains("9 files"), "{said}");
+    let saved = field.file("saved.json", &(fs::read_to_string(&genesis).unwrap() + "\r\n"));
+    let with_saved = ["list", "verify", &shown, "--genesis", &saved];
+    field.refused(Exit::VerificationFailed, "DE", Operator, &with_saved, &["the genesis was saved again"]).await;
 
     // More is decided: a measure, another entry, and that one was never the right woman.
     let act = ["--programme", "Chemical weapons", "--legal-act", "Act 1", "--from", "2026-11-01"];
