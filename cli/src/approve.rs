@@ -286,6 +286,11 @@ fn why_not_approvable(details: &Value) -> Option<String> {
     if let Some(state) = details.get("ballot_closed").and_then(Value::as_str) {
         return Some(format!("Its ballot is closed: {state}."));
     }
+    if let Some(choice) = details.get("voted_since").and_then(Value::as_str) {
+        return Some(format!(
+            "Another vote of this member came first: {choice}. An operator replaces it by voting with --correct."
+        ));
+    }
     // The author must make a new request for the newer text.
     let is_outdated = details.get("changed_since").is_some();
     let why = "What this is about was changed or taken back since it was asked for, and you see it as it is now: have it asked for anew.";

@@ -151,7 +151,9 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
         session.output.note(&format!("these are the {} likeliest; there may be more: --limit", options.limit));
     }
     session.output.note(match view.candidates.is_empty() {
-        true => "nothing is left to be decided",
+        true if options.all => "nothing is left to be decided",
+        true => "nothing that concerns the coalition is left to be decided; --all shows other pairs, too",
+        false if options.all => "next:  comity match review --all",
         false => "next:  comity match review",
     });
     Ok(())

@@ -60,6 +60,7 @@ impl Asked {
             _ if matches!(reason, "OTHER_FEDERATION" | "METHOD_UNKNOWN") => "comity context show".into(),
             // It may be no member at all.
             _ if reason == "MEMBER_STANDING" => "comity member list".into(),
+            _ if reason == "NO_SUCH_ENTRY" => "comity list list --all".into(),
             Exit::Error if reason.is_empty() => "comity context check".into(),
             _ => self.look.clone(),
         }

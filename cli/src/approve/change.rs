@@ -9,6 +9,9 @@ use comity_client::changes::{Difference, differences};
 /// The fields of the details that have their own section. The others are shown as JSON.
 const SHOWN: [&str; 3] = ["change", "reaches", "parties"];
 
+/// The fields of documents and measures that can hold dates.
+const DATES: [&str; 5] = ["birth_dates", "date", "from", "until", "ended"];
+
 /// Warns if the details have fewer documents than the `records` that are approved.
 pub(super) fn warn_if_incomplete(page: &mut Page, details: &Value, records: usize) {
     if let Some(shown) = details.get("records").and_then(Value::as_array).map(Vec::len).filter(|shown| *shown < records)
@@ -20,6 +23,8 @@ pub(super) fn warn_if_incomplete(page: &mut Page, details: &Value, records: usiz
 
 /// Shows the fields in [`SHOWN`], and returns the others. The old text of a decided approval may no longer exist.
 pub(super) fn show(page: &mut Page, details: &Value, is_pending: bool) -> Value {
+    let mut details = details.clone();
+    write_dates_in_words(&mut details, false);
     let mut rest = details.clone();
     if let Value::Object(fields) = &mut rest {
         SHOWN.iter().for_each(|name| drop(fields.remove(*name)));
@@ -60,6 +65,22 @@ pub(super) fn show(page: &mut Page, details: &Value, is_pending: bool) -> Value 
     rest
 }
 
+/// Replaces `1961~` and `1960/1962` by words, in the fields that hold dates.
+fn write_dates_in_words(value: &mut Value, is_date: bool) {
+    match value {
+        Value::String(text) if is_date => {
+            if let Ok(date) = text.parse::<DateRange>() {
+                *text = date.in_words();
+            }
+        }
+        Value::Array(items) => items.iter_mut().for_each(|item| write_dates_in_words(item, is_date)),
+        Value::Object(fields) => {
+            fields.iter_mut().for_each(|(name, field)| write_dates_in_words(field, DATES.contains(&name.as_str())));
+        }
+        _ => {}
+    }
+}
+
 fn field(page: &mut Page, difference: &Difference) {
     let Difference { path, before, after } = difference;
     if !path.is_empty() {
@@ -67,9 +88,7 @@ fn field(page: &mut Page, difference: &Difference) {
     }
     for (label, texts) in [("old", before), ("new", after)] {
         for text in texts {
-            if let Some(date) = text.parse::<DateRange>().ok().filter(|_| path.ends_with("birth_dates")) {
-                page.field(&format!("  {label}"), date.in_words());
-            } else if text.contains('\n') {
+            if text.contains('\n') {
                 page.line(&format!("    {label}:"));
                 page.prose(text);
             } else {
@@ -111,5 +130,9 @@ mod tests {
         );
         assert!(!text.contains("subject.names\n    old"), "{text}");
         assert_eq!(rest, json!({ "action": { "table": {} } }));
+
+        let incident = json!({ "records": [{ "date": "2017-04~", "title": "1960/1962" }] });
+        let rest = show(&mut Page::new(&Style { colour: false, is_terminal: false }), &incident, true);
+        assert_eq!(rest, json!({ "records": [{ "date": "about 2017-04", "title": "1960/1962" }] }));
     }
 }

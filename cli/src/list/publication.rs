@@ -45,11 +45,13 @@ pub(super) fn in_words(publication: &comity_core::list::Publication) -> String {
         PublishedEvent::Merged { entry, into } => format!("{entry} merged into {into}"),
         PublishedEvent::MeasureAttached { entry, measure } => {
             let imposes = measure.imposes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-            format!("{entry} measure {} attached: {}", measure.id, imposes.replace('_', " "))
+            let standing = measure.standing(None, publication.list_time);
+            let standing = if standing.is_in_force() { String::new() } else { format!("; {standing}") };
+            format!("{entry} measure {} attached: {}{standing}", measure.id, imposes.replace('_', " "))
         }
         PublishedEvent::MeasureEnded { entry, measure, ended } => {
             let verb = if ended.is_after(publication.list_time) { "ends" } else { "ended" };
-            format!("{entry} measure {measure} {verb} {ended}")
+            format!("{entry} measure {measure} {verb} {}", ended.in_words())
         }
         PublishedEvent::Reviewed { entry } => format!("{entry} reviewed and kept"),
         PublishedEvent::Admitted { member } if member.voting => format!("{} admitted as a member", member.member),

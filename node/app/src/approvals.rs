@@ -345,10 +345,8 @@ impl Approvals {
                 Err(error)
             }
             Err(error) => {
-                let is_late = matches!(waiting.action, Action::Command(CommandAction::Vote { .. }))
-                    && matches!(error, AppError::Refused(Refusal::BallotClosed { .. }));
-                let too_late = if is_late { "the vote came too late and does not count: " } else { "" };
-                self.store.approvals().finish(id, Err(format!("{too_late}{error}"))).await?;
+                let error = explain_lost_vote(&waiting.action, error);
+                self.store.approvals().finish(id, Err(error.to_string())).await?;
                 Err(error)
             }
         }
@@ -391,6 +389,25 @@ impl Approvals {
 fn read_action(approval: &Approval) -> Result<Action, InternalError> {
     comity_core::canonical::from_slice(&approval.payload)
         .map_err(|e| InternalError::Corrupt { what: "approval", problem: e.to_string() })
+}
+
+/// Says of a refused vote that it does not count, and why. Any other error stays as it is.
+fn explain_lost_vote(action: &Action, error: AppError) -> AppError {
+    let (Action::Command(CommandAction::Vote { .. }), AppError::Refused(refusal)) = (action, &error) else {
+        return error;
+    };
+    let problem = match refusal {
+        Refusal::BallotClosed { .. } => format!("the vote came too late and does not count: {refusal}"),
+        Refusal::AlreadyVoted { member, choice, .. } => format!(
+            "the vote does not count: another one of {member} came first, {choice}; an operator replaces that by voting with --correct"
+        ),
+        Refusal::NothingToReplace(_) => {
+            "the vote does not count: another correction came first; an operator replaces that by voting with --correct"
+                .into()
+        }
+        _ => return error,
+    };
+    AppError::Precondition { reason: refusal.reason(), problem }
 }
 
 /// Whether the failure is temporary: the network may recover, or a restart may load the missing key.

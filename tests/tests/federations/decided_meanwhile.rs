@@ -23,10 +23,16 @@ async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_appro
     field.ballot("CA", &ballot, |_| true).await;
     let late = field.ok("CA", Operator, &["ballot", "vote", &ballot, "yes"]).await;
     let late = late["id"].as_str().unwrap();
-    for voter in ["FR", "DE"] {
-        field.ballot(voter, &ballot, |_| true).await;
-        field.approved(voter, Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
-    }
+    // Two colleagues ask for different votes. The one that is approved second does not count.
+    let second = field.ok("FR", Operator, &["ballot", "vote", &ballot, "yes"]).await;
+    let second = second["id"].as_str().unwrap();
+    field.approved("FR", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
+    let page = flat(&field.read("FR", Approver, &["approve", "show", second]).await);
+    assert!(page.contains("Cannot be approved any more Another vote of this member came first: no."), "{page}");
+    let words = ["does not count: another one of FR came first, no", "ALREADY_VOTED"];
+    field.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", second], &words).await;
+    field.ballot("DE", &ballot, |_| true).await;
+    field.approved("DE", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
     field.ballot("CA", &ballot, |ballot| ballot["state"] == "rejected").await;
 
     // Its text is erased: that is no change of the entry.
@@ -51,7 +57,14 @@ async fn a_measure_is_not_ended_after_its_own_end() {
     let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let measure = ["measure", "attach", &entry, "--id", "M1", "--programme", "CW", "--legal-act", "Act 1"];
     let terms = ["--imposes", "asset_freeze", "--from", "2020", "--until", "2021"];
-    field.approved("FR", Operator, &[&measure[..], &terms[..]].concat()).await;
+    let attached = field.approved("FR", Operator, &[&measure[..], &terms[..]].concat()).await;
+    for said in ["summary", "outcome"] {
+        assert!(attached[said].as_str().unwrap().ends_with(": ended 2021"), "{attached}");
+    }
+    let history = flat(&field.read("FR", Operator, &["list", "history", &entry]).await);
+    assert!(history.contains("M1 attached: asset freeze; ended 2021"), "{history}");
+    let merge = ["list", "merge", &entry, "--into", &entry, "--statement", "One person."];
+    field.refused(Exit::Error, "FR", Operator, &merge, &["motion_json.merge.into"]).await;
     let end = ["measure", "end", &entry, "--id", "M1", "--ended"];
     let words = ["2025-01-01 is after 2021, when the measure ends by itself"];
     field.refused(Exit::Error, "FR", Operator, &[&end[..], &["2025-01-01"]].concat(), &words).await;
@@ -108,8 +121,9 @@ async fn what_does_not_exist_leads_to_what_does() {
         "--from",
         "2026",
     ];
-    let cases: [(Role, &[&str]); 4] = [
+    let cases: [(Role, &[&str]); 5] = [
         (Operator, &attach),
+        (Operator, &["list", "delist", "CW-2026-0099", "--ground", "mistaken_identity", "--statement", "A namesake."]),
         (Operator, &["match", "same", "un-sc:QDi.1", "un-sc:QDi.2", "--because", "one passport"]),
         (Operator, &["member", "suspend", "ZA", "--statement", "A breach."]),
         (Policy, &["policy", "people"]),

@@ -105,7 +105,9 @@ async fn what_comes_to_nothing_says_so() {
         field.vote(voter, &ballot).await;
     }
     field.ballot("CA", &ballot, |ballot| ballot["state"] == "adopted").await;
-    field.refused(Exit::Conflict, "CA", Approver, &["approve", "yes", id(&late)], &["closed: adopted"]).await;
+    field
+        .refused(Exit::Conflict, "CA", Approver, &["approve", "yes", id(&late)], &["too late", "closed: adopted"])
+        .await;
     let shown = field.ok("CA", Approver, &["approve", "show", id(&late)]).await;
     assert!(shown["outcome"].as_str().unwrap().starts_with("the vote came too late and does not count"), "{shown}");
 

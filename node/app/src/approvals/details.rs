@@ -64,6 +64,9 @@ struct Details<'a> {
     /// The final state of its ballot, if that has closed. The action can then no longer be approved.
     #[serde(skip_serializing_if = "Option::is_none")]
     ballot_closed: Option<String>,
+    /// The choice of another vote of this member that came first. This vote would then not count.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    voted_since: Option<&'static str>,
 }
 
 impl Details<'_> {
@@ -126,6 +129,7 @@ impl Approvals {
             parties: self.parties_of(action).await?,
             changed_since: Vec::new(),
             ballot_closed: None,
+            voted_since: self.voted_since(action),
         };
         let about = action.about();
         details.ballot_closed = about.ballot.and_then(|ballot| {
@@ -161,6 +165,14 @@ impl Approvals {
             details.statement = Statement::from_json(&text).ok().map(|s| s.statement);
         }
         Ok(details)
+    }
+
+    fn voted_since(&self, action: &Action) -> Option<&'static str> {
+        let Action::Command(CommandAction::Vote { ballot, replaces, command_id, .. }) = action else { return None };
+        self.agreed_list.consensus().read(|list| {
+            let standing = list.ballot(ballot)?.votes.get(&self.members.member())?;
+            (standing.command != *command_id && Some(standing.command) != *replaces).then(|| standing.choice.as_str())
+        })
     }
 
     /// The old and the new text, if the action replaces something.

@@ -8,6 +8,7 @@ use comity_core::{RecordId, VersionId, sha256};
 
 use crate::action::commands::CommandAction;
 use crate::ballots::Ballots;
+use crate::ballots::measures::unless_in_force;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::records::{ensure_not_taken_back, short};
@@ -99,7 +100,7 @@ impl Ballots {
             CommandAction::LiftHold { ballot, .. } => format!("lifted the hold on {}", state(ballot)),
             CommandAction::Object { ballot, .. } => format!("objected to {}", state(ballot)),
             CommandAction::AttachMeasure { entry, measure, .. } => {
-                format!("attached measure {} to {entry}", measure.id)
+                format!("attached measure {} to {entry}{}", measure.id, unless_in_force(measure))
             }
             CommandAction::EndMeasure { entry, measure, ended, .. } if ended.is_after(fresh::now()) => {
                 format!("measure {measure} on {entry} ends on {ended}, and not before")

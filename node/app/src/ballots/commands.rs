@@ -132,7 +132,11 @@ impl Ballots {
         let submission = Submission { envelope, public_text: prepared.text.clone() };
         match check_submission(self.members.genesis.federation(), &submission) {
             Ok(_) => Ok(()),
-            Err(Refusal::Field { field, problem }) => Err(Violations::one(field, problem).into()),
+            Err(Refusal::Field { field, problem }) => {
+                // The request has its motion in the field `motion_json`.
+                let in_motion = field.strip_prefix("motion.").map(|inner| format!("motion_json.{inner}"));
+                Err(Violations::one(in_motion.unwrap_or(field), problem).into())
+            }
             Err(refusal) => Err(refusal.into()),
         }
     }

@@ -45,7 +45,8 @@ impl Ballots {
         if listed.measures.iter().any(used) {
             return Err(Refusal::MeasureIdUsed { member: self.members.member(), id: measure.id }.into());
         }
-        let summary = format!("attach measure {} ({}) to {entry}", measure.id, measure.legal_act);
+        let summary =
+            format!("attach measure {} ({}) to {entry}{}", measure.id, measure.legal_act, unless_in_force(&measure));
         let action =
             CommandAction::AttachMeasure { entry, measure: Box::new(measure), command_id: fresh::command_id()? };
         Ok(Asked::new(author, action, summary, None))
@@ -95,6 +96,12 @@ impl Ballots {
         let action = CommandAction::Review { entry, command_id: fresh::command_id()? };
         Ok(Asked::new(author, action, summary, None))
     }
+}
+
+/// The end of a sentence about a new measure that is not in force today; empty for one that is.
+pub(super) fn unless_in_force(measure: &Measure) -> String {
+    let standing = measure.standing(None, fresh::now());
+    if standing.is_in_force() { String::new() } else { format!(": {standing}") }
 }
 
 /// Finds a member's measure that has not been ended. The id's letter case is ignored if only one measure matches.

@@ -135,7 +135,8 @@ impl Records {
         };
         self.store.records().share(new).await?;
         let ids: Vec<RecordId> = records.iter().map(|shared| shared.record).collect();
-        let blind = without_access(&self.policies.reached(parties, &ids, Share { until, granted: false }).await?);
+        let reached = self.policies.reached(parties, &ids, Share { until, granted: false }).await?;
+        let blind = without_access(&reached);
         let seeing: Vec<MemberId> = parties.iter().copied().filter(|party| !blind.contains(party)).collect();
         let what = match records {
             [shared] => format!("{} is", shared.record),
@@ -149,7 +150,8 @@ impl Records {
             [] => "shown to nobody yet".to_owned(),
             seeing => format!("shared with {}, as far as the policy for each allows", joined(seeing)),
         };
-        Ok(format!("{what} {with}{}", nothing_seen(&blind)))
+        let partly: String = seeing.iter().map(|party| not_seen_by(*party, &reached)).collect();
+        Ok(format!("{what} {with}{partly}{}", nothing_seen(&blind)))
     }
 
     /// Own records as this member's people are shown them: with their ballots, and with the partners that see nothing of them.
@@ -191,6 +193,19 @@ fn without_access(reached: &[Reached]) -> Vec<MemberId> {
     without_access
 }
 
+/// Names the records of which a partner sees nothing, although it sees others of the same share.
+fn not_seen_by(party: MemberId, reached: &[Reached]) -> String {
+    const NAMED_MAX: usize = 5;
+    let hidden: Vec<String> =
+        reached.iter().filter(|it| it.party == party && it.sees.is_none()).map(|it| it.record.to_string()).collect();
+    let named = hidden.iter().take(NAMED_MAX).map(String::as_str).collect::<Vec<_>>().join(", ");
+    match hidden.len() {
+        0 => String::new(),
+        1..=NAMED_MAX => format!("; {party} sees nothing of {named}"),
+        all => format!("; {party} sees nothing of {named} and {} more", all - NAMED_MAX),
+    }
+}
+
 fn nothing_seen(blind: &[MemberId]) -> String {
     match blind {
         [] => String::new(),
@@ -201,4 +216,26 @@ fn nothing_seen(blind: &[MemberId]) -> String {
 
 fn joined(parties: &[MemberId]) -> String {
     parties.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::RecordKind;
+
+    use super::*;
+
+    #[test]
+    fn the_records_of_a_share_that_a_partner_does_not_see_are_named() {
+        let party: MemberId = "DE".parse().unwrap();
+        let reached = |n: u8| Reached {
+            party,
+            record: RecordId::new("FR".parse().unwrap(), RecordKind::Proposal, [n; 10]),
+            sees: (n == 0).then_some("read"),
+            missing: Vec::new(),
+        };
+        let said = |records: u8| not_seen_by(party, &(0..records).map(reached).collect::<Vec<_>>());
+        assert_eq!(said(1), "");
+        assert_eq!(said(2), format!("; DE sees nothing of {}", reached(1).record));
+        assert!(said(8).ends_with(" and 2 more"), "{}", said(8));
+    }
 }

@@ -68,13 +68,11 @@ impl Survey<'_> {
             let records = records(group, Profile::is_on_its_list);
             let id = GapId::of_subject(records.first()?);
             let members = self.members_of(&records);
-            let sanctioned_by: Vec<&str> = members.iter().map(MemberId::as_str).collect();
-            let by = if sanctioned_by.is_empty() { String::new() } else { format!(" by {}", sanctioned_by.join(", ")) };
             Some(Gap {
                 kind: GapKind::MissingEntry,
                 entry: None,
                 subject: group.name().to_owned(),
-                what: format!("sanctioned{by}, and not on the agreed list"),
+                what: format!("{}, and not on the agreed list", self.sanctioned(group)),
                 records,
                 members,
                 known_as: self::records(group, |_| true).iter().map(GapId::of_subject).collect(),
@@ -82,6 +80,22 @@ impl Survey<'_> {
             })
         });
         missing.collect()
+    }
+
+    /// Who sanctions a subject now, and who only from a later day.
+    fn sanctioned(&self, group: &Group) -> String {
+        let begins = |p: &Profile| p.listed_on().filter(|day| p.is_on_its_list() && day.is_after(self.now));
+        let by = |records: &[SourceRecord]| {
+            let members: Vec<String> = self.members_of(records).iter().map(ToString::to_string).collect();
+            if members.is_empty() { String::new() } else { format!(" by {}", members.join(", ")) }
+        };
+        let now = records(group, |p| p.is_on_its_list() && begins(p).is_none());
+        let now = (!now.is_empty()).then(|| format!("sanctioned{}", by(&now)));
+        let later = group.profiles().iter().filter_map(|p| {
+            let from = begins(p)?.in_words();
+            Some(format!("to be sanctioned{} from {from}", by(std::slice::from_ref(p.record()))))
+        });
+        now.into_iter().chain(later).collect::<Vec<_>>().join(", ")
     }
 
     fn missing_measure(&self, entry: &Entry, group: &Group, contributor: &Contributor) -> Option<Gap> {

@@ -166,6 +166,13 @@ fn a_subject_without_an_entry_is_missing_with_every_list_that_has_it() {
     );
     let silent: Vec<&str> = report.gaps[1..].iter().map(|gap| gap.subject.as_str()).collect();
     assert_eq!(silent, ["AU", "FR", "GB", "JP", "US"]);
+    let mut later = bassam();
+    later[0].listed_on = "2026-12-01".parse().ok();
+    later[1].listed_on = "2027-03-01".parse().ok();
+    assert_eq!(
+        World::new(later).report(&BTreeSet::new()).gaps[0].what,
+        "sanctioned by AU, US, to be sanctioned by EU from 2027-03-01, and not on the agreed list"
+    );
     // The subject was removed from every list, so no sanctions are missing.
     let mut gone = bassam();
     gone.iter_mut().for_each(|listed| listed.delisted_on = "2025-01-01".parse().ok());

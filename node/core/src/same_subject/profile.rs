@@ -23,6 +23,7 @@ pub struct Profile {
     links: Vec<SourceRecord>,
     programmes: Vec<Programme>,
     legal_basis: Vec<String>,
+    listed_on: Option<PartialDate>,
     delisted_on: Option<PartialDate>,
 }
 
@@ -31,7 +32,8 @@ impl Profile {
     /// the day of that snapshot. Otherwise nobody can know that it was removed.
     pub fn of(designation: &Designation) -> Self {
         let profile = Self::new(designation.record.clone(), &designation.subject);
-        Self { legal_basis: designation.legal_basis.clone(), delisted_on: designation.delisted_on, ..profile }
+        let Designation { listed_on, delisted_on, .. } = *designation;
+        Self { legal_basis: designation.legal_basis.clone(), listed_on, delisted_on, ..profile }
     }
 
     /// The profile of an entry that is on the agreed list now.
@@ -61,6 +63,7 @@ impl Profile {
             links: subject.links.iter().filter_map(|link| link.record.clone()).collect(),
             programmes: subject.programmes.clone(),
             legal_basis: Vec::new(),
+            listed_on: None,
             delisted_on: None,
             record,
         }
@@ -93,6 +96,11 @@ impl Profile {
     /// The records of subjects that it has links to.
     pub fn links(&self) -> &[SourceRecord] {
         &self.links
+    }
+
+    /// From when the authority lists it, which can be a day to come. `None` if the list does not say.
+    pub fn listed_on(&self) -> Option<PartialDate> {
+        self.listed_on
     }
 
     /// When the authority removed it from its list. `None` if it is on the list.
