@@ -148,13 +148,14 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
 /// The entries with a name, or the entry with a number.
 async fn found(visit: &Visit, all: bool) -> Result<(Vec<Entry>, String), Problem> {
     let name = visit.asked(Search::NAME).to_owned();
-    if let Ok(id) = name.to_ascii_uppercase().parse::<EntryId>() {
+    if let Some(id) = entry_number(&name) {
         let answer = visit.node().list().get_entry(v1::GetEntryRequest { id: id.to_string() }).await;
-        return match answer.map_err(Problem::from) {
-            Ok(entry) => Ok((vec![Entry::from(entry.into_inner())], String::new())),
-            Err(problem) if problem.reason() == "NOT_FOUND" => Ok((Vec::new(), String::new())),
-            Err(problem) => Err(problem),
-        };
+        match answer.map_err(Problem::from) {
+            Ok(entry) => return Ok((vec![Entry::from(entry.into_inner())], String::new())),
+            // The number of a document can have the same form.
+            Err(problem) if problem.reason() == "NOT_FOUND" => {}
+            Err(problem) => return Err(problem),
+        }
     }
     let (entries, token) = full_page(PAGE, visit.asked(NextPage::TOKEN), |page_size, page_token| {
         let (mut client, name) = (visit.node().list(), name.clone());
@@ -168,8 +169,28 @@ async fn found(visit: &Visit, all: bool) -> Result<(Vec<Entry>, String), Problem
     Ok((entries.into_iter().map(Entry::from).collect(), token))
 }
 
+/// The number of an entry, with any punctuation, and with or without its leading zeros.
+fn entry_number(text: &str) -> Option<EntryId> {
+    let parts: Vec<&str> = text.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty()).collect();
+    let [list, year, number] = parts.as_slice() else { return None };
+    format!("{}-{year}-{number:0>4}", list.to_ascii_uppercase()).parse().ok()
+}
+
 /// The entry in the address.
 async fn entry_of(visit: &Visit) -> Result<Entry, Problem> {
     let request = v1::GetEntryRequest { id: visit.id("id").to_owned() };
     Ok(Entry::from(visit.node().list().get_entry(request).await?.into_inner()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_number_of_an_entry_is_read_as_people_type_it() {
+        for typed in ["CW-2026-0002", "cw 2026 2", "CW\u{2013}2026\u{2013}0002"] {
+            assert_eq!(entry_number(typed).unwrap().to_string(), "CW-2026-0002", "{typed}");
+        }
+        assert_eq!(["CW 2026 2 1", "CW 2026", "Abu Ali Hassan"].map(entry_number), [None, None, None]);
+    }
 }

@@ -1,14 +1,14 @@
 //! The names of a subject, prepared for fast searches.
 
 use super::name::ComparedName;
-use super::name_search::NameSearch;
+use super::name_search::{NameSearch, as_number};
 use crate::subject::{Subject, SubjectKind};
 
 /// What a search needs of a subject, in some 200 bytes.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct IndexedNames {
     is_person: bool,
-    /// Names and numbers in lower case, one per line.
+    /// Names and numbers in lower case, one per line. Numbers also stand without their spaces and punctuation.
     written: Box<str>,
     /// The words of all names, each with its skeleton: `amr/amr hussein/hsn`.
     words: Box<str>,
@@ -19,7 +19,8 @@ impl IndexedNames {
         let is_person = subject.kind == SubjectKind::Person;
         let names = subject.names.iter().map(|name| name.full.as_str());
         let numbers = subject.identifiers.iter().map(|number| number.value.as_str());
-        let written: Vec<String> = names.clone().chain(numbers).map(str::to_lowercase).collect();
+        let mut written: Vec<String> = names.clone().chain(numbers.clone()).map(str::to_lowercase).collect();
+        written.extend(numbers.filter(|number| !number.chars().all(char::is_alphanumeric)).map(as_number));
         let compared: Vec<ComparedName> = names.flat_map(|name| ComparedName::all_of(name, is_person)).collect();
         let words = compared.iter().flat_map(|name| &name.words);
         let mut words: Vec<String> = words.map(|word| format!("{}/{}", word.letters, word.skeleton)).collect();
@@ -35,6 +36,7 @@ impl NameSearch {
         let known = || indexed.words.split(' ').filter_map(|word| word.split_once('/'));
         let is_there = |word: &_| known().any(|(letters, skeleton)| Self::may_match(word, letters, skeleton));
         indexed.written.contains(self.text())
+            || self.number().is_some_and(|number| indexed.written.contains(number))
             || self.names(indexed.is_person).iter().any(|name| name.words.iter().all(is_there))
     }
 }
@@ -84,6 +86,17 @@ mod tests {
             let search = NameSearch::new(&text).unwrap();
             prop_assert!(!search.is_of(&subject) || search.may_be_of(&IndexedNames::of(&subject)));
         }
+    }
+
+    #[test]
+    fn a_number_is_found_with_any_spaces_and_punctuation() {
+        let subject = subject(true, &["Ivan Petrov".to_owned()]);
+        let is_found = |text: &str| {
+            let search = NameSearch::new(text).unwrap();
+            search.may_be_of(&IndexedNames::of(&subject)) && search.is_of(&subject)
+        };
+        assert_eq!(["n12", "N-1.2", "N 12"].map(is_found), [true; 3]);
+        assert_eq!(["n123", "12", "-"].map(is_found), [false; 3]);
     }
 
     #[test]

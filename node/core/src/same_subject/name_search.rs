@@ -22,6 +22,8 @@ const SPELLINGS: [&[(&str, &str)]; 4] = [
 #[derive(Debug, Clone)]
 pub struct NameSearch {
     text: String,
+    /// The text as a number of a document is compared.
+    number: String,
     /// Its words, read as a person's name and as any other name, as typed and in each of [`SPELLINGS`].
     words: [Vec<ComparedName>; 2],
 }
@@ -34,14 +36,23 @@ impl NameSearch {
             SPELLINGS.iter().map(|spelling| in_english(&text, spelling)).chain([text.clone()]).collect();
         let words = [true, false]
             .map(|is_person| texts.iter().flat_map(|text| ComparedName::all_of(text, is_person)).collect());
-        (!text.is_empty()).then_some(Self { text, words })
+        (!text.is_empty()).then_some(Self { number: as_number(&text), text, words })
     }
 
     /// Whether a name or a number of the subject matches.
     pub fn is_of(&self, subject: &Subject) -> bool {
         let is_person = subject.kind == SubjectKind::Person;
         subject.names.iter().any(|name| self.is_in(&name.full, is_person))
-            || subject.identifiers.iter().any(|number| number.value.to_lowercase() == self.text)
+            || subject.identifiers.iter().any(|number| self.is_number(&number.value))
+    }
+
+    fn is_number(&self, value: &str) -> bool {
+        value.to_lowercase() == self.text || self.number().is_some_and(|number| as_number(value) == number)
+    }
+
+    /// `None` if the text has neither letters nor digits.
+    pub(super) fn number(&self) -> Option<&str> {
+        Some(self.number.as_str()).filter(|number| !number.is_empty())
     }
 
     /// Whether a name contains the text, or a similar word for each of its words.
@@ -67,6 +78,11 @@ impl NameSearch {
     pub(super) fn may_match(word: &Word, letters: &str, skeleton: &str) -> bool {
         word.likeness_at_most(letters, skeleton) >= LEAST_LIKENESS
     }
+}
+
+/// Only letters and digits, in lower case, so that `N 002/345-a` and `N002345A` are equal.
+pub(super) fn as_number(text: &str) -> String {
+    text.to_lowercase().chars().filter(|c| c.is_alphanumeric()).collect()
 }
 
 fn in_english(text: &str, spelling: &[(&str, &str)]) -> String {
