@@ -3,19 +3,28 @@
 use std::collections::HashSet;
 use std::ops::Range;
 
+/// A word in the form in which it is compared, and its place in the text, in bytes.
+pub(crate) type Word = (String, Range<usize>);
+/// One way to divide a text into words.
+pub(crate) type Division = fn(&str) -> Vec<Word>;
+
 /// Sequences with a certain number of words, in the form in which they are compared.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct WordRuns {
     length: usize,
-    /// Converts a word for comparing. Words that become empty are ignored.
-    key: Option<fn(&str) -> String>,
+    /// A sequence counts if any of these finds it.
+    divisions: &'static [Division],
     runs: HashSet<String>,
 }
 
 impl WordRuns {
     /// All sequences in some texts.
-    pub(crate) fn of<'a>(length: usize, key: fn(&str) -> String, texts: impl IntoIterator<Item = &'a str>) -> Self {
-        let empty = Self { length, key: Some(key), runs: HashSet::new() };
+    pub(crate) fn of<'a>(
+        length: usize,
+        divisions: &'static [Division],
+        texts: impl IntoIterator<Item = &'a str>,
+    ) -> Self {
+        let empty = Self { length, divisions, runs: HashSet::new() };
         let runs = texts.into_iter().flat_map(|text| empty.runs_in(text)).map(|(run, _)| run).collect();
         Self { runs, ..empty }
     }
@@ -35,7 +44,7 @@ impl WordRuns {
         for (_, place) in self.runs_in(text).into_iter().filter(|(run, _)| self.runs.contains(run)) {
             match places.last_mut() {
                 Some(last) if text.get(last.end..place.start).is_none_or(|between| between.trim().is_empty()) => {
-                    last.end = place.end;
+                    last.end = last.end.max(place.end);
                 }
                 _ => places.push(place),
             }
@@ -43,27 +52,29 @@ impl WordRuns {
         places
     }
 
-    /// Each sequence of a text with its place.
+    /// Each sequence of a text with its place, in the order in which they begin.
     fn runs_in(&self, text: &str) -> Vec<(String, Range<usize>)> {
-        let key = |word: &Range<usize>| self.key.and_then(|key| Some(key(text.get(word.clone())?))).unwrap_or_default();
-        let words = words(text).into_iter().map(|word| (key(&word), word)).filter(|(key, _)| !key.is_empty());
-        let words: Vec<(String, Range<usize>)> = words.collect();
-        let run = |run: &[(String, Range<usize>)]| {
+        let run = |run: &[Word]| {
             let joined = run.iter().map(|(key, _)| key.as_str()).collect::<Vec<_>>().join(" ");
             Some((joined, run.first()?.1.start..run.last()?.1.end))
         };
-        words.windows(self.length.max(1)).filter_map(run).collect()
+        let mut runs = Vec::new();
+        for divide in self.divisions {
+            runs.extend(divide(text).windows(self.length.max(1)).filter_map(run));
+        }
+        runs.sort_by_key(|(_, place)| place.start);
+        runs
     }
 }
 
-/// The place of each word in a text.
-fn words(text: &str) -> Vec<Range<usize>> {
+/// What stands between the spaces of a text, unchanged.
+pub(crate) fn between_spaces(text: &str) -> Vec<Word> {
     let (mut words, mut begin) = (Vec::new(), None);
     for (at, c) in text.char_indices().chain([(text.len(), ' ')]) {
         match begin {
             None if !c.is_whitespace() => begin = Some(at),
             Some(from) if c.is_whitespace() => {
-                words.push(from..at);
+                words.extend(text.get(from..at).map(|word| (word.to_owned(), from..at)));
                 begin = None;
             }
             _ => {}
@@ -78,7 +89,7 @@ mod tests {
 
     #[test]
     fn what_touches_is_one_place() {
-        let known = WordRuns::of(3, str::to_lowercase, ["one two three four", "six seven eight"]);
+        let known = WordRuns::of(3, &[between_spaces], ["One two three four", "six seven eight"]);
         let text = "And One  two\nthree four five six seven eight.";
         let found: Vec<&str> = known.places_in(text).into_iter().map(|place| &text[place]).collect();
         assert_eq!(found, ["One  two\nthree four"]);

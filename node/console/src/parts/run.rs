@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use crate::word_runs::WordRuns;
+use crate::word_runs::{WordRuns, between_spaces};
 
 /// Sequences of at least this many equal words count as unchanged.
 const SAME_WORDS: usize = 3;
@@ -33,7 +33,7 @@ impl Run {
     /// Compares two texts and marks the words that differ.
     pub(crate) fn compare(before: &str, after: &str) -> [Vec<Self>; 2] {
         let differing = |text: &str, other: &str| {
-            let same = WordRuns::of(SAME_WORDS, str::to_owned, [other]).places_in(text);
+            let same = WordRuns::of(SAME_WORDS, &[between_spaces], [other]).places_in(text);
             let ends = same.iter().map(|place| place.end);
             let begins = same.iter().map(|place| place.start).chain([text.len()]);
             let between = std::iter::once(0).chain(ends).zip(begins);
