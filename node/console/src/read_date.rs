@@ -3,7 +3,7 @@
 use comity_core::edtf::{DateRange, PartialDate};
 use jiff::civil::Date;
 
-use crate::language::Language;
+use crate::language::{Language, plain};
 use crate::texts::texts;
 
 texts! { struct Words {
@@ -12,20 +12,22 @@ texts! { struct Words {
     ambiguous: "This can be two dates. Write the month as a word, such as 7 February 1962.", "Cela peut désigner deux dates. Écrivez le mois en lettres, par exemple 7 février 1962.";
 } }
 
-/// The first letters of the names of the months.
-const MONTHS: [&[&str]; 12] = [
-    &["jan"],
-    &["feb", "fev", "fév"],
-    &["mar"],
-    &["apr", "avr"],
-    &["may", "mai"],
-    &["jun", "juin"],
-    &["jul", "juil"],
-    &["aug", "aou", "aoû"],
-    &["sep"],
-    &["oct"],
-    &["nov"],
-    &["dec", "déc"],
+/// The shortest abbreviation of a month.
+const MONTH_MIN_LETTERS: usize = 3;
+/// What stands before an approximate date. Longer words come first.
+const ABOUT: [&str; 12] =
+    ["about", "around", "approximately", "approx", "circa", "ca", "c", "vers", "environ", "env", "autour de", "~"];
+/// What stands before the first date of a range, and between its dates.
+const RANGES: [(&str, &str); 9] = [
+    ("between ", " and "),
+    ("entre ", " et "),
+    ("from ", " to "),
+    ("de ", " à "),
+    ("du ", " au "),
+    ("", "–"),
+    ("", " - "),
+    ("", " to "),
+    ("", " à "),
 ];
 
 /// Why a text is not a date.
@@ -48,7 +50,10 @@ impl Language {
 
     /// Reads one whole day.
     pub(crate) fn read_day(self, text: &str) -> Result<Date, &'static str> {
-        let date = self.read_date(text)?;
+        let date = one(&text.to_lowercase()).map_err(|why| match why {
+            NoDate::Unknown => Words::of(self).no_day,
+            NoDate::Ambiguous => self.why_no_date(why),
+        })?;
         let day = date.month().zip(date.day()).filter(|_| !date.is_approximate());
         day.and_then(|(month, day)| Date::new(date.year(), month, day).ok()).ok_or(Words::of(self).no_day)
     }
@@ -67,12 +72,15 @@ fn range(text: &str) -> Result<DateRange, NoDate> {
         return Ok(range);
     }
     let text = text.trim();
-    for (begin, and) in [("between ", " and "), ("entre ", " et "), ("", " – "), ("", " - "), ("", " to "), ("", " à ")]
-    {
+    for (begin, and) in RANGES {
         let parts = text.strip_prefix(begin).and_then(|rest| rest.split_once(and));
         if let Some((from, to)) = parts {
             return DateRange::between(one(from)?, one(to)?).map_err(|_| NoDate::Unknown);
         }
+    }
+    let is_year = |text: &str| text.len() == 4 && text.bytes().all(|byte| byte.is_ascii_digit());
+    if let Some((from, to)) = text.split_once('-').filter(|(from, to)| is_year(from) && is_year(to)) {
+        return DateRange::between(one(from)?, one(to)?).map_err(|_| NoDate::Unknown);
     }
     one(text).map(DateRange::single)
 }
@@ -82,14 +90,14 @@ fn one(text: &str) -> Result<PartialDate, NoDate> {
     if let Ok(date) = text.parse() {
         return Ok(date);
     }
-    for about in ["about ", "around ", "circa ", "ca. ", "c. ", "vers ", "environ "] {
-        if let Some(rest) = text.strip_prefix(about) {
-            let date = one(rest)?;
-            return PartialDate::new(date.year(), date.month(), date.day(), true).map_err(|_| NoDate::Unknown);
-        }
-    }
+    let after_about = |about: &&str| text.strip_prefix(*about).filter(|rest| !rest.starts_with(char::is_alphabetic));
+    let about = ABOUT.iter().find_map(after_about);
+    let text = about.unwrap_or(text);
     let (mut numbers, mut month) = (Vec::new(), None);
-    for part in text.split([' ', '.', ',', '/', '-', '\u{a0}']).filter(|part| !part.is_empty() && *part != "of") {
+    for part in text
+        .split([' ', '.', ',', '/', '-', '\u{a0}'])
+        .filter(|part| !["", "of", "the", "on", "in", "le", "en"].contains(part))
+    {
         match (number(part), named_month(part)) {
             (Some(number), _) => numbers.push(number),
             (None, Some(named)) if month.is_none() => month = Some(named),
@@ -100,6 +108,7 @@ fn one(text: &str) -> Result<PartialDate, NoDate> {
         (Some(month), &[year]) => (year, Some(month), None),
         (Some(month), &[day, year]) => (year, Some(month), Some(day)),
         (None, &[year]) => (year, None, None),
+        (None, &[year, month]) if year > 31 => (year, Some(month), None),
         (None, &[month, year]) => (year, Some(month), None),
         (None, &[year, month, day]) if year > 31 => (year, Some(month), Some(day)),
         (None, &[day, month, _]) if day <= 12 && month <= 12 && day != month => return Err(NoDate::Ambiguous),
@@ -108,7 +117,7 @@ fn one(text: &str) -> Result<PartialDate, NoDate> {
         _ => return Err(NoDate::Unknown),
     };
     let small = |number: Option<i16>| number.map(i8::try_from).transpose().map_err(|_| NoDate::Unknown);
-    PartialDate::new(year, small(month)?, small(day)?, false).map_err(|_| NoDate::Unknown)
+    PartialDate::new(year, small(month)?, small(day)?, about.is_some()).map_err(|_| NoDate::Unknown)
 }
 
 /// `3`, `3rd`, `1er`.
@@ -117,9 +126,12 @@ fn number(text: &str) -> Option<i16> {
     ends.iter().find_map(|end| text.strip_suffix(*end)).unwrap_or(text).parse().ok().filter(|number| *number > 0)
 }
 
+/// The month with this name, or the only one whose name begins so.
 fn named_month(text: &str) -> Option<i16> {
-    let at = MONTHS.iter().position(|begins| begins.iter().any(|begin| text.starts_with(*begin)))?;
-    i16::try_from(at + 1).ok()
+    let text = Some(plain(text)).filter(|text| text.len() >= MONTH_MIN_LETTERS)?;
+    let begins_so = |month: &i8| Language::ALL.iter().any(|language| plain(language.month(*month)).starts_with(&text));
+    let mut months = (1..=12).filter(begins_so);
+    months.next().filter(|_| months.next().is_none()).map(i16::from)
 }
 
 #[cfg(test)]
@@ -142,11 +154,25 @@ mod tests {
             ("entre vers 1960 et 1962", "1960~/1962"),
             ("1960 – 1962", "1960/1962"),
             ("1962-01", "1962-01"),
+            ("1960-1962", "1960/1962"),
+            ("1960–1962", "1960/1962"),
+            ("from 1960 to 1962", "1960/1962"),
+            ("de 1960 à 1962", "1960/1962"),
+            ("du 3 févr. 1961 au 5 Sept 1961", "1961-02-03/1961-09-05"),
+            ("le 3 mars 1961", "1961-03-03"),
+            ("c.1961", "1961~"),
+            ("~1961", "1961~"),
+            ("approx. 1961-02", "1961-02~"),
+            ("env. 1961", "1961~"),
         ] {
             assert_eq!(range(&text.to_lowercase()).map(|date| date.to_string()), Ok(date.to_owned()), "{text}");
         }
         assert_eq!(Language::English.read_day("7 Feb 2027"), Ok(jiff::civil::date(2027, 2, 7)));
         assert!(["February 2027", "about 7 February 2027"].iter().all(|text| Language::French.read_day(text).is_err()));
+        // Words that only begin like a month.
+        for text in ["maybe 1961", "decade 1960", "mardi 1961", "jui 1961"] {
+            assert_eq!(range(text), Err(NoDate::Unknown), "{text}");
+        }
         assert_eq!(range("03/02/2026"), Err(NoDate::Ambiguous));
         for text in ["", "yesterday", "31 February 2026", "62", "3 3 3 3", "february", "between 1962 and 1960"] {
             assert_eq!(range(text), Err(NoDate::Unknown), "{text}");
