@@ -5,7 +5,7 @@ use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
 use comity_core::delisting::{DelistingRefusal, DelistingRequest};
 use comity_core::document::Stance;
-use comity_core::list::{Command, Motion};
+use comity_core::list::{Command, Measure, Motion};
 use comity_core::{RecordId, Role};
 use comity_proto::v1;
 
@@ -19,6 +19,7 @@ texts! { struct Words {
     share_many: "Show {} records to {}", "Montrer {} dossiers à : {}";
     question: "a question about {}", "une question sur {}";
     opinion: "an opinion or an answer on {}", "un avis ou une réponse sur {}";
+    onward: "a request to pass {} on to {}", "une demande de transmettre {} à cet État : {}";
     grant: "Let {} have “{}”", "Communiquer à {} : « {} »";
     refuse_grant: "Refuse to let {} have “{}”", "Refuser de communiquer à {} : « {} »";
     table: "Lay the text on {} before all states, to put it on the agreed list", "Soumettre à tous les États le texte sur {}, pour l’inscrire sur la liste commune";
@@ -35,6 +36,9 @@ texts! { struct Words {
     notice: "Take notice: {}", "Prendre acte : {}";
     attach_measure: "Impose a measure of your state on {}: {}", "Imposer une mesure de votre État à {} : {}";
     end_measure: "End a measure of your state against {}", "Lever une mesure de votre État visant {}";
+    signed_end: "End the measure {} of your state against {}, as of {}", "Lever la mesure {} de votre État visant {}, avec effet au {}";
+    from: "from {}", "à partir du {}";
+    until: "until {}", "jusqu’au {}";
     review: "Record that the entry on {} was reviewed and stays", "Consigner que l’inscription de {} a été réexaminée et est maintenue";
     keys: "Change the keys of your state’s node, or who may sign for your ministry", "Modifier les clés du nœud de votre État, ou qui peut signer pour votre ministère";
     recall: "Ask everybody who has “{}” to give it up", "Prier tous ceux qui ont « {} » d’y renoncer";
@@ -97,11 +101,34 @@ impl Language {
             }
             Command::LiftHold(_) => (act("lift_hold"), None),
             Command::Object(object) => (act("object"), Some(&object.reason)),
-            // Measures and keys are shown with all details, which do not fit into a sentence.
+            Command::AttachMeasure(attach) => {
+                let word = self.measure(&attach.measure);
+                (Act { entry: attach.entry.to_string(), word, ..act("attach_measure") }, None)
+            }
+            Command::EndMeasure(end) => {
+                let values = [end.measure.to_string(), end.entry.to_string(), self.date(end.ended)];
+                return fill(Words::of(self).signed_end, &values.each_ref().map(String::as_str));
+            }
+            Command::Review(review) => (Act { entry: review.entry.to_string(), ..act("review") }, None),
+            // Keys are shown with all details, which do not fit into a sentence.
             _ => return to_sign.in_words(),
         };
         let said = said(self, &act, "").unwrap_or_else(|| to_sign.in_words());
         reason.map_or(said.clone(), |reason| fill(Words::of(self).because, &[&format!("{said}."), reason]))
+    }
+
+    /// All that a measure says, on one line.
+    fn measure(self, measure: &Measure) -> String {
+        let words = Words::of(self);
+        let imposes = measure.imposes.iter().map(|kind| self.term("imposes", kind.as_str()));
+        let details = [
+            Some(measure.legal_act.clone()),
+            Some(measure.programme.clone()),
+            measure.reference.clone(),
+            Some(fill(words.from, &[&self.date(measure.from)])),
+            measure.until.map(|until| fill(words.until, &[&self.date(until)])),
+        ];
+        imposes.chain(details.into_iter().flatten()).collect::<Vec<_>>().join(", ")
     }
 }
 
@@ -133,13 +160,16 @@ fn opinion(title: &str) -> Option<(Stance, &str)> {
     Some((stance.parse().ok()?, id)).filter(|_| id.parse::<RecordId>().is_ok())
 }
 
-/// The name of a record. An opinion has no title of its own.
+/// The name of a record. Opinions and requests to pass a record on have no title of their own.
 fn record(language: Language, title: &str) -> String {
     let words = Words::of(language);
     match opinion(title) {
         Some((Stance::Question, id)) => fill(words.question, &[id]),
         Some((_, id)) => fill(words.opinion, &[id]),
-        None => title.to_owned(),
+        None => match title.split_once(" for ").filter(|(id, _)| id.parse::<RecordId>().is_ok()) {
+            Some((id, party)) => fill(words.onward, &[id, language.member(party)]),
+            None => title.to_owned(),
+        },
     }
 }
 
@@ -221,6 +251,13 @@ mod tests {
             assert!(english != french && !english.contains("{}") && !french.contains("{}"), "{english} {french}");
         }
         assert!(said(Language::French, &Act { kind: "dance".to_owned(), ..Act::default() }, "x").is_none());
+    }
+
+    #[test]
+    fn a_request_to_pass_a_record_on_is_said_in_the_language_of_the_page() {
+        let said = record(Language::French, "FR-P-8K3M9QXT2V4N6R7W for DE");
+        assert_eq!(said, "une demande de transmettre FR-P-8K3M9QXT2V4N6R7W à cet État : Allemagne");
+        assert_eq!(record(Language::French, "Centre for Research"), "Centre for Research");
     }
 
     #[test]

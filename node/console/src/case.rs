@@ -11,6 +11,7 @@ use crate::word_runs::WordRuns;
 texts! { pub(crate) struct Words {
     who: "Who it is", "De qui il s’agit";
     why: "Reasons for the listing", "Motifs de l’inscription";
+    to_be_completed: "To be completed before tabling:", "À compléter avant de soumettre :";
     kind: "Kind", "Catégorie";
     names: "Names", "Noms";
     born: "Born", "Naissance";
@@ -65,7 +66,7 @@ impl Case {
         Self {
             words,
             subject: subject_facts(language, &part.subject),
-            statement: Run::of(&part.statement_of_case, &[]),
+            statement: Run::of(&part.statement_of_case.replace(Proposal::TO_BE_COMPLETED, words.to_be_completed), &[]),
             reasons: reasons.into_iter().flatten().collect(),
             assessment: Vec::new(),
             sources: Vec::new(),
@@ -259,6 +260,13 @@ mod tests {
         subject.birth_dates = vec!["1961".parse::<DateRange>().unwrap()];
         let statement_of_case = statement.to_owned();
         PublicPart { subject, statement_of_case, measures: vec![], incidents: vec![], involvement: [].into() }
+    }
+
+    #[test]
+    fn an_unfinished_text_says_so_in_the_language_of_the_page() {
+        let unfinished = part(&["A"], &format!("{} les motifs.", Proposal::TO_BE_COMPLETED));
+        let shown = &Case::new(Language::French, &unfinished).statement[0].text;
+        assert!(shown.starts_with("À compléter") && shown.ends_with(": les motifs."), "{shown}");
     }
 
     #[test]

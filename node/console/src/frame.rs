@@ -39,6 +39,13 @@ texts! { pub(crate) struct Words {
     act_as: "Go on as", "Continuer en tant que";
 } }
 
+/// The pages below these addresses have titles that anybody may read.
+const PUBLIC_TITLES: [&str; 2] = ["/list/", "/partners/"];
+/// The address of the form for signing out.
+pub(crate) const SIGN_OUT: &str = "/sign-out";
+/// How many characters of an id a tab shows: the whole id of a record.
+const TAB_ID_CHARS: usize = 21;
+
 /// A link in the header.
 #[derive(Debug)]
 struct Link {
@@ -82,6 +89,17 @@ struct WrongField {
     description: String,
 }
 
+impl WrongField {
+    /// What stands between the label and the description, in the language with this code.
+    fn colon(&self, code: &str) -> &'static str {
+        match code {
+            _ if self.label.ends_with('?') => "",
+            "fr" => "\u{a0}:",
+            _ => ":",
+        }
+    }
+}
+
 #[derive(Template)]
 #[template(path = "page.html")]
 struct Page<'a> {
@@ -102,6 +120,7 @@ struct Page<'a> {
     undecided: &'a [Cell],
     /// The form with which a person of the demonstration is chosen.
     people_form: Form,
+    sign_out: Form,
     kept: Option<(&'a str, &'a Fields)>,
     content: &'a str,
 }
@@ -122,7 +141,15 @@ impl Frame {
     pub(crate) async fn page(&self, shown: PageContent, visit: &Visit) -> Response {
         let status = visit.problem.as_ref().map_or(StatusCode::OK, Problem::status);
         let wrong = visit.problem.as_ref().map(|problem| self.wrong(problem, visit));
-        let page = self.empty(&shown);
+        let mut page = self.empty(&shown);
+        // INVARIANT: the tab names nobody who is not on the list, because browsers keep titles in their history and copy it to their makers.
+        if let Some(id) = visit.ids.values().next()
+            && !PUBLIC_TITLES.iter().any(|public| self.path.starts_with(public))
+        {
+            let id: String = id.chars().take(TAB_ID_CHARS).collect();
+            let subject = page.navigation.iter().find(|link| link.is_here);
+            page.tab = self.tab(&subject.map_or_else(|| id.clone(), |link| format!("{} – {id}", link.text)));
+        }
         // After a request, the story goes on with another person.
         let has_asked = page.done.is_some() && !shown.undecided.is_empty();
         let step = if self.path == "/" || has_asked { self.step().await } else { None };
@@ -187,10 +214,20 @@ impl Frame {
 
     /// The form with which a person of the demonstration is chosen.
     pub(crate) fn people_form(&self) -> Form {
-        let (action, request_id) = ("/people", self.shared.secrets.fresh());
+        self.session_form("/people")
+    }
+
+    /// A form that belongs to the session, whoever acts in it.
+    fn session_form(&self, action: &str) -> Form {
+        let request_id = self.shared.secrets.fresh();
         let session = self.session.as_deref().unwrap_or_default();
         let token = self.shared.secrets.token(&FormOf { session, person: "", action, request_id: &request_id });
         Form { action: action.to_owned(), token, request_id }
+    }
+
+    fn tab(&self, title: &str) -> String {
+        let whose = self.person.as_ref().map(|person| format!(" – {}", self.language.member(person.member.as_str())));
+        format!("{title}{} – comity", whose.unwrap_or_default())
     }
 
     fn empty<'a>(&'a self, shown: &'a PageContent) -> Page<'a> {
@@ -215,11 +252,10 @@ impl Frame {
         // The result of a form is shown on the next page, whichever that is.
         let done = self.session.as_ref().and_then(|session| self.shared.sign_in.take_result(session));
         let marking = done.as_ref().map_or_else(|| shown.marking.clone(), |(_, done)| shown.marking.and(done));
-        let whose = person.as_ref().map(|person| format!(" – {}", person.member)).unwrap_or_default();
         Page {
             words,
             language,
-            tab: format!("{waiting}{}{} – comity", shown.title, whose),
+            tab: self.tab(&format!("{waiting}{}", shown.title)),
             title: &shown.title,
             waiting: shown.waiting,
             marking: marking.line(),
@@ -232,6 +268,7 @@ impl Frame {
             step: None,
             undecided: &shown.undecided,
             people_form: self.people_form(),
+            sign_out: self.session_form(SIGN_OUT),
             kept: None,
             content: &shown.content,
         }

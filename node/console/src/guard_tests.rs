@@ -78,7 +78,14 @@ async fn a_link_lets_one_browser_in_and_signing_out_ends_it() {
     assert_eq!(page.status, StatusCode::SERVICE_UNAVAILABLE);
     assert!(page.text.contains("cannot be reached") && page.text.contains("France"), "{}", page.text);
 
-    let left = ask(&shared, "POST", "/sign-out", &[("origin", &origin), ("cookie", &cookie)], "").await;
+    let own = [("origin", origin.as_str()), ("cookie", cookie.as_str())];
+    let without_token = ask(&shared, "POST", "/sign-out", &own, "").await;
+    assert_eq!(without_token.status, StatusCode::CONFLICT);
+    let field = |name: &str| {
+        let value = without_token.text.split(&format!("name=\"{name}\" value=\"")).nth(1).unwrap();
+        format!("{name}={}", value.split('"').next().unwrap())
+    };
+    let left = ask(&shared, "POST", "/sign-out", &own, &["form_token", "request_id"].map(field).join("&")).await;
     assert_eq!(left.status, StatusCode::OK);
     assert_eq!(ask(&shared, "GET", "/", &[("cookie", &cookie)], "").await.status, StatusCode::UNAUTHORIZED);
 }

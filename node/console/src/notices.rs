@@ -12,7 +12,7 @@ texts! { pub(crate) struct Words {
     foreign: "This did not come from a page of this console, so nothing was done.", "Cette demande ne vient pas d’une page de cette console ; rien n’a été fait.";
     foreign_next: "Use the window that comity opened for you.", "Utilisez la fenêtre que comity a ouverte pour vous.";
     too_long: "This form is longer than the console takes, so nothing was done.", "Ce formulaire est plus long que ce que la console accepte ; rien n’a été fait.";
-    too_long_next: "Go back: your text is still there. Shorten it, then send it again.", "Revenez en arrière : votre texte y est encore. Raccourcissez-le, puis envoyez de nouveau.";
+    too_long_next: "Open the form again and write less. Long documents are added as evidence.", "Rouvrez le formulaire et écrivez moins. Les longs documents s’ajoutent comme preuves.";
     signed_out: "You are signed out", "Vous êtes déconnecté";
     signed_out_next: "That happens after half an hour without use, after twelve hours, and when you sign out.", "Cela arrive après une demi-heure sans activité, après douze heures, et quand vous vous déconnectez.";
     kept: "Nothing that you typed is lost, and nothing of it was sent.", "Rien de ce que vous avez saisi n’est perdu, et rien n’en a été envoyé.";

@@ -11,10 +11,14 @@ use axum::{Router, http::StatusCode};
 
 use crate::answer::{answer, missing};
 use crate::fields::is_own;
+use crate::frame::{Frame, SIGN_OUT};
 use crate::guard::{CheckedRequest, LANGUAGE};
 use crate::language::Language;
 use crate::notices::Notice;
+use crate::problem::Problem;
+use crate::secrets::FormOf;
 use crate::shared::Shared;
+use crate::visit::{REQUEST_ID, TOKEN};
 use crate::{pages, people};
 
 /// How long a browser remembers the language, in seconds.
@@ -25,7 +29,7 @@ pub(crate) fn all() -> Router<Arc<Shared>> {
         .route("/console.css", get(style))
         .route("/enter", get(enter))
         .route("/sign-in", post(invite))
-        .route("/sign-out", post(leave))
+        .route(SIGN_OUT, post(leave))
         .route("/language", get(choose_language))
         .route("/people", get(people::show).post(people::choose))
         .fallback(nowhere);
@@ -79,7 +83,12 @@ async fn invite(State(shared): State<Arc<Shared>>, Extension(asked): Extension<C
 }
 
 async fn leave(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
-    if let Some(session) = &asked.session {
+    if let (Some(session), Some(form)) = (&asked.session, &asked.form) {
+        let sent = FormOf { session: &session.id, person: "", action: SIGN_OUT, request_id: form.get(REQUEST_ID) };
+        if !shared.secrets.is_token(&sent, form.get(TOKEN)) {
+            let person = session.person.as_deref().and_then(|person| shared.person(person));
+            return Frame::of(&shared, &asked, person).problem(&Problem::OldForm, None);
+        }
         shared.sign_in.leave(&session.id);
     }
     let is_demonstration = shared.is_demonstration();

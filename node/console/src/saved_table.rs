@@ -35,8 +35,9 @@ impl Table {
     fn to_csv(&self, language: Language) -> String {
         // French spreadsheets expect semicolons, because French numbers contain commas.
         let separator = if language == Language::French { ';' } else { ',' };
+        let note = |cell: &Cell| if cell.saved_note.is_empty() { cell.note.clone() } else { cell.saved_note.clone() };
         let has_notes: Vec<bool> = (0..self.columns.len())
-            .map(|column| self.rows.iter().filter_map(|row| row.get(column)).any(|cell| !cell.note.is_empty()))
+            .map(|column| self.rows.iter().filter_map(|row| row.get(column)).any(|cell| !note(cell).is_empty()))
             .collect();
         let heading = self.columns.iter().zip(&has_notes).flat_map(|(column, has_notes)| {
             [Some((*column).to_owned()), has_notes.then(|| fill(self.words.more, &[column]))]
@@ -44,7 +45,7 @@ impl Table {
         let rows = self.rows.iter().map(|cells| {
             let cells = cells.iter().zip(&has_notes).flat_map(|(cell, has_notes)| {
                 let text = if cell.saved.is_empty() { &cell.text } else { &cell.saved };
-                [Some(text.clone()), has_notes.then(|| cell.note.clone())]
+                [Some(text.clone()), has_notes.then(|| note(cell))]
             });
             cells.flatten().map(|text| guarded(marked(&text).trim())).collect::<Vec<String>>()
         });

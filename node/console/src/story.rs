@@ -18,6 +18,7 @@ texts! { struct Words {
     approve: "Somebody in {} asked for this, and a second person decides: {}", "{} : quelqu’un a demandé ceci, et une seconde personne en décide : {}";
     vote: "{} has not voted yet on this ballot: {}", "{} : pas encore de vote sur ce scrutin : {}";
     table: "A draft of {} can be shown to partners and tabled: {}", "Un projet de {} peut être montré aux partenaires et soumis : {}";
+    listed: "The states have put {} on the agreed list, as {}. {}", "Les États ont inscrit {} sur la liste commune, sous le numéro {}. {}";
     draft: "Nothing waits anywhere. Draft a proposal to begin a new case.", "Rien n’attend nulle part. Rédigez une proposition pour commencer un nouveau dossier.";
 } }
 
@@ -49,24 +50,31 @@ pub(crate) async fn next_step(shared: &Arc<Shared>, language: Language) -> Optio
         }
     }
     let first = shared.people.iter().find(|person| person.role == Role::Operator)?;
+    let operators = || shared.people.iter().filter(|person| person.role == Role::Operator);
     if pages::has("/ballots/{id}") {
-        let ballots = open_ballots(shared, first).await.unwrap_or_default();
-        let operators = shared.people.iter().filter(|person| person.role == Role::Operator);
-        for operator in operators {
+        let ballots = ballots(shared, first, true).await.unwrap_or_default();
+        for operator in operators() {
             let member = operator.member.as_str();
             if let Some(ballot) = ballots.iter().find(|ballot| ballot.silent().any(|silent| silent == member)) {
-                let sentence = fill(words.vote, &[language.member(member), &ballot.subject]);
+                let about = Some(ballot.subject.clone()).filter(|subject| !subject.is_empty());
+                let about = about.unwrap_or_else(|| language.term("ballot", &ballot.kind));
+                let sentence = fill(words.vote, &[language.member(member), &about]);
                 return Some(step(operator, sentence, format!("/ballots/{}", ballot.id)));
             }
         }
     }
-    if pages::has("/proposals/{id}")
-        && let Ok(Some(draft)) = draft(shared, first).await
-    {
-        let sentence = fill(words.table, &[language.member(first.member.as_str()), &draft.title]);
-        return Some(step(first, sentence, format!("/proposals/{}", draft.id)));
+    for operator in operators().filter(|_| pages::has("/proposals/{id}")) {
+        if let Ok(Some(draft)) = draft(shared, operator).await {
+            let sentence = fill(words.table, &[language.member(operator.member.as_str()), &draft.title]);
+            return Some(step(operator, sentence, format!("/proposals/{}", draft.id)));
+        }
     }
-    pages::has("/proposals/new").then(|| step(first, words.draft.to_owned(), "/proposals/new".to_owned()))
+    let newest = ballots(shared, first, false).await.unwrap_or_default().into_iter().next();
+    let sentence = match newest.filter(|ballot| ballot.kind == "list" && ballot.state == "adopted") {
+        Some(ballot) => fill(words.listed, &[&ballot.subject, &ballot.entry, words.draft]),
+        None => words.draft.to_owned(),
+    };
+    pages::has("/proposals/new").then(|| step(first, sentence, "/proposals/new".to_owned()))
 }
 
 /// An approval that this person can decide: its id and a description. People cannot decide what they asked for in another role.
@@ -89,9 +97,10 @@ async fn to_approve(
     Ok(Some((approval.id, said)))
 }
 
-async fn open_ballots(shared: &Shared, operator: &Person) -> Result<Vec<Ballot>, Problem> {
+/// The newest first.
+async fn ballots(shared: &Shared, operator: &Person, open_only: bool) -> Result<Vec<Ballot>, Problem> {
     let node = shared.connections.of(operator).await?;
-    let request = v1::ListBallotsRequest { open_only: true, ..Default::default() };
+    let request = v1::ListBallotsRequest { open_only, ..Default::default() };
     let ballots = node.ballots().list_ballots(request).await?.into_inner().ballots;
     Ok(ballots.into_iter().map(Ballot::from).collect())
 }

@@ -141,13 +141,15 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
     browser.open(&format!("http://{address}/proposals/new")).unwrap();
     browser.fill("input[name='primary_name']", "QASRELI, Bahur").unwrap();
     browser.fill("textarea[name='subject.names']", "بحور قصرلي").unwrap();
-    browser.fill("textarea[name='subject.identifiers']", "Passport: 000478882, Syria").unwrap();
+    browser.fill("textarea[name='subject.identifiers']", "Passport: N-2019-4788, Syria").unwrap();
     browser.fill("textarea[name='subject.birth_dates']", "about 1961").unwrap();
     browser.fill("textarea[name='statement_of_case']", "He signed for the precursors.").unwrap();
     browser.fill("input[name='involvement'][value='produces']", "").unwrap();
     let said = send(browser);
     assert!(said.contains("Saved: QASRELI, Bahur"), "{said}");
     let proposal = path(browser);
+    let tab = format!("Proposals – {} – France – comity", proposal.trim_start_matches("/proposals/"));
+    assert_eq!(browser.find("document.title").unwrap(), tab, "the browser's history gets no name");
     look(browser, axe, address, &format!("{proposal}/share"), "proposal-for-nobody");
     browser.open(&format!("http://{address}{proposal}/edit")).unwrap();
     browser.fill("input[name='marking.releasable_to'][value='DE']", "").unwrap();
@@ -181,7 +183,12 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
             assert!(said.contains("Approved and carried out"), "{said}");
         }
     }
+    assert!(text(browser).contains("The states have put "), "the story has an end: {}", text(browser));
     act_as(browser, visitor, "de-operator-desk-1");
+    visitor.act_as("de-operator-desk-1");
+    for number in ["N-2019-4788", "n20194788"] {
+        assert!(visitor.get(&format!("/list?name={number}")).text.contains("QASRELI, Bahur"), "{number}");
+    }
     browser.open(&format!("http://{address}/list?name=qasreli")).unwrap();
     browser.click("main table a[href^='/list/']").unwrap();
     assert_eq!(browser.find("document.querySelector('h1').textContent").unwrap(), "QASRELI, Bahur");

@@ -84,6 +84,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     }
     let preview = choose(browser, &visitor, &[("proposals", false)]);
     assert!(preview.contains("It would no longer see") && preview.contains(&id), "{preview}");
+    assert!(preview.contains("the text with your assessment"), "{preview}");
     let address = browser.find("location.pathname + location.search").unwrap();
     look(browser, &axe, &visitor.address, address.as_str().unwrap(), "partner-preview");
     browser.open(&format!("http://{}{}", visitor.address, address.as_str().unwrap())).unwrap();
@@ -94,6 +95,8 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     look(browser, &axe, &visitor.address, &approval, "partner-approval");
     browser.open(&format!("http://{}{approval}", visitor.address)).unwrap();
     assert!(text(browser).contains("Germany may read our reports of attacks, marked"), "{}", text(browser));
+    let reaches = browser.find("[...document.querySelectorAll('main table')].pop().textContent").unwrap();
+    assert!(reaches.as_str().unwrap().contains(&id), "the approver reads which record is lost: {reaches}");
     approve(&field).await;
     let is_gone = |found: &Value| found["records"].as_array().is_none_or(Vec::is_empty);
     field.desk.until("nothing", &reader, &["proposal", "list"], is_gone).await.unwrap();
@@ -138,6 +141,7 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
         saved.headers
     );
     assert!(saved.text.starts_with("\u{FEFF}\"Who\",") && saved.text.contains("\"Germany\","), "{}", saved.text);
+    assert!(saved.text.contains(",\"UTC"), "times have their zone: {}", saved.text);
 }
 
 #[tokio::test(flavor = "multi_thread")]

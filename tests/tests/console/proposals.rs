@@ -258,8 +258,21 @@ async fn a_request_to_leave_the_list_is_answered_by_laying_that_before_all_state
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let visitor = Visitor::at(&field).await;
-    visitor.act_as("fr-operator-desk-1");
     let request = "received=3+February+2026&due=3+May+2026&from=A+lawyer&note=";
+
+    // Germany has no policy for France, so what it registers does not get there.
+    let german = field.context("DE", Operator);
+    field.desk.until("the entry", &german, &["list", "show", &entry], |_| true).await.unwrap();
+    visitor.act_as(&german);
+    let asked = visitor.send(&format!("/requests/register/{entry}"), request).text;
+    let held_back = "off the list has not reached France";
+    assert!(!visitor.get("/").text.contains(held_back), "nobody has approved it yet");
+    let id = asked.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap();
+    field.ok("DE", Approver, &["approve", "yes", id]).await;
+    let start = visitor.get("/").text;
+    assert!(start.contains(held_back) && start.contains("3 May 2026, 24:00"), "{start}");
+
+    visitor.act_as("fr-operator-desk-1");
     let registered = visitor.send(&format!("/requests/register/{entry}"), request);
     let delist = format!("/list/{entry}/delist");
     assert!(registered.text.contains(&format!("href=\"{delist}\"")), "{}", registered.text);
@@ -303,7 +316,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let people = vec![signer(&field, Operator, "desk-1").await, signer(&field, Approver, "desk-2").await];
     field.approved("FR", Admin, &["member", "require-signatures", "on"]).await;
-    let visitor = Visitor::of(people).await;
+    let mut visitor = Visitor::of(people).await;
 
     visitor.act_as("fr-operator-desk-1");
     assert!(visitor.get(&format!("/list/{entry}")).text.contains(&format!("/proposals/new?entry={entry}")));
@@ -343,6 +356,18 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     assert!(visitor.get(&ballot).text.contains("What changes in the entry"));
     let voted = visitor.send(&ballot, "choice=yes&reason=");
     assert!(voted.text.contains("signed with your key"), "{}", voted.text);
+
+    let measure = "measure.imposes=asset_freeze&measure.legal_act=Act+7&measure.programme=CW&measure.from=3+May+2026";
+    let asked = visitor.send(&format!("/list/{entry}/measure"), measure).text;
+    let page = format!("/approvals/{}", asked.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap());
+    visitor.act_as("fr-approver-desk-2");
+    visitor.read_in("fr");
+    let shown = visitor.get(&page).text;
+    assert!(shown.contains("gel des avoirs, Act 7, CW, à partir du 3 mai 2026"), "what the key signs: {shown}");
+    visitor.send(&page, "approve=yes");
+    visitor.act_as("fr-operator-desk-1");
+    let form = visitor.get(&format!("/list/{entry}/measure")).text;
+    assert!(form.contains("name=\"measure.programme\" value=\"CW\""), "the state's programme is offered: {form}");
 }
 
 /// An official list in the UN's format, all of it invented.

@@ -6,7 +6,7 @@ mod show;
 
 use askama::Template;
 use comity_client::wire::instant;
-use comity_core::{MemberId, RecordId, Role};
+use comity_core::{MemberId, RecordId, RecordKind, Role};
 use comity_proto::v1;
 use futures::future::try_join_all;
 use jiff::{SignedDuration, Timestamp};
@@ -191,6 +191,13 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
 fn record(language: Language, id: &str) -> Cell {
     let kind = id.parse::<RecordId>().map(|id| language.term("record", id.kind().as_str()));
     kind.map_or_else(|_| Cell::from(id), |kind| Cell::from(kind).note(id))
+}
+
+/// What a partner sees of a record whose text is not at hand. Whoever reads a proposal reads its assessment, too.
+pub(super) fn sees(language: Language, id: &str, level: &str) -> String {
+    let is_proposal = id.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Proposal);
+    let of_proposal = language.known_term("sees_of_proposal", level).filter(|_| is_proposal);
+    of_proposal.map_or_else(|| language.term("sees", level), str::to_owned)
 }
 
 /// The sentence for a partner without a policy.

@@ -9,6 +9,8 @@ use comity_client::answer::DelistingRequest;
 use comity_core::Role;
 use comity_proto::v1;
 use futures::future::join_all;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
 
 use super::{Subject, Task};
 use crate::language::Language;
@@ -62,6 +64,8 @@ texts! { struct Words {
     answers: "Who answers", "Qui répond";
     registered_by: "registered by {}", "enregistrée par {}";
     task: "Answer the request to take {} off the list", "Répondre à la demande de radiation de {}";
+    held_back: "The request to take {} off the list has not reached {}", "La demande de radiation de {} n’est pas parvenue à cet État : {}";
+    held_back_note: "Your ministry’s rules do not let that state see your answers and requests. Your policy officer can allow them.", "Les règles de votre ministère ne permettent pas à cet État de voir vos réponses et vos demandes. Votre responsable des règles peut les autoriser.";
     not_sent: "not sent yet", "pas encore transmise";
     waiting: "waits for an answer", "attend une réponse";
     tabled: "before all states", "soumise à tous les États";
@@ -69,24 +73,40 @@ texts! { struct Words {
     left_list: "the entry left the list", "l’inscription a été retirée";
 } }
 
-/// The requests that this ministry must answer.
+/// The requests that this ministry must answer, and those that its own rules keep from the state that must.
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     // Recipients have no list.
     if visit.person.role != Role::Operator || !visit.node().row().voting {
         return Ok(Vec::new());
     }
+    let requests = requests(visit).await?;
+    Ok(join_all(requests.into_iter().map(|request| task(visit, request))).await.into_iter().flatten().collect())
+}
+
+async fn task(visit: &Visit, request: DelistingRequest) -> Option<Task> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let mut requests = requests(visit).await?;
-    requests.retain(|request| is_to_answer(visit, request));
-    let names = join_all(requests.iter().map(|request| name_of(visit, &request.entry))).await;
-    let tasks = requests.into_iter().zip(names).map(|(request, name)| Task {
-        text: fill(words.task, &[&name]),
-        to: format!("/requests/{}", request.id),
-        note: fill(words.registered_by, &[language.member(&request.member)]),
-        due: request.due_time,
-        banner: request.banner,
-    });
-    Ok(tasks.collect())
+    let (text, note) = if is_to_answer(visit, &request) {
+        let text = fill(words.task, &[&name_of(visit, &request.entry).await]);
+        (text, fill(words.registered_by, &[language.member(&request.member)]))
+    } else if is_held_back(visit, &request).await {
+        let text = fill(words.held_back, &[&name_of(visit, &request.entry).await, language.member(&request.proposer)]);
+        (text, words.held_back_note.to_owned())
+    } else {
+        return None;
+    };
+    // The end of the day in the reader's time zone, so that every page names the same day.
+    let next_day = request.due.parse::<Date>().and_then(Date::tomorrow);
+    let due = next_day.and_then(|day| day.to_zoned_datetime(TimeZone::system())).ok().map(|end| end.timestamp());
+    Some(Task { text, to: format!("/requests/{}", request.id), note, due, banner: request.banner })
+}
+
+/// Whether two people decided to send it, and the ministry's rules do not let the proposer see it.
+async fn is_held_back(visit: &Visit, request: &DelistingRequest) -> bool {
+    if request.state != "not_sent" {
+        return false;
+    }
+    let record = visit.node().records().get_record(v1::GetRecordRequest { id: request.id.clone() }).await;
+    record.is_ok_and(|record| record.get_ref().shares.iter().any(|share| share.party == request.proposer))
 }
 
 #[derive(Template)]

@@ -65,6 +65,8 @@ pub(crate) struct Cell {
     pub(crate) marked: [Vec<Run>; 2],
     /// The text in a saved table, if it is different, such as a time that spreadsheets can sort.
     pub(crate) saved: String,
+    /// A note that only a saved table has.
+    pub(crate) saved_note: String,
 }
 
 /// How urgent a state is. The text of the tag says it too, so that nobody depends on the colour.
@@ -126,6 +128,12 @@ impl Cell {
     #[must_use]
     pub(crate) fn saved(self, saved: impl Into<String>) -> Self {
         Self { saved: saved.into(), ..self }
+    }
+
+    /// Adds a note that only a saved table has.
+    #[must_use]
+    pub(crate) fn saved_note(self, note: impl Into<String>) -> Self {
+        Self { saved_note: note.into(), ..self }
     }
 }
 

@@ -18,6 +18,7 @@ use crate::case::Case;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
+use crate::pages::partners;
 use crate::pages::proposals::common_words::{common_words, in_public};
 use crate::parts::{Cell, Change, Choice, CompleteForm, Confirm, Fact, Item, Table, Tone, facts_of};
 use crate::problem::Problem;
@@ -294,13 +295,15 @@ fn reaches(language: Language, details: &Value) -> Option<Table> {
         let sees = match text("sees") {
             "" => Cell::tag(words.nothing, Tone::Alarm).note(words.not_allowed),
             "discover" => Cell::from(words.discover),
+            // The approval of a policy has the ids of records, without their texts.
+            level if records.is_empty() => Cell::from(partners::sees(language, text("record"), level)),
             "read" if has_assessment(text("record")) => Cell::from(words.read_assessment),
             "read" => Cell::from(words.read),
             _ if has_assessment(text("record")) => Cell::from(words.read_all),
             _ => Cell::from(words.read_sources),
         };
-        // The record is only named if there are several.
-        let record = if records.len() > 1 { text("record") } else { "" };
+        // A single record is on the page already.
+        let record = if records.len() == 1 { "" } else { text("record") };
         vec![Cell::from(language.member(text("party"))).note(record), sees]
     });
     Some(Table::new(language, words.reaches, &[words.party, words.sees], rows.collect()))

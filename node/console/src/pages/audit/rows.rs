@@ -64,7 +64,9 @@ fn when(language: Language, seen: &Seen) -> [Cell; 3] {
     let words = Words::of(language);
     let time = |at: comity_core::Timestamp| {
         let local = at.to_jiff().to_zoned_datetime(TimeZone::system());
-        Cell::from(language.time(Some(at.to_jiff()))).saved(local.strftime("%Y-%m-%d %H:%M:%S").to_string())
+        Cell::from(language.time(Some(at.to_jiff())))
+            .saved(local.strftime("%Y-%m-%d %H:%M:%S").to_string())
+            .saved_note(local.strftime("UTC%:z").to_string())
     };
     let (first, last) = (seen.first_leaf.to_string(), seen.last_leaf.to_string());
     let entries =

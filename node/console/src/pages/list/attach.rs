@@ -1,7 +1,9 @@
 //! Adds a measure of this state to an entry. No ballot is needed.
 
+use comity_client::answer::Entry;
 use comity_core::Role;
 use comity_core::list::{Command, Measure};
+use comity_core::proposal::PublicPart;
 use comity_proto::v1;
 
 use super::entry_of;
@@ -17,6 +19,7 @@ texts! { struct Words {
     title: "Add a measure against {}", "Ajouter une mesure visant {}";
     intro: "Each state decides on its own measures. Nobody votes on this; it is published with the entry.", "Chaque État décide de ses propres mesures. Personne ne vote à ce sujet ; la mesure est publiée avec l’inscription.";
     imposes: "What does your state impose?", "Qu’impose votre État ?";
+    sought: "The entry asks for this.", "L’inscription le demande.";
     legal_act: "Legal act", "Acte juridique";
     legal_act_hint: "As your official journal names it, such as “Arrêté du 3 février 2026”.", "Tel que le nomme votre journal officiel, par exemple « Arrêté du 3 février 2026 ».";
     programme: "Sanctions programme", "Régime de sanctions";
@@ -38,19 +41,22 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         return Err(Problem::OtherRole);
     }
     let entry = entry_of(visit).await?;
-    let others = Measure::KINDS.into_iter().filter(|kind| !USUAL.contains(kind));
+    let part = entry.public_part.clone().and_then(|part| serde_json::from_value::<PublicPart>(part).ok());
+    let sought: Vec<&str> = part.iter().flat_map(|part| &part.measures).map(|measure| measure.kind.as_str()).collect();
     let mut kinds: Vec<Choice> = Vec::new();
-    for kind in USUAL.into_iter().chain(others) {
+    for kind in sought.iter().copied().chain(USUAL).chain(Measure::KINDS) {
         let label = language.term("imposes", kind);
         // Some measures have two codes with the same name. Only one is offered.
         if !kinds.iter().any(|known| known.label == label) {
-            kinds.push(Choice::new(kind, label));
+            let choice = Choice::new(kind, label);
+            kinds.push(if sought.contains(&kind) { choice.note(words.sought).chosen() } else { choice });
         }
     }
+    let programme = programme(visit, &entry).await?;
     let items = vec![
         visit.choices("measure.imposes", words.imposes, kinds).many().into(),
         visit.field("measure.legal_act", words.legal_act).hint(words.legal_act_hint).into(),
-        visit.field("measure.programme", words.programme).hint(words.programme_hint).into(),
+        visit.field("measure.programme", words.programme).hint(words.programme_hint).value(programme).into(),
         visit.field("measure.reference", words.reference).into(),
         visit.field("measure.from", words.from).hint(words.from_hint).into(),
         visit.field("measure.until", words.until).into(),
@@ -58,6 +64,19 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let confirm = Confirm::new(language, words.sentence, words.send);
     let page = FormPage { intro: words.intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
     PageContent::new(fill(words.title, &[&entry.subject]), HighestMarking::default(), &page)
+}
+
+/// The programme that this state has named before, on this entry or on one of the first of the list. Empty if there is none.
+async fn programme(visit: &Visit, entry: &Entry) -> Result<String, Problem> {
+    let own = |entry: &Entry| {
+        let measure = entry.measures.iter().rfind(|measure| measure.member == visit.person.member.as_str());
+        measure.map(|measure| measure.programme.clone())
+    };
+    if let Some(programme) = own(entry) {
+        return Ok(programme);
+    }
+    let entries = visit.node().list().list_entries(v1::ListEntriesRequest::default()).await?.into_inner().entries;
+    Ok(entries.into_iter().rev().find_map(|entry| own(&Entry::from(entry))).unwrap_or_default())
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

@@ -21,7 +21,7 @@ texts! { struct Words {
     records: "Which of our records may it read?", "Quels documents peut-il lire ?";
     records_hint: "Choose none to show it nothing.", "N’en choisissez aucun pour ne rien lui montrer.";
     proposals: "Proposals", "Propositions";
-    proposals_note: "Cases against somebody who is to be listed.", "Dossiers visant quelqu’un à inscrire sur la liste.";
+    proposals_note: "Cases against somebody who is to be listed, with your assessment.", "Dossiers visant quelqu’un à inscrire sur la liste, avec votre évaluation.";
     incidents: "Attacks", "Attaques";
     incidents_note: "When, where and with what, and who found what.", "Quand, où et avec quoi, et qui a constaté quoi.";
     evidence: "References to evidence", "Références à des preuves";

@@ -76,7 +76,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         changes.into_iter().partition(|change| level(&change.after) > level(&change.before));
     let table = |caption: &'static str, changes: Vec<v1::SimulatedChange>| {
         let rows = changes.into_iter().map(|change| {
-            let sees = |level: &str| Cell::from(language.term("sees", level));
+            let sees = |level: &str| Cell::from(super::sees(language, &change.record, level));
             vec![record(language, &change.record), change.banner.into(), sees(&change.before), sees(&change.after)]
         });
         let columns = [words.record, words.marking, words.sees_now, words.sees_then];

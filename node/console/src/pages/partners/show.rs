@@ -104,7 +104,7 @@ async fn sees_now(visit: &Visit, party: &str) -> Result<(Sees, HighestMarking), 
         vec![
             super::record(language, &change.record),
             change.banner.into(),
-            language.term("sees", &change.before).into(),
+            super::sees(language, &change.record, &change.before).into(),
         ]
     });
     let columns = [words.record, words.marking, words.sees];

@@ -20,7 +20,7 @@ texts! { struct Words {
     change: "Change the proposal on {}", "Modifier la proposition concernant {}";
     amend: "A new text for the entry on {}", "Un nouveau texte pour l’inscription de {}";
     amend_intro: "The form begins with the text as it is on the agreed list now. Write it as it should be. Before the states decide, you and they see the old and the new side by side.", "Le formulaire commence par le texte qui figure actuellement sur la liste commune. Écrivez-le tel qu’il devrait être. Avant la décision des États, vous et eux voyez l’ancien et le nouveau côte à côte.";
-    official: "A proposal on {}", "Une proposition concernant {}";
+    official: "A new proposal, from official lists", "Une nouvelle proposition, d’après des listes officielles";
     official_intro: "The form begins with what these official lists say: {}. Check it, and write what it has to do with chemical weapons.", "Le formulaire commence par ce que disent ces listes officielles : {}. Vérifiez-le, et écrivez quel est le lien avec les armes chimiques.";
     intro: "Only the name has to be there for a draft. Everything is kept on your ministry’s node, nothing in this browser.", "Pour un projet, seul le nom est nécessaire. Tout est conservé sur le nœud de votre ministère, rien dans ce navigateur.";
     sentence: "this saves a draft in your ministry. No other state sees it.", "ceci enregistre un projet dans votre ministère. Aucun autre État ne le voit.";
@@ -66,7 +66,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
         let lists: std::collections::BTreeSet<String> = lists.collect();
         let proposal = comity_core::gaps::draft(&designations, marking).ok_or(Problem::Missing)?;
         return Ok(Beginning {
-            title: fill(words.official, &[proposal.subject.primary_name()]),
+            title: words.official.to_owned(),
             intro: fill(words.official_intro, &[&lists.into_iter().collect::<Vec<_>>().join(", ")]),
             proposal,
         });

@@ -33,7 +33,7 @@ texts! { struct Words {
     why: "Why", "Pourquoi";
     involvement: "What does it have to do with chemical weapons?", "Quel est son rôle en matière d’armes chimiques ?";
     statement: "The reasons, written for publication", "Les motifs, rédigés pour publication";
-    statement_hint: "You can leave this empty and finish it later. It goes to no other state before it is written.", "Vous pouvez laisser ceci vide et le terminer plus tard. Rien n’est soumis aux autres États avant que ce soit rédigé.";
+    statement_hint: "You can leave this empty and finish it later. The states cannot decide before it is written.", "Vous pouvez laisser ceci vide et le terminer plus tard. Les États ne peuvent pas décider avant que ce soit rédigé.";
     measures: "What do you ask the states to impose?", "Que demandez-vous aux États d’imposer ?";
     attack: "Attack {}", "Attaque {}";
     attack_hint: "Leave this empty if there is none. After saving there is room for one more.", "Laissez vide s’il n’y en a pas. Après l’enregistrement, il y a de la place pour une autre.";

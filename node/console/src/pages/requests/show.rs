@@ -5,7 +5,7 @@ use comity_client::answer::DelistingRequest;
 use comity_core::Role;
 use comity_proto::v1;
 
-use super::{is_to_answer, name_of, requests, standing};
+use super::{is_held_back, is_to_answer, name_of, requests, standing};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
@@ -69,15 +69,18 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         refuse: CompleteForm::new(visit.form(), vec![reason], Confirm::new(language, sentence, words.send)),
         delist: Cell::link(words.delist_link, format!("/list/{}/delist", request.entry)),
     });
-    let page = One { words, about: about(visit, &request), answer };
+    let why = if is_held_back(visit, &request).await { super::Words::of(language).held_back_note } else { "" };
+    let page = One { words, about: about(visit, &request, why), answer };
     PageContent::new(
         fill(words.title, &[&name_of(visit, &request.entry).await]),
         HighestMarking::of([request.banner.as_str()]),
         &page,
-    )
+    )?
+    .with_undecided(visit, &request.id)
+    .await
 }
 
-fn about(visit: &Visit, request: &DelistingRequest) -> Vec<Fact> {
+fn about(visit: &Visit, request: &DelistingRequest, why_not_sent: &str) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let text = |label: &str, text: &str| (!text.is_empty()).then(|| Fact::new(label, text));
     let from = (!request.from.is_empty()).then(|| Cell::from(request.from.as_str()).note(words.from_note));
@@ -85,7 +88,7 @@ fn about(visit: &Visit, request: &DelistingRequest) -> Vec<Fact> {
         (!request.ballot.is_empty()).then(|| Cell::link(words.see_ballot, format!("/ballots/{}", request.ballot)));
     let facts = [
         Fact::several(words.entry, [Cell::link(&request.entry, format!("/list/{}", request.entry))]),
-        Fact::several(words.stands, [standing(language, request)]),
+        Fact::several(words.stands, [standing(language, request).note(why_not_sent)]),
         ballot.and_then(|ballot| Fact::several(words.ballot, [ballot])),
         text(words.because, &request.because),
         Some(Fact::new(words.received, language.written_date(&request.received))),
