@@ -106,7 +106,7 @@ def check(folder, proven, read_json, need):
     """Holds every file of a folder against what follows from the proof; says how many there are."""
     found = read_json((folder / "index.json").read_bytes())
     proven.edition = found.get("edition", 1)
-    need(proven.edition in (1, 2, 3, 4), f"index.json: edition {proven.edition} is not known here")
+    need(proven.edition in (1, 2, 3, 4, 5), f"index.json: edition {proven.edition} is not known here")
     positions = [delta["to"] for delta in found["deltas"]]
     in_order = positions == sorted(set(positions)) and positions[-1:] == [proven.size] == [found["size"]]
     need(in_order, "index.json: the deltas do not lead to the position that it names")

@@ -7,7 +7,7 @@ use std::path::Path;
 use comity_core::canonical::{self, Hex32};
 
 use crate::error::PublishError;
-use crate::files::INDEX;
+use crate::files::{INDEX, PROOF};
 use crate::index::Index;
 use crate::known::{KnownFolder, Time, modified};
 use crate::measured::Measured;
@@ -32,7 +32,7 @@ pub(crate) struct Before {
 }
 
 impl Before {
-    /// The folder as it is; nothing where it is empty or not there. `replaces_edited` takes a damaged list of pages, too. What was `published`
+    /// The folder as it is; nothing where it is empty or not there. `replaces_edited` takes a damaged index or list of pages, too. What was `published`
     /// last is not read again where the folder still is that.
     ///
     /// # Errors
@@ -59,10 +59,18 @@ impl Before {
         let Some(first) = files.first() else { return Ok(None) };
         let path = dir.join(INDEX);
         if !path.is_file() {
-            return Err(PublishError::Stranger(first.path()));
+            let was_published = [PROOF, "delta-1.json"].iter().all(|name| dir.join(name).is_file());
+            return Err(if was_published { PublishError::NoIndex(path) } else { PublishError::Stranger(first.path()) });
         }
         let bytes = read(&path, INDEX_MAX_BYTES).map_err(|source| PublishError::Io { path: path.clone(), source })?;
-        let index: Index = canonical::from_slice(&bytes).map_err(|problem| PublishError::Index { path, problem })?;
+        let index: Index = match canonical::from_slice(&bytes) {
+            Ok(index) => index,
+            Err(problem) => match Index::from_readable_lines(&bytes, proven) {
+                Some(index) if replaces_edited => index,
+                Some(_) => return Err(PublishError::Edited(path)),
+                None => return Err(PublishError::Index { path, problem }),
+            },
+        };
         let written = written()?;
         let pages = pages(dir, proven, replaces_edited)?;
         let is_page = |name: &str| pages.as_ref().is_some_and(|pages| name == PAGES || pages.has_at_top(name));
@@ -116,8 +124,11 @@ fn pages(dir: &Path, proven: &Proven, replaces_edited: bool) -> Result<Option<Si
     let path = dir.join(PAGES);
     let bytes = match read(&path, PAGES_MAX_BYTES) {
         Ok(bytes) => bytes,
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(None),
-        Err(source) => return Err(PublishError::Io { path, source }),
+        Err(source) if source.kind() != io::ErrorKind::NotFound => return Err(PublishError::Io { path, source }),
+        Err(_) if !Site::is_in(dir) => return Ok(None),
+        // Somebody removed it, which is as if none of its lines could be read.
+        Err(_) if replaces_edited => Vec::new(),
+        Err(_) => return Err(PublishError::Edited(path)),
     };
     match SitePages::from_bytes(&bytes) {
         Ok(pages) => Ok(Some(pages)),

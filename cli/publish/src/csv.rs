@@ -40,7 +40,7 @@ pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
         match proven.edition() {
             Edition::First | Edition::Second => {}
             Edition::Third => cells.insert(PROGRAMMES_IN_THIRD_EDITION, &programmes),
-            Edition::Fourth => cells.push(&programmes),
+            Edition::Fourth | Edition::Fifth => cells.push(&programmes),
         }
         row(cells.iter().copied(), ',')
     };

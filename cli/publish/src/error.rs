@@ -32,6 +32,12 @@ pub enum PublishError {
         /// What is wrong with it.
         problem: InvalidJson,
     },
+    /// Its index is gone.
+    #[error(
+        "{path}: somebody removed it, and no other file says where each delta leads: put it back from a copy, or name another folder",
+        path = .0.display()
+    )]
+    NoIndex(PathBuf),
     /// The folder's deltas do not lead to where it says it is.
     #[error("{path}: its deltas do not lead to the position that it names: name another folder", path = .0.display())]
     Deltas(PathBuf),

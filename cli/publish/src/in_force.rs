@@ -19,10 +19,12 @@ pub(crate) enum Edition {
     Third,
     /// That column is the last, so that the others are where the first edition has them. The site has other pages.
     Fourth,
+    /// The files are those of the fourth. The site has other pages.
+    Fifth,
 }
 
 impl Edition {
-    pub(crate) const NEWEST: Self = Self::Fourth;
+    pub(crate) const NEWEST: Self = Self::Fifth;
 
     /// As the index has it: nothing for the first.
     pub(crate) const fn number(self) -> Option<u32> {
@@ -31,6 +33,7 @@ impl Edition {
             Self::Second => Some(2),
             Self::Third => Some(3),
             Self::Fourth => Some(4),
+            Self::Fifth => Some(5),
         }
     }
 
@@ -41,6 +44,7 @@ impl Edition {
             Some(2) => Some(Self::Second),
             Some(3) => Some(Self::Third),
             Some(4) => Some(Self::Fourth),
+            Some(5) => Some(Self::Fifth),
             Some(_) => None,
         }
     }
@@ -49,7 +53,7 @@ impl Edition {
     pub(crate) fn is_in_force(self, (_, measure, ended): &MemberMeasure<'_>, at: Timestamp) -> bool {
         match self {
             Self::First => ended.is_none(),
-            Self::Second | Self::Third | Self::Fourth => measure.standing(*ended, at).is_in_force(),
+            Self::Second | Self::Third | Self::Fourth | Self::Fifth => measure.standing(*ended, at).is_in_force(),
         }
     }
 

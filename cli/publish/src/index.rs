@@ -1,5 +1,7 @@
 //! `index.json`: what the folder holds, of which position of the list.
 
+use std::convert::Infallible;
+
 use comity_core::Timestamp;
 use comity_core::canonical::Hex32;
 use comity_core::edtf::PartialDate;
@@ -140,6 +142,25 @@ impl Index {
             files,
             deltas,
         })
+    }
+
+    /// What a damaged index still says of its folder: whose list it is, and which positions were published. The rest is that of `proven`, without
+    /// sizes and hashes. Nothing where one of these lines cannot be read.
+    pub(crate) fn from_readable_lines(bytes: &[u8], proven: &Proven) -> Option<Self> {
+        let text = String::from_utf8_lossy(bytes);
+        let values = |name: &'static str| {
+            text.lines().filter_map(move |line| Some(line.strip_prefix(name)?.trim_matches([' ', '"', ','])))
+        };
+        let positions: Vec<u64> = values("      \"to\":").map(|to| to.parse().ok()).collect::<Option<_>>()?;
+        let unknown = |_: &Part| Ok::<_, Infallible>((Tally::default(), Written { size: 0, sha256: Hex32([0; 32]) }));
+        let Ok(named) = Self::make(proven, &positions, unknown);
+        let index = Self {
+            federation: values("  \"federation\":").next()?.parse().ok()?,
+            size: values("  \"size\":").next()?.parse().ok()?,
+            root: values("  \"root\":").next()?.parse().ok()?,
+            ..named
+        };
+        index.positions().map(|_| index)
     }
 
     /// The file, a field to a line.

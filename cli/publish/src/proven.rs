@@ -175,7 +175,7 @@ impl Proven {
     pub(crate) fn name_of(&self, id: &EntryId) -> Option<&str> {
         let is_named = |entry: &&PublicEntry| match self.edition {
             Edition::First | Edition::Second => entry.status == PublishedStatus::Listed,
-            Edition::Third | Edition::Fourth => !self.list.list.is_annulled(&entry.id),
+            Edition::Third | Edition::Fourth | Edition::Fifth => !self.list.list.is_annulled(&entry.id),
         };
         let entry = self.list.list.get(id).filter(is_named)?;
         entry.public_part.as_ref().map(|part| part.subject.primary_name())

@@ -220,6 +220,7 @@ mod tests {
         for (edition, sha256) in [
             (Edition::Third, "f2e436c27687dafa5fd8135e10039f882c2bb850863d8998bf9ea8af66ef2abc"),
             (Edition::Fourth, "af87dbbf2a8e8bc0d6bb2369e38dc194e81767daa81816518484b90ad9d25c23"),
+            (Edition::Fifth, "8156484b8926ecdb3edc22efbb83daa0e1f350c80e88033234ab4ddbe72b8754"),
         ] {
             let proven = Proven::new(include_bytes!("../tests/editions/proof.json"), &genesis).unwrap();
             publish(&dir, &proven.told_by(edition), How::default()).unwrap();

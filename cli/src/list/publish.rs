@@ -70,6 +70,7 @@ impl From<Failure> for NotPublished {
 }
 
 pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> Result<(), Failure> {
+    let options = PublishOptions { dir: lasting_path(&options.dir), ..options };
     let genesis_path = match &options.genesis {
         Some(path) => path.clone(),
         None => {
@@ -86,6 +87,15 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
     let next = format!("next:  comity list verify {} --genesis {}", options.dir.display(), genesis_path.display());
     session.output.note(&next);
     Ok(())
+}
+
+/// A path that still leads to the published folder after it was replaced. One that begins inside it, such as `.`, would
+/// stay in the old folder.
+pub(super) fn lasting_path(dir: &Path) -> PathBuf {
+    match (dir.canonicalize(), std::env::current_dir()) {
+        (Ok(whole), Ok(here)) if here.starts_with(&whole) => whole,
+        _ => dir.to_owned(),
+    }
 }
 
 /// Publishes the current list, and returns the size of its log. `followed` is the folder's state if it will be updated
@@ -166,6 +176,7 @@ fn refused(dir: &Path, error: &PublishError) -> NotPublished {
         PublishError::Edited(_) | PublishError::Pages { .. } => {
             (Exit::Conflict, format!("comity list publish {} --replace-edited", dir.display()))
         }
+        PublishError::NoIndex(_) => (Exit::Conflict, "comity list publish ANOTHER-DIR".to_owned()),
         _ => (Exit::Conflict, format!("comity list publish {}/list", dir.display())),
     };
     let failure = Failure::new(exit, format!("nothing was published: {error}")).next(next);

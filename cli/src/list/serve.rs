@@ -12,6 +12,7 @@ use serde::Serialize;
 use tokio::net::TcpListener;
 use tower_http::services::ServeDir;
 
+use super::publish::lasting_path;
 use crate::failure::Failure;
 use crate::session::Session;
 
@@ -31,6 +32,7 @@ const HEADERS: [(HeaderName, &str); 7] = [
 ];
 
 pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAddr) -> Result<(), Failure> {
+    let dir = &lasting_path(dir);
     let publish = format!("comity list publish {}", dir.display());
     if !dir.join("pages.sha256").is_file() {
         let has_files = dir.join("index.json").is_file();

@@ -61,13 +61,19 @@ async fn a_site_is_kept_up_to_date_while_it_is_served() {
     field.agreed("CA").await;
     let dir = field.file_at("public");
     let shown = dir.display().to_string();
-    let publish = ["list", "publish", &shown, "--watch"];
-    let publishing = field.process("CA", Operator, &publish).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
+    // Both commands begin inside the folder, which each publication replaces.
+    fs::create_dir(&dir).unwrap();
+    let inside = |arguments: &[&str]| {
+        let mut command = field.process("CA", Operator, arguments);
+        command.current_dir(&dir);
+        command
+    };
+    let publishing = inside(&["list", "publish", ".", "--watch"]).stdout(Stdio::null()).stderr(Stdio::null()).spawn();
     let _publishing = Running(publishing.unwrap());
     let page = |id: &str| format!("/en/entry/{id}.html");
     until("nothing was published", || dir.join("index.json").exists()).await;
 
-    let (_serving, address) = serve(field.process("CA", Operator, &[]), &shown);
+    let (_serving, address) = serve(inside(&[]), ".");
 
     let answer = get(&address, &page(&ada));
     assert!(answer.starts_with("http/1.1 200") && answer.contains("DOE, Ada"), "{answer}");

@@ -53,6 +53,18 @@ const SEARCH: &str = r#"(async () => {
   return { errors, first: document.querySelector("[data-results] li")?.textContent ?? "", pages: [...document.querySelectorAll("[data-results] a")].map((link) => link.getAttribute("href")) };
 })()"#;
 
+/// Whether the last sign of the statement of case stands to the left of the first one of its paragraph.
+const ENDS_ON_THE_LEFT: &str = r#"(() => {
+  const text = document.querySelector(".statement").firstChild;
+  const left = (at) => {
+    const range = new Range();
+    range.setStart(text, at);
+    range.setEnd(text, at + 1);
+    return range.getBoundingClientRect().left;
+  };
+  return left(text.length - 1) < left(text.data.lastIndexOf("\n") + 1);
+})()"#;
+
 #[test]
 fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
     let Some(axe) = std::env::var_os(AXE).filter(|_| Browser::is_there()) else {
@@ -68,6 +80,10 @@ fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
     let (wrong, double) = (coalition.list(&person("Wrong")), coalition.list(&person("Double")));
     coalition.delist(&wrong, Ground::MistakenIdentity);
     coalition.merge(&double, &ada);
+    let mut ship = person("Sea Star");
+    ship["subject"]["identifiers"][0] = json!({"kind": "imo_number", "value": "9074729"});
+    ship["statement_of_case"] = "In English.\nبالعربية عن SSRC منذ 2013.".into();
+    let ship = coalition.list(&ship);
     coalition.publish_site(folder.path());
 
     // CW-2026-0004 of the large list was delisted on another ground.
@@ -101,6 +117,10 @@ fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
     }
 
     assert_spellings_and_births_are_found(browser);
+
+    // An Arabic paragraph after an English one ends on the left.
+    browser.open(&format!("{from_disk}/en/entry/{ship}.html")).unwrap();
+    assert_eq!(browser.find(ENDS_ON_THE_LEFT).unwrap(), json!(true));
 
     // The French measure begins in 2099, which only a script can tell a reader of that time.
     let clock = json!({"source": "Date.now = () => Date.parse('2099-01-02')"});
@@ -161,6 +181,14 @@ fn assert_spellings_and_births_are_found(browser: &mut Browser) {
         ("Olga Tsoï, Olga Zoi, Olga Coj", "Цой Ольга"),
         ("Youssef Cheikh, Jussuf al-Scheich, Yusuf Sheikh, Jusuf Szajch", "الشيخ يوسف"),
         ("Omar Djamel, Umar Dschamal, Omar Gamal, Umar Dżamal", "جمال عمر"),
+        ("Hanāʾ al-Ḥalabī, Χανά Χαλαμπί", "الحلبي هناء"),
+        ("Kim Min-jun, Minjun Kim, Gim Minjun, 김민준", "김 민준"),
+        ("Park Ji-hoon, Pak Ji Hun", "박 지훈"),
+        ("Lee Ji-hoon, Ri Ji Hun", "이 지훈"),
+        ("Choi Ha-eun, Choe Ha Un", "최 하은"),
+        ("IMO9074729", "Sea Star"),
+        // Words that the list does not have hide nobody.
+        ("General Amjad Abbas, Amjad Mustafa Abbas, M/V Sea Star", "seuls certains mots correspondent"),
         ("Chevtchenko 1980, Chevtchenko 13.04.1980, Chevtchenko 13 avril 1980", "CW-2026-0031 · 13 avril 1980"),
         // Another year hides nobody.
         ("Amjad Abbas 1962, Amjad Abbas 1930", "vers 1961"),

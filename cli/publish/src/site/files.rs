@@ -1,5 +1,7 @@
 //! Which files the site has, and the bytes of each.
 
+use std::path::Path;
+
 use askama::Template;
 use comity_core::MemberId;
 use comity_core::export::PublicEntry;
@@ -14,6 +16,7 @@ use super::shelf::ShelfPage;
 use super::sorted::Site;
 use super::words::Language;
 use super::{feed, lists, search, single, workbook};
+use crate::in_force::Edition;
 use crate::pieces::Pieces;
 
 /// What the folder holds for the site beside its languages' folders.
@@ -63,6 +66,8 @@ impl Site<'_> {
         let fixed = |name: &str, text| SiteFile { path: format!("{ASSETS}/{name}"), content: Content::Fixed(text) };
         let (style, search) = if self.is_third_edition() {
             (include_str!("../../assets/edition-3/site.css"), include_str!("../../assets/edition-3/search.js"))
+        } else if self.is_before(Edition::Fifth) {
+            (include_str!("../../assets/edition-4/site.css"), include_str!("../../assets/edition-4/search.js"))
         } else {
             (include_str!("../../assets/site.css"), include_str!("../../assets/search.js"))
         };
@@ -91,6 +96,11 @@ impl Site<'_> {
     /// Whether a name in the published folder is one of the site's.
     pub(crate) fn has_at_top(name: &str) -> bool {
         name == START || name == ASSETS || Language::ALL.iter().any(|language| language.code() == name)
+    }
+
+    /// Whether a folder has a site, by a file that nothing else has.
+    pub(crate) fn is_in(dir: &Path) -> bool {
+        dir.join(ASSETS).join("position.js").is_file()
     }
 
     /// Every page, and where it lies in its language's folder.
@@ -149,7 +159,7 @@ impl Site<'_> {
     }
 
     fn page(&self, language: Language, path: &str, page: Page<'_>) -> askama::Result<String> {
-        let words = if self.is_third_edition() { language.words_of_third_edition() } else { language.words() };
+        let words = language.words_of(self.proven.edition());
         let frame = |title: &str| Frame {
             language,
             words,

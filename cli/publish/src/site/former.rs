@@ -10,6 +10,7 @@ use super::frame::{Frame, Link};
 use super::measures::{StateMeasures, by_state};
 use super::paths::entry_path;
 use super::sorted::Site;
+use crate::in_force::Edition;
 
 #[derive(Template)]
 #[template(path = "former.html")]
@@ -46,7 +47,10 @@ impl<'a> FormerPage<'a> {
         let is_annulled = site.is_annulled(&entry.id);
         let mut facts = Facts::default();
         facts.add(words.listed_since, [Value::own(language.day(entry.list_time))]);
-        facts.add(words.left_on, left.map(|publication| Value::own(language.day(publication.list_time))));
+        // The subject of a merged entry did not leave the list.
+        let is_merged = matches!(entry.status, PublishedStatus::Merged(_)) && !site.is_before(Edition::Fifth);
+        let left_on = if is_merged { language.term("event", "merged") } else { words.left_on.into() };
+        facts.add(left_on, left.map(|publication| Value::own(language.day(publication.list_time))));
         let ground = |entry: &PublicEntry| match &entry.status {
             PublishedStatus::Delisted(ground) => Some(Value::own(language.term("ground", ground.as_str()))),
             _ => None,
@@ -69,7 +73,11 @@ impl<'a> FormerPage<'a> {
         };
         // INVARIANT: of what was annulled no measure is told either.
         let has_measures_of_states = matches!(entry.status, PublishedStatus::Delisted(_)) && !is_annulled;
-        let mut states = if has_measures_of_states { by_state(entry, site.now, language) } else { Vec::new() };
+        let mut states = if has_measures_of_states {
+            by_state(entry, site.now, language, site.proven.edition())
+        } else {
+            Vec::new()
+        };
         for state in &mut states {
             state.measures.retain(|measure| ["now", "later"].contains(&measure.stands));
         }

@@ -8,6 +8,7 @@ use comity_core::{MemberId, Timestamp};
 use super::dates::{day_after, day_of, first_day, last_day};
 use super::facts::{Fact, Facts, Value};
 use super::words::Language;
+use crate::in_force::Edition;
 use crate::proven::Standing;
 
 /// All measures of one state.
@@ -23,6 +24,8 @@ pub(crate) struct MeasureView<'a> {
     pub(crate) id: &'a str,
     /// As [`stands`] says.
     pub(crate) stands: &'static str,
+    /// Whether the page has hidden words even for what the measure can never become, as before the fifth edition.
+    pub(crate) has_every_standing: bool,
     /// The first day in force; empty where it never is.
     pub(crate) from: String,
     /// The last day in force, where it is known.
@@ -36,13 +39,19 @@ pub(crate) struct MeasureView<'a> {
 }
 
 /// The measures by state: those in force first, then in the order of the states' codes.
-pub(crate) fn by_state(entry: &PublicEntry, now: Timestamp, language: Language) -> Vec<StateMeasures<'_>> {
+pub(crate) fn by_state(
+    entry: &PublicEntry,
+    now: Timestamp,
+    language: Language,
+    edition: Edition,
+) -> Vec<StateMeasures<'_>> {
     let mut members: Vec<MemberId> = entry.measures.iter().map(|(member, ..)| *member).collect();
     members.sort();
     members.dedup();
     let state = |member: MemberId| {
         let measures = entry.measures.iter().filter(|(whose, ..)| *whose == member);
-        let measures: Vec<_> = measures.map(|(_, measure, ended)| view(measure, *ended, now, language)).collect();
+        let measures: Vec<_> =
+            measures.map(|(_, measure, ended)| view(measure, *ended, now, language, edition)).collect();
         StateMeasures {
             code: member.to_string(),
             state: language.member(member),
@@ -62,7 +71,13 @@ pub(crate) fn states_in_force(entry: &PublicEntry, now: Timestamp) -> impl Itera
     in_force.map(|(member, ..)| *member)
 }
 
-fn view(measure: &Measure, ended: Option<PartialDate>, now: Timestamp, language: Language) -> MeasureView<'_> {
+fn view(
+    measure: &Measure,
+    ended: Option<PartialDate>,
+    now: Timestamp,
+    language: Language,
+    edition: Edition,
+) -> MeasureView<'_> {
     let words = language.words();
     let mut facts = Facts::default();
     facts.add(
@@ -85,6 +100,7 @@ fn view(measure: &Measure, ended: Option<PartialDate>, now: Timestamp, language:
     MeasureView {
         id: measure.id.as_str(),
         stands: stands(measure, ended, now),
+        has_every_standing: edition < Edition::Fifth,
         from: if imposes_something { first_day(measure.from) } else { String::new() },
         until: measure.until.map(last_day).unwrap_or_default(),
         ended: ended.map(first_day).unwrap_or_default(),

@@ -8,6 +8,7 @@ use super::history::{Event, events};
 use super::sorted::Site;
 use super::words::Language;
 use crate::files::{CONTACTS, INDEX};
+use crate::in_force::Edition;
 
 /// So many publications stand on a page of changes: always the same ones.
 pub(crate) const CHANGES_ON_A_PAGE: usize = 200;
@@ -40,6 +41,7 @@ pub(crate) struct SearchPage<'a> {
     frame: Frame<'a>,
     listed: String,
     has_birth_dates: bool,
+    has_partial_results: bool,
     ways: Vec<Link>,
 }
 
@@ -59,6 +61,7 @@ impl<'a> SearchPage<'a> {
         Self {
             listed: frame.language.number(site.counts.entries),
             has_birth_dates: !site.is_third_edition(),
+            has_partial_results: !site.is_before(Edition::Fifth),
             frame,
             ways,
         }
@@ -157,11 +160,18 @@ fn example_number(site: &Site<'_>) -> String {
 pub(crate) fn check<'a>(site: &Site<'a>, frame: Frame<'a>) -> TextPage<'a> {
     let words = frame.words;
     let section = |title, note, steps, commands: &str| Section { title, note, steps, commands: commands.to_owned() };
-    let one = format!("sed -n '/^<entry id=\"{}\"/,/^<\\/entry>/p' list.xml", example_number(site));
-    let whole = "cd list\nsha256sum ../genesis.json\njq -r '(.files + .deltas)[] | \"\\(.sha256)  \\(.name)\"' index.json | sha256sum -c --quiet\nsha256sum -c --quiet pages.sha256";
+    let hashes = "jq -r '(.files + .deltas)[] | \"\\(.sha256)  \\(.name)\"' index.json | sha256sum -c --quiet\nsha256sum -c --quiet pages.sha256";
+    // Since the fifth edition, each block of commands begins and ends beside the folder.
+    let (whole, xml) = if site.is_before(Edition::Fifth) {
+        (format!("cd list\nsha256sum ../genesis.json\n{hashes}"), "list.xml")
+    } else {
+        let python = "python3 docs/examples/verify_list.py list genesis.json";
+        (format!("sha256sum genesis.json\ncd list\n{hashes}\ncd ..\n{python}"), "list/list.xml")
+    };
+    let one = format!("sed -n '/^<entry id=\"{}\"/,/^<\\/entry>/p' {xml}", example_number(site));
     let sections = vec![
         section(words.with_comity, "", words.with_comity_steps, VERIFY),
-        section(words.without_comity, "", words.without_comity_steps, whole),
+        section(words.without_comity, "", words.without_comity_steps, &whole),
         section(words.one_entry, words.one_entry_note, &[], if site.is_third_edition() { "" } else { &one }),
     ];
     TextPage {

@@ -86,6 +86,11 @@ impl<'a> Site<'a> {
         self.proven.edition() == Edition::Third
     }
 
+    /// Whether the pages are made as an earlier edition than this made them, to verify a folder of that.
+    pub(super) fn is_before(&self, edition: Edition) -> bool {
+        self.proven.edition() < edition
+    }
+
     /// What an entry is called, while it is on the list and after it left it, unless it was annulled.
     pub(super) fn name_of(&self, id: &EntryId) -> Option<&'a str> {
         let entry = self.proven.list().list.get(id).filter(|_| !self.is_annulled(id))?;

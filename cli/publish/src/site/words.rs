@@ -2,6 +2,7 @@
 
 mod ar;
 mod en;
+mod fourth_edition;
 mod fr;
 mod texts;
 mod third_edition;
@@ -14,6 +15,7 @@ use comity_core::MemberId;
 use comity_core::subject::CountryCode;
 
 pub(crate) use self::texts::Words;
+use crate::in_force::Edition;
 
 const SHARED_NAMES: &str = include_str!("../../../../node/core/data/names.tsv");
 /// Rows that the site has in place of the shared ones, since the pages of an edition never change.
@@ -64,11 +66,16 @@ impl Language {
         }
     }
 
-    pub(crate) const fn words_of_third_edition(self) -> &'static Words {
-        match self {
-            Self::English => &third_edition::EN,
-            Self::French => &third_edition::FR,
-            Self::Arabic => &third_edition::AR,
+    /// The words of an edition's pages.
+    pub(crate) const fn words_of(self, edition: Edition) -> &'static Words {
+        match (edition, self) {
+            (Edition::Third, Self::English) => &third_edition::EN,
+            (Edition::Third, Self::French) => &third_edition::FR,
+            (Edition::Third, Self::Arabic) => &third_edition::AR,
+            (Edition::Fourth, Self::English) => &fourth_edition::EN,
+            (Edition::Fourth, Self::French) => &fourth_edition::FR,
+            (Edition::Fourth, Self::Arabic) => &fourth_edition::AR,
+            _ => self.words(),
         }
     }
 

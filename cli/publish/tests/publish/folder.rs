@@ -36,12 +36,12 @@ fn a_measure_is_published_as_what_it_is() {
     let mut coalition = Coalition::new();
     let ada = coalition.list(&person("Ada"));
     coalition.attach("DE", &ada, "DE-1");
-    assert_eq!(coalition.publish(&dir).edition, Some(4));
+    assert_eq!(coalition.publish(&dir).edition, Some(5));
     coalition.attach_so("FR", &ada, "FR-1", |measure| measure.from = "2099-01-01".parse().unwrap());
     coalition.attach_so("FR", &ada, "FR-2", |measure| measure.until = Some("2026-11-02".parse().unwrap()));
     coalition.attach_so("CA", &ada, "CA-1", |measure| measure.imposes = vec!["asset_freez".parse().unwrap()]);
     let index = coalition.publish(&dir);
-    assert_eq!((index.edition, index.counts.measures), (Some(4), 1));
+    assert_eq!((index.edition, index.counts.measures), (Some(5), 1));
     assert_eq!(coalition.problem(&dir), None);
     assert_eq!(replayed(&dir, &index), full(&dir));
     let statuses: Vec<serde_json::Value> = full(&dir)
@@ -220,7 +220,7 @@ fn nothing_is_overwritten_that_is_no_older_list_of_the_same_members() {
     fs::write(dir.join("page.html"), "ours").unwrap();
     assert!(matches!(coalition.try_publish(&dir), Err(PublishError::Stranger(file)) if file.ends_with("page.html")));
     fs::remove_file(dir.join("index.json")).unwrap();
-    assert!(matches!(coalition.try_publish(&dir), Err(PublishError::Stranger(_))));
+    assert!(matches!(coalition.try_publish(&dir), Err(PublishError::NoIndex(_))));
     assert_eq!(fs::read_dir(home.path()).unwrap().count(), 1, "nothing is left beside the folder");
 }
 

@@ -9,7 +9,7 @@ use std::process::Command;
 use calamine::{Data, DataType as _, Reader as _, Xlsx, open_workbook};
 use comity_core::contact::Contact;
 use comity_core::list::{EntryId, Ground};
-use comity_core::testing::{Depth, Say, member};
+use comity_core::testing::{Depth, Federation, History, Say, member};
 use comity_publish::{
     FollowedFolder, FollowedList, How, KnownFolder, Made, Pages, PublishError, publish, publish_after,
 };
@@ -132,19 +132,19 @@ fn the_commands_on_the_pages_find_an_entry_and_a_removal() {
     coalition.pass(2 * 24 * 3600);
     coalition.delist(&bob, Ground::Death);
     coalition.publish_site(&dir);
-    let run = |page: &str, word: &str| {
+    let run = |page: &str, word: &str, from: &Path| {
         let page = fs::read_to_string(dir.join(page)).unwrap();
         let mut commands = page.split("<code>").skip(1).map(|rest| rest.split_once("</code>").unwrap().0);
         let command = quick_xml::escape::unescape(commands.find(|command| command.contains(word)).unwrap()).unwrap();
-        String::from_utf8(Command::new("sh").args(["-c", &command]).current_dir(&dir).output().unwrap().stdout).unwrap()
+        String::from_utf8(Command::new("sh").args(["-c", &command]).current_dir(from).output().unwrap().stdout).unwrap()
     };
-    let entry = run("en/check.html", "list.xml");
+    let entry = run("en/check.html", "sed -n", home.path());
     assert!(entry.contains("What Ada did.") && !entry.contains("Eve"), "{entry}");
     if Command::new("jq").arg("--version").output().is_err() {
         eprintln!("skipped: the command for changes needs jq");
         return;
     }
-    let changes = run("en/data.html", "proof.json");
+    let changes = run("en/data.html", "proof.json", &dir);
     assert_eq!(changes.split_once('\t').unwrap().1, format!("{bob}\tdelisted\n"));
 }
 
@@ -351,15 +351,54 @@ fn who_left_the_list_may_have_a_states_own_measure_in_force() {
 }
 
 #[test]
+fn a_merged_entry_leads_on_and_is_not_said_to_have_left() {
+    let home = tempfile::tempdir().unwrap();
+    let dir = home.path().join("list");
+    let mut coalition = Coalition::new();
+    let (ada, double) = (coalition.list(&person("Ada")), coalition.list(&person("Double")));
+    coalition.merge(&double, &ada);
+    coalition.publish_site(&dir);
+    let page = fs::read_to_string(dir.join(format!("en/entry/{double}.html"))).unwrap();
+    assert!(page.contains(&format!("entry/{ada}.html")) && page.contains("<dt>Made one with another entry"), "{page}");
+    assert!(!page.contains("Left the list"), "{page}");
+}
+
+#[test]
+fn an_entry_on_which_forty_states_have_a_measure_is_under_100_kb() {
+    let home = tempfile::tempdir().unwrap();
+    let dir = home.path().join("list");
+    let mut coalition = Coalition { history: History::new(Federation::ruled(40, "quorum(1/2)")) };
+    let ada = coalition.list(&everything("Ada"));
+    let contact = Contact {
+        email: Some("sanctions@ministry.example".into()),
+        web: Some("https://ministry.example/sanctions".into()),
+        post: Some("Ministry of Foreign Affairs, 1 Example Street, 12345 Capital".into()),
+    };
+    for state in coalition.history.federation.voters() {
+        coalition.write_to(state.as_str(), contact.clone());
+        coalition.attach_so(state.as_str(), &ada, "2026-14", |measure| {
+            measure.imposes.push("travel_ban".parse().unwrap());
+        });
+    }
+    coalition.publish_site(&dir);
+    // Arabic letters take two bytes each.
+    let bytes = fs::metadata(dir.join(format!("ar/entry/{ada}.html"))).unwrap().len();
+    assert!(bytes < 100_000, "{bytes}");
+}
+
+#[test]
 fn an_edited_folder_is_named_and_replaced_only_when_asked() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
     let ada = coalition.list(&person("Ada"));
     coalition.publish_site(&dir);
+    // The second delta has to keep its number.
+    coalition.attach("DE", &ada, "DE-1");
+    coalition.publish_site(&dir);
     let whole = contents(&dir);
     let page = dir.join(format!("en/entry/{ada}.html"));
-    for path in [page.as_path(), &dir.join("names.txt")] {
+    for path in [page.as_path(), &dir.join("names.txt"), &dir.join("index.json")] {
         let bytes = fs::read(path).unwrap();
         // A hard link to an older folder's page must not be written through.
         fs::remove_file(path).unwrap();
@@ -371,6 +410,16 @@ fn an_edited_folder_is_named_and_replaced_only_when_asked() {
         publish(&dir, &coalition.proven(), How { replaces_edited: true, ..SITE }).unwrap();
         assert!(contents(&dir) == whole);
     }
+    let (names, index) = (dir.join("pages.sha256"), dir.join("index.json"));
+    fs::remove_file(&names).unwrap();
+    assert!(matches!(publish(&dir, &coalition.proven(), SITE), Err(PublishError::Edited(edited)) if edited == names));
+    publish(&dir, &coalition.proven(), How { replaces_edited: true, ..How::default() }).unwrap();
+    assert!(contents(&dir) == whole);
+    fs::remove_file(&index).unwrap();
+    let refused = publish(&dir, &coalition.proven(), How { replaces_edited: true, ..SITE });
+    assert!(matches!(refused, Err(PublishError::NoIndex(_))), "{refused:?}");
+    fs::write(&index, &whole["index.json"]).unwrap();
+
     fs::write(dir.join("en/entry/note.html"), "mine").unwrap();
     assert!(coalition.problem(&dir).unwrap().starts_with("en/entry/note.html"));
     assert!(matches!(
@@ -462,7 +511,7 @@ fn strangers_and_edits_are_found_whatever_the_list_of_pages_says() {
         (dir.join("pages.sha256"), dir.join(format!("en/entry/{ada}.html")), dir.join("en/entry/note.html"));
     let replacing = How { replaces_edited: true, ..SITE };
     let said = fs::read_to_string(&names).unwrap();
-    let other_edition = said.replacen("edition 4", "edition 999", 1);
+    let other_edition = said.replacen("edition 5", "edition 999", 1);
     let damaged = said.replacen("  en/entry/", "  en entry/", 1);
     let edit = |path: &Path, text: &str| {
         fs::remove_file(path).unwrap();

@@ -29,6 +29,7 @@ pub(crate) struct Words {
     pub(crate) search_loading: &'static str,
     pub(crate) search_found: &'static str,
     pub(crate) search_more: &'static str,
+    pub(crate) search_partly: &'static str,
     pub(crate) search_nothing: &'static str,
     pub(crate) browse: &'static str,
     pub(crate) names_hint: &'static str,
