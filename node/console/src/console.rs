@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex};
 use tokio::net::TcpListener;
 use tokio::sync::mpsc;
 
+use crate::own_user::OwnUserListener;
 use crate::person::{Connections, Person};
 use crate::secrets::Secrets;
 use crate::shared::Shared;
@@ -73,6 +74,9 @@ impl Console {
     /// The socket fails.
     pub async fn serve(self) -> io::Result<()> {
         let pages = guard::around(routes::all(), &self.shared);
-        axum::serve(self.listener, pages).into_future().await
+        if self.shared.is_demonstration() {
+            return axum::serve(self.listener, pages).into_future().await;
+        }
+        axum::serve(OwnUserListener::new(self.listener), pages).into_future().await
     }
 }

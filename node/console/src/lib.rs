@@ -36,6 +36,7 @@ mod link_file;
 mod marking;
 mod motion;
 mod notices;
+mod own_user;
 mod page;
 mod pages;
 #[allow(dead_code, reason = "each page takes the parts that it needs")]
