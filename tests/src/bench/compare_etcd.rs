@@ -36,6 +36,7 @@ pub(super) async fn run(options: &Options) -> Result<(Vec<Row>, Vec<String>), Pr
                 options: options.clone(),
                 people: false,
                 round_trip_ms: Vec::new(),
+                released: None,
             })
             .await?,
             vec![skipped.to_owned()],

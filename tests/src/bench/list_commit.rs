@@ -7,11 +7,12 @@
 //! With `--round-trip-ms`, all connections between nodes and clients have this delay.
 
 use std::fs;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use comity_core::list::Choice;
-use comity_demo::federation::{Federation, Plan};
+use comity_demo::federation::{Federation, NodeProgram, Plan};
 use comity_demo::net::Net;
 use tokio::task::JoinSet;
 
@@ -55,6 +56,9 @@ pub(super) struct CommitOptions {
     /// clients as one more case
     #[arg(long, value_name = "N,…", value_delimiter = ',', value_parser = clap::value_parser!(u64).range(..=1000))]
     pub(super) round_trip_ms: Vec<u64>,
+    /// The `comity-node` of an earlier version: each case is measured with it, too. Not with distances, over which it may not work
+    #[arg(long, value_name = "FILE", conflicts_with = "round_trip_ms")]
+    pub(super) released: Option<PathBuf>,
 }
 
 /// Runs the cases, each on a federation of its own.
@@ -65,7 +69,10 @@ pub(super) async fn run(commit: &CommitOptions) -> Result<Vec<Row>, Problem> {
     let mut cases = cases(options)?;
     if commit.round_trip_ms.is_empty() {
         for clients in cases {
-            rows.push(measure(commit, clients, None).await?);
+            if let Some(program) = &commit.released {
+                rows.push(measure(commit, clients, None, Some(program)).await?);
+            }
+            rows.push(measure(commit, clients, None, None).await?);
         }
         return Ok(rows);
     }
@@ -74,22 +81,28 @@ pub(super) async fn run(commit: &CommitOptions) -> Result<Vec<Row>, Problem> {
     }
     for clients in cases {
         for round_trip_ms in &commit.round_trip_ms {
-            rows.push(measure(commit, clients, Some(*round_trip_ms)).await?);
+            rows.push(measure(commit, clients, Some(*round_trip_ms), None).await?);
         }
     }
     Ok(rows)
 }
 
-/// One case, over lines of that length where there is one.
-async fn measure(commit: &CommitOptions, clients: usize, round_trip_ms: Option<u64>) -> Result<Row, Problem> {
+/// One case, over lines of that length where there is one. `released` runs the nodes in place of today's program.
+async fn measure(
+    commit: &CommitOptions,
+    clients: usize,
+    round_trip_ms: Option<u64>,
+    released: Option<&Path>,
+) -> Result<Row, Problem> {
     let length = Duration::from_secs(commit.options.seconds);
     let case = match round_trip_ms {
         Some(ms) => format!("{clients} at {ms} ms"),
+        None if released.is_some() => format!("{clients}: earlier version"),
         None => clients.to_string(),
     };
     note(&format!("list-commit: {case}, clients for {} s", length.as_secs()));
     let round_trip = round_trip_ms.map(Duration::from_millis);
-    let federation = TestBed::start_over(commit.people, round_trip).await?;
+    let federation = TestBed::start_over(commit.people, round_trip, released).await?;
     // Wait until connections are open and commands are being sent.
     let warm_up = WARM_UP + round_trip.unwrap_or_default() * FIRST_ROUND_TRIPS;
     let taken = federation.take(clients, warm_up, length).await;
@@ -119,14 +132,23 @@ impl TestBed {
     /// Three nodes with default settings, except for the number of simultaneous calls, which a thousand clients exceed. With `people`, each
     /// command also has the signatures of two people.
     pub(super) async fn start(people: bool) -> Result<Self, Problem> {
-        Self::start_over(people, None).await
+        Self::start_over(people, None, None).await
     }
 
-    /// As [`Self::start`], with this round trip between nodes and clients.
-    async fn start_over(people: bool, round_trip: Option<Duration>) -> Result<Self, Problem> {
+    /// As [`Self::start`], with this round trip between nodes and clients, and with the node of an earlier version.
+    async fn start_over(people: bool, round_trip: Option<Duration>, released: Option<&Path>) -> Result<Self, Problem> {
         let folder = tempfile::tempdir()?;
-        let plan = Plan { settings: String::new(), ..plan(&MEMBERS, "quorum(2/3)")? };
+        let mut plan = Plan { settings: String::new(), ..plan(&MEMBERS, "quorum(2/3)")? };
+        if released.is_some() {
+            // The released version knows no other rules.
+            plan.rules_version = 1;
+        }
         let mut federation = lay_out(folder.path(), &plan, std::env::current_exe()?)?;
+        if let Some(program) = released {
+            for seat in 0..MEMBERS.len() {
+                federation.set_program(seat, NodeProgram { program: program.to_owned(), arguments: Vec::new() });
+            }
+        }
         for seat in &federation.seats {
             let config = fs::read_to_string(seat.config())?;
             fs::write(seat.config(), config.replace("\n\n[operator]", "\nmax_calls = 4096\n\n[operator]"))?;
