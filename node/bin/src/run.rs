@@ -103,6 +103,8 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         node: Arc::clone(&node),
     };
     tasks.spawn(reload::follow(in_force, hangups, shutdown.clone()));
+    // A recipient may need a reloaded roster to reach the members that confirm its access log.
+    tasks.spawn(follow_roster(Arc::clone(&node), front.trust.clone(), front.live.clone(), shutdown.clone()));
     tasks.spawn(signing_keys::follow(Arc::clone(&node), Arc::clone(&config), shutdown.clone()));
     tasks.spawn(kept_roster::follow(Arc::clone(&node), config.data_dir.clone(), shutdown.clone()));
     // Before partners are answered, so that records are not queued again while a partner pulls them.
@@ -125,7 +127,6 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     node.access_log.record_start().await?;
     consensus.start().await?;
     background(&config, &node, &shutdown, &mut tasks);
-    tasks.spawn(follow_roster(Arc::clone(&node), front.trust.clone(), front.live.clone(), shutdown.clone()));
     tracing::info!(member = %node.members.member(), peer = %config.peer.listen, operator = %config.operator.listen, "serving");
 
     let mut behind = false;

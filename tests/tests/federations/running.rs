@@ -302,10 +302,18 @@ async fn a_recipient_takes_up_a_newer_roster_while_it_runs() {
     warned(&field, "FR", "CHANGES_NOT_CONFIRMED", &["changes wait for OPCW", "comity member invite"]).await;
     warned(&field, "OPCW", "CHANGES_NOT_FETCHED", &["FR's changes", "comity member join"]).await;
     let newer = field.export("FR", "newer.json", &["--commands"]).await;
-    fs::copy(&newer, &list).unwrap();
+    // Without DE it serves only once it trusts FR again.
+    let de = field.seat_of("DE");
+    for stopped in [de, seat] {
+        field.federation.stop(stopped, Duration::from_secs(20)).await;
+    }
+    field.federation.spawn(seat).unwrap();
     let opcw = field.context("OPCW", Admin);
+    field.desk.until("waiting", &opcw, &["node", "status"], |status| status["standing"] == "waiting").await.unwrap();
+    fs::copy(&newer, &list).unwrap();
     field.desk.until("a newer roster", &opcw, &["node", "status"], |status| commands(status) > first).await.unwrap();
     field.desk.until("the withdrawal", &reader, &list_all, |listed| !holds(listed)).await.unwrap();
+    field.federation.spawn(de).unwrap();
     for member in ["FR", "OPCW"] {
         not_warned(&field, member).await;
     }
