@@ -23,6 +23,9 @@ use crate::convert;
 const INTERVAL: Duration = Duration::from_secs(10);
 /// How long it may take to answer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+/// For how long a call is repeated whose connection broke, and the pause before each repetition.
+const RETRY_FOR: Duration = Duration::from_secs(2);
+const RETRY_PAUSE: Duration = Duration::from_millis(400);
 /// The interval for older nodes that lack this call. It is long because they record each one as refused.
 const OLDER_NODE_INTERVAL: Duration = Duration::from_secs(3_600);
 
@@ -38,16 +41,21 @@ pub async fn greet_forever(node: Arc<Node>, shutdown: CancellationToken) {
         for member in partners {
             let Some(channel) = node.agreed_list.consensus().channel(member) else { continue };
             let request = v1::GreetRequest { federation: node.members.genesis().federation().0.to_vec() };
-            answers.spawn(async move { (member, greet(channel, request).await) });
+            answers.spawn(async move { (member, greet_with_retries(channel, request).await) });
         }
         let all = async {
             while let Some(answer) = answers.join_next().await {
                 let Ok((member, answer)) = answer else { continue };
+                node.upkeep.note_detour(member, node.agreed_list.consensus().detour(member));
                 match answer {
                     Ok(greeting) => node.upkeep.note_greeting(member, greeting),
                     Err(NoGreeting::Older(greeting)) => {
                         older.insert(member, Instant::now());
                         node.upkeep.note_greeting(member, greeting);
+                    }
+                    Err(NoGreeting::CertificateRefused) => {
+                        node.upkeep.note_unanswered(member, Unanswered::Unreachable);
+                        node.upkeep.note_certificate_refused(member);
                     }
                     // Connecting may take longer than an answer.
                     Err(NoGreeting::Unanswered(_))
@@ -88,7 +96,22 @@ fn log_new_warnings(said: &[Warning], warnings: &[Warning]) {
 enum NoGreeting {
     /// An older node that lacks this call. Its refusal still gives round trip and clock.
     Older(Greeting),
+    /// It refused this node's certificate as expired or not yet valid.
+    CertificateRefused,
     Unanswered(Unanswered),
+}
+
+/// One broken connection does not show that a node is gone. And of all calls that wait for a connection, only one learns why it was refused.
+async fn greet_with_retries(channel: Channel, message: v1::GreetRequest) -> Result<Greeting, NoGreeting> {
+    let begin = Instant::now();
+    loop {
+        match greet(channel.clone(), message.clone()).await {
+            Err(NoGreeting::Unanswered(Unanswered::Unreachable)) if begin.elapsed() < RETRY_FOR => {
+                tokio::time::sleep(RETRY_PAUSE).await;
+            }
+            answer => return answer,
+        }
+    }
 }
 
 async fn greet(channel: Channel, message: v1::GreetRequest) -> Result<Greeting, NoGreeting> {
@@ -118,6 +141,9 @@ async fn greet(channel: Channel, message: v1::GreetRequest) -> Result<Greeting, 
         Ok(Err(status)) if status.source().is_none() && !comity_consensus::ran_out_of_time(&status) => {
             let clock = date_of(status.metadata());
             Ok(Greeting { round_trip, clock, timing: None, certificate_ends: None })
+        }
+        Ok(Err(status)) if comity_identity::own_certificate_was_out_of_date(&status) => {
+            Err(NoGreeting::CertificateRefused)
         }
         Ok(Err(status)) => Err(NoGreeting::Unanswered(why(&status))),
         Err(_) => Err(NoGreeting::Unanswered(Unanswered::Slow)),

@@ -10,6 +10,7 @@ pub(crate) mod warning;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use comity_consensus::Detour;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use tokio::time::Instant;
 
@@ -18,7 +19,7 @@ use crate::members::Members;
 use crate::room::room;
 use crate::upkeep::ends::{DAY_S, Ends, Expiries};
 use crate::upkeep::fetches::{FailingFetches, Fetch};
-use crate::upkeep::greetings::{Greeting, Greetings, Moment, PartnerConnection, Unanswered, WrongClock};
+use crate::upkeep::greetings::{CLOCKS_APART_MAX, Greeting, Greetings, Moment, PartnerConnection, Unanswered};
 use crate::upkeep::warning::Warning;
 
 room! {
@@ -61,7 +62,29 @@ impl Upkeep {
 
     /// Notes that a partner's node did not answer a short call.
     pub fn note_unanswered(&self, member: MemberId, why: Unanswered) {
-        self.greetings.known().entry(member).or_default().last = Some(Err(why));
+        self.greetings.unanswered(member, why);
+    }
+
+    /// Notes that a partner's node refused this node's certificate as expired or not yet valid. That shows a wrong clock, unless the
+    /// certificate is out of date here too, or nearly.
+    pub fn note_certificate_refused(&self, member: MemberId) {
+        let begins = *self.greetings.certificate_begins();
+        let ends = self.ends.known().ends.get(&Ends::Certificate).copied();
+        let (Some(begins), Some(ends), now) = (begins, ends, fresh::now().as_seconds()) else { return };
+        let margin_s = (now - begins.as_seconds()).min(ends.as_seconds() - now);
+        if u64::try_from(margin_s).is_ok_and(|margin_s| margin_s > CLOCKS_APART_MAX.as_secs()) && self.is_certified() {
+            self.greetings.refused_certificate(member);
+        }
+    }
+
+    /// Notes from when this node's certificate is valid.
+    pub fn note_certificate_begin(&self, at: Timestamp) {
+        *self.greetings.certificate_begins() = Some(at);
+    }
+
+    /// Notes whether a partner's node is reached through another member's.
+    pub fn note_detour(&self, member: MemberId, detour: Option<Detour>) {
+        self.greetings.known().entry(member).or_default().detour = detour;
     }
 
     /// The status of the connection to a partner's node.
@@ -96,8 +119,7 @@ impl Upkeep {
     /// Whether this node's clock agrees with the others, and whether all partners' clocks agree with it, as far as is
     /// known.
     pub fn clocks_agree(&self) -> (bool, bool) {
-        let (apart, wrong) = self.greetings.clocks_apart(Moment::now());
-        (wrong == WrongClock::Partners, apart.is_empty())
+        self.greetings.clocks_agree(Moment::now())
     }
 
     /// Notes when a certificate expires.

@@ -190,6 +190,7 @@ impl InForce {
     }
 
     fn note_ends(&self) {
+        self.node.upkeep.note_certificate_begin(self.credentials.load().not_before());
         self.node.upkeep.note_end(Ends::Certificate, self.credentials.load().not_after());
         if let Some(dns) = &self.dns {
             self.node.upkeep.note_end(Ends::DnsCertificate, dns.load().not_after());

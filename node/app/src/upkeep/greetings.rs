@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use comity_consensus::{FARTHEST_ROUND_TRIP_MS, Timing};
+use comity_consensus::{Detour, FARTHEST_ROUND_TRIP_MS, Timing};
 use comity_core::counted;
 use comity_core::{MemberId, Timestamp};
 use tokio::time::Instant;
@@ -14,9 +14,10 @@ use crate::fresh;
 use crate::upkeep::warning::Warning;
 
 /// Clocks that differ by more make list time, certificates and validities come out differently at two nodes.
-const CLOCKS_APART_MAX: Duration = Duration::from_secs(30);
-/// How many round trips are kept. The shortest is shown, because the others include queueing.
-const ROUND_TRIPS_KEPT: usize = 6;
+pub(super) const CLOCKS_APART_MAX: Duration = Duration::from_secs(30);
+/// How many round trips are kept. The shortest is shown, because the others include queueing. So a line that has become slow shows
+/// after this many greetings.
+const ROUND_TRIPS_KEPT: usize = 3;
 
 /// What a partner's node answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -66,15 +67,22 @@ impl Moment {
 
 /// The last greetings of each partner in the roster.
 #[derive(Debug, Default)]
-pub(super) struct Greetings(Mutex<BTreeMap<MemberId, Known>>);
+pub(super) struct Greetings {
+    partners: Mutex<BTreeMap<MemberId, Known>>,
+    /// From when this node's certificate is valid. With a clock before that, no partner can be greeted.
+    certificate_begins: Mutex<Option<Timestamp>>,
+}
 
 #[derive(Debug, Default)]
 pub(super) struct Known {
     round_trips: VecDeque<Duration>,
-    pub(super) last: Option<Result<(), Unanswered>>,
+    last: Option<Result<(), Unanswered>>,
     /// The partner's time, and this node's monotonic time at that moment.
     clock: Option<(Timestamp, Instant)>,
     timing: Option<Timing>,
+    /// Since its last answer it has refused this node's certificate as out of date, which by this node's clock it was not.
+    refuses_certificate: bool,
+    pub(super) detour: Option<Detour>,
 }
 
 impl Known {
@@ -87,13 +95,36 @@ impl Known {
 
 impl Greetings {
     pub(super) fn known(&self) -> MutexGuard<'_, BTreeMap<MemberId, Known>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+        self.partners.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn certificate_begins(&self) -> MutexGuard<'_, Option<Timestamp>> {
+        self.certificate_begins.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn unanswered(&self, member: MemberId, why: Unanswered) {
+        let mut known = self.known();
+        let partner = known.entry(member).or_default();
+        partner.last = Some(Err(why));
+        if why == Unanswered::Unreachable {
+            partner.round_trips.clear();
+        }
+    }
+
+    /// The partner's clock is outside the validity of this node's certificate, and this node's clock is well inside it.
+    pub(super) fn refused_certificate(&self, member: MemberId) {
+        let mut known = self.known();
+        let partner = known.entry(member).or_default();
+        partner.refuses_certificate = true;
+        // What was measured before does not hold any more.
+        partner.clock = None;
     }
 
     pub(super) fn answered(&self, member: MemberId, greeting: Greeting, now: Instant) {
         let mut known = self.known();
         let partner = known.entry(member).or_default();
         partner.last = Some(Ok(()));
+        partner.refuses_certificate = false;
         partner.round_trips.push_front(greeting.round_trip);
         partner.round_trips.truncate(ROUND_TRIPS_KEPT);
         if let Some(clock) = greeting.clock {
@@ -111,8 +142,20 @@ impl Greetings {
         })
     }
 
+    /// Whether this node's clock agrees with the others, and whether all partners' clocks agree with it.
+    pub(super) fn clocks_agree(&self, now: Moment) -> (bool, bool) {
+        let (apart, wrong) = self.clocks_apart(now);
+        (wrong == WrongClock::Partners, apart.is_empty() && self.refusing().is_empty())
+    }
+
+    /// The members whose nodes refuse this node's certificate as out of date.
+    fn refusing(&self) -> Vec<MemberId> {
+        self.known().iter().filter(|(_, partner)| partner.refuses_certificate).map(|(member, _)| *member).collect()
+    }
+
     /// Members whose clocks are far from this node's, and how far ahead they are; and whose clock is wrong, as far as can be told.
-    pub(super) fn clocks_apart(&self, now: Moment) -> (BTreeMap<MemberId, i64>, WrongClock) {
+    fn clocks_apart(&self, now: Moment) -> (BTreeMap<MemberId, i64>, WrongClock) {
+        let (begins, refusing) = (*self.certificate_begins(), self.refusing().len());
         let known = self.known();
         let ahead: Vec<(MemberId, i64)> =
             known.iter().filter_map(|(member, partner)| Some((*member, partner.clock_ahead_s(now)?))).collect();
@@ -127,6 +170,10 @@ impl Greetings {
             WrongClock::OneOfTwo
         } else if is_far(middle) && 2 * ahead.len() > known.len() {
             WrongClock::Own { ahead_s: -middle }
+        } else if let Some(begins) = begins.filter(|begins| now.clock < *begins) {
+            WrongClock::BeforeCertificate { begins }
+        } else if 2 * refusing > known.len() + 1 {
+            WrongClock::RefusedByMost
         } else {
             WrongClock::Partners
         };
@@ -142,6 +189,23 @@ impl Greetings {
                 within_days: None,
                 message: format!("this node's clock is {} those of most other members' nodes: {SET_CLOCK}", apart_by(ahead_s)),
             }),
+            WrongClock::BeforeCertificate { begins } => warnings.push(Warning {
+                reason: "CLOCK_WRONG",
+                within_days: None,
+                message: format!(
+                    "this node's clock is {} {begins}, when its own certificate begins, and it refuses certificates of that age. Unless \
+                     the certificate was issued for later, the clock is wrong: {SET_CLOCK}",
+                    apart_by(now.clock.as_seconds() - begins.as_seconds())
+                ),
+            }),
+            WrongClock::RefusedByMost => warnings.push(Warning {
+                reason: "CLOCK_WRONG",
+                within_days: None,
+                message: format!(
+                    "most other members' nodes refuse this node's certificate as expired or not yet valid, and by this node's clock it is \
+                     valid. So the clock is wrong: {SET_CLOCK}. Then issue another certificate with `comity pki issue --role node`"
+                ),
+            }),
             WrongClock::OneOfTwo => warnings.extend(apart.iter().map(|(member, ahead)| Warning {
                 reason: "CLOCK_WRONG",
                 within_days: None,
@@ -155,6 +219,25 @@ impl Greetings {
                 within_days: None,
                 message: format!("the clock of {member}'s node is {} this one's: tell its administrator", apart_by(*ahead)),
             })),
+        }
+        if wrong == WrongClock::Partners {
+            warnings.extend(self.refusing().into_iter().map(|member| Warning {
+                reason: "PARTNER_CLOCK_WRONG",
+                within_days: None,
+                message: format!(
+                    "the clock of {member}'s node is far from this one's: it refuses this node's certificate as expired or not yet valid, \
+                     and by this clock it is valid. If this clock is right, tell its administrator"
+                ),
+            }));
+        }
+        for (member, partner) in self.known().iter() {
+            warnings.extend(partner.detour.iter().map(|Detour { through, problem }| Warning {
+                reason: "PARTNER_RELAYED",
+                within_days: None,
+                message: format!(
+                    "{member}'s node is reached only through {through}'s. The direct connection fails: {problem}"
+                ),
+            }));
         }
         let Some(own) = own else { return warnings };
         for (member, partner) in self.known().iter() {
@@ -196,9 +279,13 @@ impl Greetings {
 
 /// Whose clock is wrong where some are far apart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum WrongClock {
+enum WrongClock {
     /// This node's: it is far from the median.
     Own { ahead_s: i64 },
+    /// This node's: its certificate is not valid yet.
+    BeforeCertificate { begins: Timestamp },
+    /// This node's: most partners refuse its certificate as out of date.
+    RefusedByMost,
     /// This node's or its only partner's.
     OneOfTwo,
     /// Those that are far away, if any are.
@@ -280,6 +367,40 @@ mod tests {
     }
 
     #[test]
+    fn a_clock_that_is_too_far_off_for_any_connection_is_named_by_the_certificates() {
+        let behind = Greetings::default();
+        *behind.certificate_begins() = Some("2026-11-01T11:55:00Z".parse().unwrap());
+        assert_eq!(behind.clocks_agree(now()), (true, true));
+        *behind.certificate_begins() = Some("2026-11-02T11:55:00Z".parse().unwrap());
+        assert_eq!(reasons(&behind, Timing::default()), ["CLOCK_WRONG"]);
+        assert!(behind.warnings(None, now())[0].message.contains("clock is 24 h behind 2026-11-02T11:55:00Z"));
+        assert_eq!(behind.clocks_agree(now()), (false, true));
+
+        let other = greetings(&[("DE", 1, 0), ("CA", 90, 0)]);
+        other.refused_certificate(member("CA"));
+        other.unanswered(member("CA"), Unanswered::Unreachable);
+        assert_eq!(reasons(&other, Timing::default()), ["PARTNER_CLOCK_WRONG"]);
+        assert_eq!(other.clocks_agree(now()), (true, false));
+        // Both partners refuse it: this node's clock is wrong.
+        other.refused_certificate(member("DE"));
+        assert_eq!(reasons(&other, Timing::default()), ["CLOCK_WRONG"]);
+        for code in ["DE", "CA"] {
+            let greeting = Greeting { round_trip: Duration::ZERO, clock: None, timing: None, certificate_ends: None };
+            other.answered(member(code), greeting, now().instant);
+        }
+        assert_eq!(other.clocks_agree(now()), (true, true));
+    }
+
+    #[test]
+    fn a_partner_that_is_reached_through_another_is_named() {
+        let greetings = greetings(&[("DE", 1, 0), ("CA", 90, 0)]);
+        let detour = Detour { through: member("DE"), problem: "connection refused".to_owned() };
+        greetings.known().entry(member("CA")).or_default().detour = Some(detour);
+        assert_eq!(reasons(&greetings, Timing::default()), ["PARTNER_RELAYED"]);
+        assert!(greetings.warnings(None, now())[0].message.starts_with("CA's node is reached only through DE's"));
+    }
+
+    #[test]
     fn incompatible_timings_cause_a_warning() {
         let far = greetings(&[("DE", 1, 0), ("JP", 310, 0), ("JP", 310, 0)]);
         assert_eq!(reasons(&far, Timing::default()), [""; 0]);
@@ -295,5 +416,9 @@ mod tests {
         let greetings = greetings(&[("JP", 400, 0), ("JP", 250, 0), ("JP", 900, 0)]);
         assert_eq!(greetings.line(member("JP"), now()).round_trip, Some(Duration::from_millis(250)));
         assert_eq!(greetings.line(member("CA"), now()), PartnerConnection::default());
+        greetings.unanswered(member("JP"), Unanswered::Slow);
+        assert_eq!(greetings.line(member("JP"), now()).round_trip, Some(Duration::from_millis(250)));
+        greetings.unanswered(member("JP"), Unanswered::Unreachable);
+        assert_eq!(greetings.line(member("JP"), now()).round_trip, None);
     }
 }
