@@ -120,10 +120,24 @@ impl Stream {
             backoff = (backoff * 2).min(backoff_max);
             tokio::select! {
                 () = tokio::time::sleep(pause) => {}
+                () = self.answers_again() => backoff = BACKOFF_MIN,
                 // After a change of the roster the call may be accepted, or the address may be new.
                 Ok(_) = news.wait_for(|_| self.node.members.roster(|roster| roster.version()) != version) => backoff = BACKOFF_MIN,
                 () = shutdown.cancelled() => return,
             }
+        }
+    }
+
+    /// Waits until the partner's node answers a greeting after one that it did not answer.
+    async fn answers_again(&self) {
+        let mut was_gone = false;
+        loop {
+            match self.node.upkeep.partner_connection(self.partner).last {
+                Some(Ok(())) if was_gone => return,
+                Some(Err(_)) => was_gone = true,
+                Some(Ok(())) | None => {}
+            }
+            tokio::time::sleep(BACKOFF_MIN).await;
         }
     }
 
