@@ -211,6 +211,10 @@ def is_after(date, time):
     return tuple(parts + [1, 1][len(parts) - 1 :]) > tuple(int(part) for part in time[:10].split("-"))
 
 
+def has_expired(measure, time):
+    return is_over(measure.get("until"), tuple(int(part) for part in time[:10].split("-")))
+
+
 def is_in_force(proven, one):
     """Whether a measure counts as in force now."""
     if proven.edition == 1:
@@ -225,7 +229,7 @@ def status(proven, one, time):
     """How a measure stood at a time, in words that hold whenever they are read."""
     is_second = proven.edition > 1
     is_announced = bool(one["ended"]) and is_second and is_after(one["ended"], time)
-    if one["ended"] and not is_announced:
+    if (one["ended"] and not is_announced) or (proven.edition >= 5 and has_expired(one, time)):
         return "ended"
     if is_second and not any(kind in MEASURES for kind in one["imposes"]):
         return "names nothing that a measure can impose"
@@ -718,8 +722,13 @@ def sentence(proven, publication, called):
     if event == "merged":
         return f"{named['entry']} is one subject with {named['into']}"
     if event == "measure_attached":
-        begins = announced("in force from", about["measure"]["from"])
-        return f"{named['entry']}: {by['member']['member']} attached its measure {about['measure']['id']}{begins}"
+        measure = about["measure"]
+        standing = announced("in force from", measure["from"])
+        if proven.edition >= 5 and has_expired(measure, publication["list_time"]):
+            standing = f", which ended {measure['until']}"
+        elif proven.edition >= 5 and not any(kind in MEASURES for kind in measure["imposes"]):
+            standing = ", which names nothing that a measure can impose"
+        return f"{named['entry']}: {by['member']['member']} attached its measure {measure['id']}{standing}"
     if event == "measure_ended":
         ends = announced("as of", about["ended"])
         return f"{named['entry']}: {by['member']['member']} ended its measure {about['measure']}{ends}"

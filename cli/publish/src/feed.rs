@@ -49,8 +49,8 @@ fn title(proven: &Proven, publication: &Publication) -> Option<String> {
         }
         PublishedEvent::Merged { entry, into } => format!("{} is one subject with {}", named(entry), named(into)),
         PublishedEvent::MeasureAttached { entry, measure } => {
-            let begins = proven.edition().announced("in force from", measure.from, publication.list_time);
-            format!("{}: {member} attached its measure {}{begins}", named(entry), measure.id)
+            let standing = proven.edition().unless_in_force(measure, publication.list_time);
+            format!("{}: {member} attached its measure {}{standing}", named(entry), measure.id)
         }
         PublishedEvent::MeasureEnded { entry, measure, ended } => {
             let ends = proven.edition().announced("as of", *ended, publication.list_time);

@@ -19,7 +19,7 @@ pub(crate) enum Edition {
     Third,
     /// That column is the last, so that the others are where the first edition has them. The site has other pages.
     Fourth,
-    /// The files are those of the fourth. The site has other pages.
+    /// A measure whose last day has passed has the status `ended`, and the feed says if a new one is not in force. The site has other pages.
     Fifth,
 }
 
@@ -62,7 +62,8 @@ impl Edition {
         let announced = ended.filter(|day| self >= Self::Second && day.is_after(at));
         let last = |until: Option<PartialDate>| until.map(|day| format!(" until {day}")).unwrap_or_default();
         let until = announced.or(measure.until);
-        if ended.is_some() && announced.is_none() {
+        let has_expired = self >= Self::Fifth && measure.until.is_some_and(|day| day.is_before(at));
+        if has_expired || (ended.is_some() && announced.is_none()) {
             return "ended".to_owned();
         }
         if self >= Self::Second && !measure.imposes.iter().any(Measure::is_kind) {
@@ -72,6 +73,17 @@ impl Edition {
             return format!("in force from {}{}", measure.from, last(until));
         }
         format!("in force{}", last(until))
+    }
+
+    /// The end of the sentence about a new measure that is not in force; nothing for one that is.
+    pub(crate) fn unless_in_force(self, measure: &Measure, at: Timestamp) -> String {
+        match measure.standing(None, at) {
+            MeasureStanding::Over(day) if self >= Self::Fifth => format!(", which ended {day}"),
+            MeasureStanding::ImposesNothing if self >= Self::Fifth => {
+                format!(", which {}", MeasureStanding::ImposesNothing)
+            }
+            _ => self.announced("in force from", measure.from, at),
+        }
     }
 
     /// When something happens that is announced, as a sentence goes on; nothing where it has happened.

@@ -50,9 +50,11 @@ fn a_measure_is_published_as_what_it_is() {
         .filter(|status| !status.is_null())
         .collect();
     let nothing = "names nothing that a measure can impose";
-    assert_eq!(statuses, ["in force", "in force from 2099-01-01", "in force until 2026-11-02", nothing]);
+    assert_eq!(statuses, ["in force", "in force from 2099-01-01", "ended", nothing]);
     let feed = fs::read_to_string(dir.join("feed.atom")).unwrap();
     assert!(feed.contains("FR attached its measure FR-1, in force from 2099-01-01"), "{feed}");
+    assert!(feed.contains("FR-2, which ended 2026-11-02<") && feed.contains("DE-1<"), "{feed}");
+    assert!(feed.contains(&format!("CA-1, which {nothing}")), "{feed}");
 }
 
 #[test]
