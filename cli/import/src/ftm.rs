@@ -57,9 +57,11 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         };
         let changed = entity.last_change.as_deref().and_then(|day| day.get(..10)?.parse().ok());
         published = published.max(changed);
+        let has_none_left = !described.sanctions.is_empty()
+            && described.sanctions.iter().all(|it| is_inactive(it) || past_end(it, source.hints.today()).is_some());
         let (mut designation, mut unread) = designation(source, &entity.id, described, changed);
         designation.subject.notes.extend(around.iter().copied().flat_map(false_papers));
-        if index.marks_targets && !entity.target && designation.delisted_on.is_none() {
+        if (has_none_left || (index.marks_targets && !entity.target)) && designation.delisted_on.is_none() {
             designation.delisted_on = changed.or_else(|| source.hints.today().to_string().parse().ok());
             unread.push(("target".to_owned(), "not any more; the file does not say since when".to_owned()));
         }
@@ -121,9 +123,18 @@ fn false_papers(paper: &Entity) -> Vec<String> {
 
 /// The day on which the last sanction ended, where none is left.
 fn ended(sanctions: &[Sanction], today: Date) -> Option<PartialDate> {
-    let is_past = |end: &PartialDate| DateRange::single(*end).span().1 < (today.year(), today.month(), today.day());
-    let ends: Option<Vec<PartialDate>> = sanctions.iter().map(|sanction| sanction.until.filter(is_past)).collect();
+    let ends: Option<Vec<PartialDate>> = sanctions.iter().map(|sanction| past_end(sanction, today)).collect();
     ends?.into_iter().max()
+}
+
+fn past_end(sanction: &Sanction, today: Date) -> Option<PartialDate> {
+    sanction.until.filter(|end| DateRange::single(*end).span().1 < (today.year(), today.month(), today.day()))
+}
+
+/// `status` is free text. Only words that leave no doubt end a sanction.
+fn is_inactive(sanction: &Sanction) -> bool {
+    let over = ["inactive", "ended", "expired", "revoked", "lifted", "delisted"];
+    sanction.status.as_ref().is_some_and(|status| over.iter().any(|word| status.trim().eq_ignore_ascii_case(word)))
 }
 
 /// What a designation has no field for, since a list is one authority's: who else has the subject on theirs, since when, under which number.

@@ -63,6 +63,15 @@ fn who_has_no_sanction_left_is_on_no_list() {
 }
 
 #[test]
+fn who_has_only_inactive_sanctions_is_former() {
+    let sanction = |id: &str, status: &str| json!({"id": id, "schema": "Sanction", "properties": {"entity": ["p-1"], "status": [status]}});
+    for (second, expected) in [("Revoked", "2024-03-02".parse().ok()), ("active", None), ("under review", None)] {
+        let lines = [person("p-1", "Ali Sample", true), sanction("s-1", "inactive"), sanction("s-2", second)];
+        assert_eq!(list(&lines).unwrap().0[0].delisted_on, expected, "{second}");
+    }
+}
+
+#[test]
 fn who_is_no_target_is_former_if_the_file_marks_targets() {
     let sanction = json!({"id": "s-1", "schema": "Sanction", "properties": {"entity": ["p-1"]}});
     let unmarked = json!({"id": "p-1", "schema": "Person", "properties": {"name": ["Ali Sample"]}});
