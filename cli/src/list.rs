@@ -101,7 +101,8 @@ pub(crate) enum ListCommand {
     /// Ask that this member move to take an entry off the list; another person approves
     ///
     /// Where this member proposed the entry, or every measure on it has ended, it is adopted by time unless all other voting
-    /// members vote to keep it; else the members vote. Court annulment and mistaken identity erase the text everywhere.
+    /// members vote to keep it; else the members vote. Court annulment and mistaken identity erase the text everywhere, but
+    /// not the statement: leave the name out of it.
     #[command(
         after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May 2026, as the registry of Homs has it.'"
     )]

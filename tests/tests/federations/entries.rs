@@ -148,6 +148,8 @@ async fn an_entry_leaves_the_list_by_time_or_by_ballot() {
     // Another member's motion is a ballot; a mistaken identity is erased everywhere, and the list still proves itself.
     let motion = ["list", "delist", &mistaken, "--ground", "mistaken_identity", "--statement", "It was her sister."];
     decided(&field, "DE", &motion, "adopted").await;
+    let approvals = field.ok("DE", Operator, &["approve", "list", "--all"]).await.to_string();
+    assert!(approvals.contains("this statement stays public for ever"), "{approvals}");
     for member in MEMBERS {
         let operator = field.context(member, Operator);
         let gone = |e: &Value| e["status"] == "delisted" && !e.to_string().contains("ROE, Rita");

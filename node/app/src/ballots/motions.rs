@@ -30,7 +30,13 @@ impl Ballots {
         {
             return Err(Violations::one("motion_json", "is about this member itself: another member tables it").into());
         }
-        let summary = format!("lay before all members: {motion}");
+        let warning = match &motion {
+            Motion::Delist { ground, .. } if ground.annuls() => {
+                ". The entry's text is erased, but this statement stays public for ever, so it should not name the subject"
+            }
+            _ => "",
+        };
+        let summary = format!("lay before all members: {motion}{warning}");
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
         Ok(Asked::new(author, CommandAction::Motion { motion, statement, command_id, salt }, summary, None))
     }

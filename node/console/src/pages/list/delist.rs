@@ -18,7 +18,7 @@ texts! { struct Words {
     title: "Propose to take {} off the list", "Proposer la radiation de {}";
     intro: "All states decide on this. If a request to leave the list waits for your ministry, this answers it.", "Tous les États en décident. Si une demande de radiation attend la réponse de votre ministère, ceci y répond.";
     ground: "Why should the entry leave the list?", "Pourquoi l’inscription doit-elle quitter la liste ?";
-    erased: "If the states agree, the entry’s text is erased for good.", "Si les États l’acceptent, le texte de l’inscription est effacé définitivement.";
+    erased: "If the states agree, the entry’s text is erased for good. Your reasons stay public, so leave the name out of them.", "Si les États l’acceptent, le texte de l’inscription est effacé définitivement. Vos motifs restent publics : n’y faites pas figurer le nom.";
     choose: "Choose why.", "Choisissez pourquoi.";
     statement: "The reasons, written for publication", "Les motifs, rédigés pour publication";
     write: "Write the reasons: all states read them.", "Rédigez les motifs : tous les États les lisent.";
