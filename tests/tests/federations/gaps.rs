@@ -157,6 +157,20 @@ async fn what_the_list_lacks_is_named_drafted_voted_on_or_dismissed() {
     assert_eq!(gaps["dismissed"], left["gaps"].as_array().unwrap().len(), "{gaps}");
     let dismissed = field.ok("FR", Operator, &["gaps", "dismissed"]).await;
     assert!(dismissed.to_string().contains("it joined this year"), "{dismissed}");
+
+    // A dismissal lapses when the list gives the number to somebody else.
+    for (name, is_dismissed) in [("HALVERD SHIPPING", true), ("ORMUZ DYE WORKS", false)] {
+        let newcomer = FACTORY.replace("TELLBAN MUNITIONS FACTORY", name).replace(">11<", ">14<");
+        field.file("us.xml", &list(&[CENTRE, FACTORY, GENERAL, BYSTANDER, &newcomer]));
+        field.ok("FR", Operator, &us).await;
+        let gaps = field.ok("FR", Operator, &["gaps"]).await;
+        let gap = gaps["gaps"].as_array().unwrap().iter().find(|gap| gap["subject"] == name).expect(name);
+        if is_dismissed {
+            field.ok("FR", Operator, &["gaps", "dismiss", gap["id"].as_str().unwrap(), "--because", "dissolved"]).await;
+        }
+        let dismissed = field.ok("FR", Operator, &["gaps", "dismissed"]).await.to_string();
+        assert_eq!(dismissed.contains("dissolved"), is_dismissed, "{dismissed}");
+    }
 }
 
 /// A record of an official list one of whose subject's names has these words.

@@ -107,8 +107,8 @@ impl v1::gap_service_server::GapService for Gaps {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(GAPS).by("dismissed"));
         let v1::ListDismissedGapsRequest { page_size, page_token } = request.into_inner();
-        let judged = self.node.official_lists.judged_gaps().await.map_err(status::of)?;
-        let dismissed = judged.into_iter().rev().filter(|judged| judged.gap.is_dismissed).collect();
+        let mut dismissed = self.node.official_lists.dismissed_gaps().await.map_err(status::of)?;
+        dismissed.reverse();
         let key = |judged: &GapJudged| (Reverse(judged.at), judged.gap.id.clone());
         let (dismissed, next_page_token) = page(dismissed, (page_size, &page_token), key)?;
         let dismissed = dismissed.into_iter().map(convert::gap_judgement).collect();

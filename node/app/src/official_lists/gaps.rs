@@ -265,12 +265,20 @@ impl OfficialLists {
         Ok(GapJudged { gap: judged, author: author.clone(), at })
     }
 
-    /// What people last decided on each gap, oldest first.
+    /// The dismissals that have not lapsed, oldest first.
     ///
     /// # Errors
     /// The store cannot be read.
     #[boxed]
-    pub async fn judged_gaps(&self) -> Result<Vec<GapJudged>, AppError> {
+    pub async fn dismissed_gaps(&self) -> Result<Vec<GapJudged>, AppError> {
+        let valid = self.survey().await?.dismissed;
+        let mut judged = self.judged_gaps().await?;
+        judged.retain(|judged| judged.gap.id.parse().is_ok_and(|id: GapId| valid.contains(&id)));
+        Ok(judged)
+    }
+
+    /// What people last decided on each gap, oldest first.
+    async fn judged_gaps(&self) -> Result<Vec<GapJudged>, AppError> {
         let found = self.store.judgements().in_force(KIND).await.map_err(InternalError::Store)?;
         let read = |judgement: Judgement| {
             Ok(GapJudged { gap: parse_judgement(&judgement)?, author: judgement.author, at: judgement.at })
