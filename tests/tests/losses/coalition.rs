@@ -36,6 +36,8 @@ pub(crate) struct Copied {
     at: Timestamp,
     /// Which of the member's nodes it was made of.
     pub(crate) node: usize,
+    /// How often the member's keys had been renewed by then.
+    pub(crate) renewed: usize,
 }
 
 pub(crate) struct Coalition {
@@ -45,6 +47,8 @@ pub(crate) struct Coalition {
     taken: usize,
     /// How often each member's node was replaced.
     pub(crate) replaced: Vec<usize>,
+    /// How often each member's keys were renewed.
+    pub(crate) renewed: Vec<usize>,
     /// From when to when each member's access log is lost.
     pub(crate) gaps: Vec<Vec<(Timestamp, Timestamp)>>,
     begun: Timestamp,
@@ -88,6 +92,7 @@ impl Coalition {
             copies: vec![Vec::new(); MEMBERS.len()],
             taken: 0,
             replaced: vec![0; MEMBERS.len()],
+            renewed: vec![0; MEMBERS.len()],
             gaps: vec![Vec::new(); MEMBERS.len()],
             begun: Timestamp::now(),
         };
@@ -145,7 +150,7 @@ impl Coalition {
         let folder = self.field.file_at(&format!("copy-{}", self.taken));
         copy_all(&self.data(seat), &folder);
         let (own, at, node) = (self.own[seat].clone(), Timestamp::now(), self.replaced[seat]);
-        self.copies[seat].push(Copied { folder, own, at, node });
+        self.copies[seat].push(Copied { folder, own, at, node, renewed: self.renewed[seat] });
         self.field.federation.spawn(seat).unwrap();
         self.field.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
@@ -171,7 +176,7 @@ impl Coalition {
     }
 
     fn no_copy(&self) -> Copied {
-        Copied { folder: "/nonexistent".into(), own: Own::new(), at: self.begun, node: 0 }
+        Copied { folder: "/nonexistent".into(), own: Own::new(), at: self.begun, node: 0, renewed: 0 }
     }
 
     /// A member's store is gone.
@@ -199,11 +204,27 @@ impl Coalition {
             self.declare(MEMBERS[*seat]).await;
         }
         for seat in seats {
-            self.field.federation.wait_serving(*seat, PATIENCE).await.unwrap();
+            self.until_serving(*seat).await;
             let policies = self.field.ok(MEMBERS[*seat], Role::Policy, &["policy", "list"]).await;
             if policies["policies"].as_array().is_none_or(Vec::is_empty) {
                 self.apply_policies(*seat).await;
             }
+        }
+    }
+
+    /// A member that answers late may have seen more than was declared. Then that is declared, too, after a restart if the node asks for one.
+    async fn until_serving(&mut self, seat: usize) {
+        let (member, begin) = (MEMBERS[seat], Instant::now());
+        while let Err(error) = self.field.federation.wait_serving(seat, Duration::from_secs(5)).await {
+            let status = self.field.run(member, Role::Admin, &["node", "status"]).await;
+            let said = format!("{member}: {error}\n{}{}", status.out, status.err);
+            assert!(begin.elapsed() < PATIENCE, "{said}");
+            eprintln!("not serving yet: {said}");
+            if self.field.federation.process_id(seat).is_none() {
+                assert!(said.contains("other members cosigned more than is known here"), "{said}");
+                self.field.federation.spawn(seat).unwrap();
+            }
+            self.declare(member).await;
         }
     }
 
@@ -230,6 +251,7 @@ impl Coalition {
     /// A member's authority, node key and address are replaced.
     pub(crate) async fn renew(&mut self, seat: usize) {
         renew(&mut self.field, MEMBERS[seat]).await;
+        self.renewed[seat] += 1;
     }
 
     /// A node is killed and started again.

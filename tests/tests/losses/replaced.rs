@@ -48,17 +48,40 @@ impl Coalition {
             None => remove(&self.data(seat), "consensus.db"),
         }
         if is_noticed {
-            self.field.federation.spawn(seat).unwrap();
-            let stands = |status: &Value| status["standing"] == "put-back";
-            let admin = self.field.context(member, Admin);
-            self.field.desk.until("put-back", &admin, &["node", "status"], stands).await.unwrap();
-            self.field.federation.stop(seat, STOP).await;
+            // The copy's roster does not have the node's present keys, or does not lead to the others any more.
+            let has_other_keys = copied.is_some_and(|copied| copied.renewed != self.renewed[seat]);
+            if has_other_keys || !self.finds_put_back(seat, true).await {
+                self.give_newer_list(seat).await;
+                self.finds_put_back(seat, false).await;
+            }
         }
         self.take_next_node(seat).await;
         for begin in ["consensus.db", "checkpoints.db", "roster"] {
             remove(&self.data(seat), begin);
         }
         self.go_on(&[seat]).await;
+    }
+
+    /// Runs a node until it says `put-back`, or that it needs a newer list if it `may_ask`. Returns whether it said `put-back`.
+    async fn finds_put_back(&mut self, seat: usize, may_ask: bool) -> bool {
+        self.field.federation.spawn(seat).unwrap();
+        let is_put_back = |status: &Value| status["standing"] == "put-back";
+        let asks = |status: &Value| may_ask && status["warnings"].to_string().contains("comity list export --commands");
+        let admin = self.field.context(MEMBERS[seat], Admin);
+        let is_clear = |status: &Value| is_put_back(status) || asks(status);
+        let said = self.field.desk.until("put-back", &admin, &["node", "status"], is_clear).await.unwrap();
+        self.field.federation.stop(seat, STOP).await;
+        is_put_back(&said)
+    }
+
+    /// Names another member's list in a node's configuration.
+    async fn give_newer_list(&self, seat: usize) {
+        let list = self.field.export(MEMBERS[(seat + 1) % MEMBERS.len()], "newer.json", &["--commands"]).await;
+        let place = &self.field.federation.seats[seat];
+        fs::copy(list, place.folder.join("newer.json")).unwrap();
+        let former = fs::read_to_string(place.config()).unwrap();
+        let kept: Vec<&str> = former.lines().filter(|line| !line.starts_with("bootstrap = ")).collect();
+        fs::write(place.config(), format!("bootstrap = \"newer.json\"\n{}\n", kept.join("\n"))).unwrap();
     }
 
     /// The recovery key signs that the node is replaced, and another member hands that in. The next node goes on in the folder of the former.
