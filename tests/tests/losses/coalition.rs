@@ -219,7 +219,6 @@ impl Coalition {
             let status = self.field.run(member, Role::Admin, &["node", "status"]).await;
             let said = format!("{member}: {error}\n{}{}", status.out, status.err);
             assert!(begin.elapsed() < PATIENCE, "{said}");
-            eprintln!("not serving yet: {said}");
             if self.field.federation.process_id(seat).is_none() {
                 assert!(said.contains("other members cosigned more than is known here"), "{said}");
                 self.field.federation.spawn(seat).unwrap();
