@@ -7,8 +7,15 @@
     reason = "a test that cannot go on fails, and says why"
 )]
 
+use std::ops::Range;
+
 use comity_core::fault::Fault;
 use comity_simulation::{Failure, Plan, Report, run, run_seeds};
+
+/// The first seeds: as many as asked for, or a quarter of them if `COMITY_FEW_SEEDS` is set.
+fn seeds(count: u64) -> Range<u64> {
+    1..1 + if std::env::var_os("COMITY_FEW_SEEDS").is_some() { count.div_ceil(4) } else { count }
+}
 
 /// Says how to see a failure again.
 fn complain(voters: usize, more: &str) -> impl Fn(u64, &Result<Report, Failure>, f64) {
@@ -23,14 +30,14 @@ fn complain(voters: usize, more: &str) -> impl Fn(u64, &Result<Report, Failure>,
 }
 
 #[test]
-fn fifty_seeds_hold() {
-    let failed = run_seeds(1..51, |seed| Plan::new(seed, 4), false, complain(4, ""));
+fn four_members_hold() {
+    let failed = run_seeds(seeds(50), |seed| Plan::new(seed, 4), false, complain(4, ""));
     assert!(failed.is_empty(), "{failed:?}");
 }
 
 #[test]
 fn seven_members_hold() {
-    let failed = run_seeds(1..7, |seed| Plan::new(seed, 7), false, complain(7, ""));
+    let failed = run_seeds(seeds(6), |seed| Plan::new(seed, 7), false, complain(7, ""));
     assert!(failed.is_empty(), "{failed:?}");
 }
 
@@ -46,7 +53,7 @@ fn members_go_from_one_version_to_the_next() {
 #[test]
 fn a_majority_that_reach_one_another_goes_on_deciding() {
     let plan = |seed| Plan::new(seed, 5).with_lasting_cuts();
-    let failed = run_seeds(1..9, plan, false, complain(5, " --cuts"));
+    let failed = run_seeds(seeds(8), plan, false, complain(5, " --cuts"));
     assert!(failed.is_empty(), "{failed:?}");
     // Whoever leads here reaches the others, and none of them reaches it: it has to ask for what they know.
     let failed = run_seeds(42..43, |seed| Plan::new(seed, 3), false, complain(3, ""));
