@@ -3,6 +3,8 @@
 //! Wire types stop at the edge: consensus, api, cli and tests see this crate and turn its messages into domain types; the
 //! domain never sees prost.
 
+mod unary;
+
 /// `comity.v1`, as generated: `tests/generated.rs` makes and checks it.
 #[allow(missing_docs, unreachable_pub, clippy::all, clippy::pedantic)]
 pub mod v1 {

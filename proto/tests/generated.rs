@@ -18,7 +18,10 @@ const PACKAGES: [(&str, &str, bool, &str); 2] = [
 fn the_generated_code_is_what_the_protos_say() {
     let checkout = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     for (folder, package, has_servers, generated) in PACKAGES {
-        let made = made_from(&checkout.join(folder), package, has_servers);
+        let mut made = made_from(&checkout.join(folder), package, has_servers);
+        if generated.starts_with("proto/") {
+            made = with_one_codec_for_unary_calls(&made);
+        }
         let generated = checkout.join(generated);
         if std::env::var_os(WRITE).is_some() {
             fs::write(&generated, &made).unwrap();
@@ -49,4 +52,31 @@ fn made_from(folder: &Path, package: &str, has_servers: bool) -> String {
     let files: Vec<PathBuf> = fs::read_dir(made.path()).unwrap().map(|entry| entry.unwrap().path()).collect();
     let [file] = &files[..] else { panic!("one package was expected: {files:?}") };
     fs::read_to_string(file).unwrap()
+}
+
+/// Has the calls with one request and one answer use `src/unary.rs`, which says why. Streams keep the codec that tonic gave them.
+fn with_one_codec_for_unary_calls(code: &str) -> String {
+    const CODEC: &str = "let codec = tonic_prost::ProstCodec::default();";
+    const CLIENT_AND_SERVER: [(&str, &str); 2] = [
+        (
+            "self.inner.unary(req, path, codec).await",
+            "crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)",
+        ),
+        ("grpc.unary(method, req).await", "grpc.unary(crate::unary::Method::new(method), req).await"),
+    ];
+    // Each call makes its codec, and uses it before the next call begins.
+    let mut calls = code.split(CODEC);
+    let mut changed = calls.next().unwrap().to_owned();
+    for call in calls {
+        changed += &match CLIENT_AND_SERVER.iter().find(|(of_tonic, _)| call.contains(of_tonic)) {
+            Some((of_tonic, ours)) => format!("let codec = crate::unary::Codec;{}", call.replace(of_tonic, ours)),
+            None => format!("{CODEC}{call}"),
+        };
+    }
+    assert_eq!(
+        changed.matches("crate::unary::Codec").count(),
+        code.matches(".unary(").count(),
+        "this version of tonic writes a unary call in another way"
+    );
+    changed
 }

@@ -344,14 +344,14 @@ pub mod approval_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ApprovalService/ListApprovals",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ApprovalService", "ListApprovals"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn get_approval(
             &mut self,
@@ -365,14 +365,14 @@ pub mod approval_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ApprovalService/GetApproval",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ApprovalService", "GetApproval"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role.
         pub async fn decide_approval(
@@ -387,14 +387,14 @@ pub mod approval_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ApprovalService/DecideApproval",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ApprovalService", "DecideApproval"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Adds the author's own signature, if the member requires personal signatures. Only the author can do this.
         pub async fn sign_approval(
@@ -409,14 +409,14 @@ pub mod approval_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ApprovalService/SignApproval",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ApprovalService", "SignApproval"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Withdraws an action that nobody has decided yet. Only its author can do this.
         pub async fn withdraw_approval(
@@ -431,7 +431,7 @@ pub mod approval_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ApprovalService/WithdrawApproval",
             );
@@ -440,7 +440,7 @@ pub mod approval_service_client {
                 .insert(
                     GrpcMethod::new("comity.v1.ApprovalService", "WithdrawApproval"),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -592,7 +592,7 @@ pub mod approval_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListApprovalsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -602,7 +602,7 @@ pub mod approval_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -637,7 +637,7 @@ pub mod approval_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetApprovalSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -647,7 +647,7 @@ pub mod approval_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -683,7 +683,7 @@ pub mod approval_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DecideApprovalSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -693,7 +693,7 @@ pub mod approval_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -728,7 +728,7 @@ pub mod approval_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SignApprovalSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -738,7 +738,7 @@ pub mod approval_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -774,7 +774,7 @@ pub mod approval_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WithdrawApprovalSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -784,7 +784,7 @@ pub mod approval_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1211,14 +1211,14 @@ pub mod audit_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.AuditService/ListAccessRecords",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.AuditService", "ListAccessRecords"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Matching records, the oldest first, each once; with `follow`, also those that are added later. The log has a record when the call
         /// begins, with what was searched for, and one when it ends, with how many records were shown.
@@ -1262,14 +1262,14 @@ pub mod audit_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.AuditService/ReadAccessLeaves",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.AuditService", "ReadAccessLeaves"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// A new signed checkpoint of the log, with the cosignatures that other members give within a few seconds.
         pub async fn get_access_checkpoint(
@@ -1287,7 +1287,7 @@ pub mod audit_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.AuditService/GetAccessCheckpoint",
             );
@@ -1296,7 +1296,7 @@ pub mod audit_service_client {
                 .insert(
                     GrpcMethod::new("comity.v1.AuditService", "GetAccessCheckpoint"),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Hashes every leaf again on the node and compares it with the search index. Reports its progress.
         pub async fn check_access_log(
@@ -1339,7 +1339,7 @@ pub mod audit_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.AuditService/ListArchivedSegments",
             );
@@ -1348,7 +1348,7 @@ pub mod audit_service_client {
                 .insert(
                     GrpcMethod::new("comity.v1.AuditService", "ListArchivedSegments"),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Checkpoints of other members' access logs that contradict what this node had cosigned. They are evidence.
         pub async fn list_witness_conflicts(
@@ -1366,7 +1366,7 @@ pub mod audit_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.AuditService/ListWitnessConflicts",
             );
@@ -1375,7 +1375,7 @@ pub mod audit_service_client {
                 .insert(
                     GrpcMethod::new("comity.v1.AuditService", "ListWitnessConflicts"),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// A part of the log as a file that proves itself (docs/access-bundle.md), in pieces.
         pub async fn export_access_log(
@@ -1611,7 +1611,7 @@ pub mod audit_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListAccessRecordsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1621,7 +1621,7 @@ pub mod audit_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1705,7 +1705,7 @@ pub mod audit_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReadAccessLeavesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1715,7 +1715,7 @@ pub mod audit_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1751,7 +1751,7 @@ pub mod audit_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetAccessCheckpointSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1761,7 +1761,7 @@ pub mod audit_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1843,7 +1843,7 @@ pub mod audit_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListArchivedSegmentsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1853,7 +1853,7 @@ pub mod audit_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -1889,7 +1889,7 @@ pub mod audit_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListWitnessConflictsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -1899,7 +1899,7 @@ pub mod audit_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -2444,14 +2444,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/ListBallots",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "ListBallots"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// By its id, or by the first digits of it.
         pub async fn get_ballot(
@@ -2466,14 +2466,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/GetBallot",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "GetBallot"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member vote. Waits for another person.
         pub async fn cast_vote(
@@ -2488,14 +2488,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/CastVote",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "CastVote"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member table a motion: delist, merge, admit, suspend, readmit, expel, replace keys, change a rule, raise the rules
         /// version. Listings and amendments are tabled with TableProposal. Waits for another person.
@@ -2511,14 +2511,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/TableMotion",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "TableMotion"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Says that a person of this member has read that a ballot is open. Done at once, because it decides nothing.
         pub async fn acknowledge_ballot(
@@ -2533,14 +2533,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/AcknowledgeBallot",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "AcknowledgeBallot"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member place a hold, which stops the silence period for a time. Waits for another person.
         pub async fn place_hold(
@@ -2555,14 +2555,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/PlaceHold",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "PlaceHold"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member agree to extend another member's hold. Waits for another person.
         pub async fn extend_hold(
@@ -2577,14 +2577,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/ExtendHold",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "ExtendHold"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member end its hold. Waits for another person.
         pub async fn lift_hold(
@@ -2599,14 +2599,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/LiftHold",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "LiftHold"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member object, which rejects the ballot. Waits for another person.
         pub async fn object(
@@ -2621,14 +2621,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/Object",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "Object"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member withdraw its ballot. Waits for another person.
         pub async fn withdraw_ballot(
@@ -2643,14 +2643,14 @@ pub mod ballot_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.BallotService/WithdrawBallot",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.BallotService", "WithdrawBallot"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -2828,7 +2828,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListBallotsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -2838,7 +2838,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -2873,7 +2873,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetBallotSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -2883,7 +2883,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -2918,7 +2918,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CastVoteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -2928,7 +2928,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -2963,7 +2963,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TableMotionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -2973,7 +2973,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3009,7 +3009,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AcknowledgeBallotSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3019,7 +3019,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3054,7 +3054,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PlaceHoldSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3064,7 +3064,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3099,7 +3099,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ExtendHoldSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3109,7 +3109,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3144,7 +3144,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = LiftHoldSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3154,7 +3154,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3189,7 +3189,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ObjectSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3199,7 +3199,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3234,7 +3234,7 @@ pub mod ballot_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WithdrawBallotSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3244,7 +3244,7 @@ pub mod ballot_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -3414,14 +3414,14 @@ pub mod checkpoint_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.CheckpointService/Cosign",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.CheckpointService", "Cosign"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -3551,7 +3551,7 @@ pub mod checkpoint_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CosignSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -3561,7 +3561,7 @@ pub mod checkpoint_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4020,14 +4020,14 @@ pub mod consensus_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ConsensusService/AppendEntries",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ConsensusService", "AppendEntries"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn vote(
             &mut self,
@@ -4041,14 +4041,14 @@ pub mod consensus_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ConsensusService/Vote",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ConsensusService", "Vote"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn pre_vote(
             &mut self,
@@ -4062,14 +4062,14 @@ pub mod consensus_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ConsensusService/PreVote",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ConsensusService", "PreVote"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn transfer_leader(
             &mut self,
@@ -4086,14 +4086,14 @@ pub mod consensus_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ConsensusService/TransferLeader",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ConsensusService", "TransferLeader"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Sends a command to the leader. The answer only says that it was committed. Each node finds out the result when it applies the command.
         pub async fn submit(
@@ -4108,14 +4108,14 @@ pub mod consensus_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ConsensusService/Submit",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ConsensusService", "Submit"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Offers the leader's snapshot, which replaces entries that the leader has deleted. The receiver fetches the commands that it lacks with
         /// ReadCommands, applies them and compares the result before it uses it. If that takes long, the answer says how far it has come: call
@@ -4135,7 +4135,7 @@ pub mod consensus_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ConsensusService/InstallSnapshot",
             );
@@ -4144,7 +4144,7 @@ pub mod consensus_service_client {
                 .insert(
                     GrpcMethod::new("comity.v1.ConsensusService", "InstallSnapshot"),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Leaves of the command log, in order, with their texts unless those were erased.
         pub async fn read_commands(
@@ -4188,14 +4188,14 @@ pub mod consensus_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ConsensusService/ReadIndex",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ConsensusService", "ReadIndex"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Tells other nodes about commands that the sender has received, so that no leader can withhold them.
         pub async fn announce(
@@ -4213,14 +4213,14 @@ pub mod consensus_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ConsensusService/Announce",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ConsensusService", "Announce"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -4417,7 +4417,7 @@ pub mod consensus_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AppendEntriesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4427,7 +4427,7 @@ pub mod consensus_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4461,7 +4461,7 @@ pub mod consensus_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = VoteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4471,7 +4471,7 @@ pub mod consensus_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4505,7 +4505,7 @@ pub mod consensus_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PreVoteSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4515,7 +4515,7 @@ pub mod consensus_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4551,7 +4551,7 @@ pub mod consensus_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TransferLeaderSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4561,7 +4561,7 @@ pub mod consensus_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4596,7 +4596,7 @@ pub mod consensus_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SubmitSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4606,7 +4606,7 @@ pub mod consensus_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4642,7 +4642,7 @@ pub mod consensus_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = InstallSnapshotSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4652,7 +4652,7 @@ pub mod consensus_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4734,7 +4734,7 @@ pub mod consensus_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReadIndexSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4744,7 +4744,7 @@ pub mod consensus_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -4779,7 +4779,7 @@ pub mod consensus_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AnnounceSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -4789,7 +4789,7 @@ pub mod consensus_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -5085,7 +5085,7 @@ pub mod delisting_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.DelistingService/RegisterDelistingRequest",
             );
@@ -5097,7 +5097,7 @@ pub mod delisting_service_client {
                         "RegisterDelistingRequest",
                     ),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Answers that the entry stays on the list. (To agree instead, table the delisting.) If another member registered the request, the answer
         /// waits for another person and is then sent to that member.
@@ -5116,7 +5116,7 @@ pub mod delisting_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.DelistingService/RefuseDelistingRequest",
             );
@@ -5128,7 +5128,7 @@ pub mod delisting_service_client {
                         "RefuseDelistingRequest",
                     ),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Requests that this member registered and those that it has to answer, the one that is due first at the top.
         pub async fn list_delisting_requests(
@@ -5146,7 +5146,7 @@ pub mod delisting_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.DelistingService/ListDelistingRequests",
             );
@@ -5158,7 +5158,7 @@ pub mod delisting_service_client {
                         "ListDelistingRequests",
                     ),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -5308,7 +5308,7 @@ pub mod delisting_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RegisterDelistingRequestSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5318,7 +5318,7 @@ pub mod delisting_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -5357,7 +5357,7 @@ pub mod delisting_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RefuseDelistingRequestSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5367,7 +5367,7 @@ pub mod delisting_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -5406,7 +5406,7 @@ pub mod delisting_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListDelistingRequestsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -5416,7 +5416,7 @@ pub mod delisting_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -5811,14 +5811,14 @@ pub mod gap_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.GapService/DraftGaps",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.GapService", "DraftGaps"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Dismisses a false gap with a reason, or reopens it.
         pub async fn dismiss_gap(
@@ -5833,14 +5833,14 @@ pub mod gap_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.GapService/DismissGap",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.GapService", "DismissGap"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn list_dismissed_gaps(
             &mut self,
@@ -5857,14 +5857,14 @@ pub mod gap_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.GapService/ListDismissedGaps",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.GapService", "ListDismissedGaps"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The scope: which subjects of official lists concern the members.
         pub async fn get_scope(
@@ -5879,14 +5879,14 @@ pub mod gap_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.GapService/GetScope",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.GapService", "GetScope"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Replaces the scope.
         pub async fn apply_scope(
@@ -5901,14 +5901,14 @@ pub mod gap_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.GapService/ApplyScope",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.GapService", "ApplyScope"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn list_scope_versions(
             &mut self,
@@ -5925,14 +5925,14 @@ pub mod gap_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.GapService/ListScopeVersions",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.GapService", "ListScopeVersions"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -6152,7 +6152,7 @@ pub mod gap_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DraftGapsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6162,7 +6162,7 @@ pub mod gap_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6197,7 +6197,7 @@ pub mod gap_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DismissGapSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6207,7 +6207,7 @@ pub mod gap_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6243,7 +6243,7 @@ pub mod gap_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListDismissedGapsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6253,7 +6253,7 @@ pub mod gap_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6288,7 +6288,7 @@ pub mod gap_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetScopeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6298,7 +6298,7 @@ pub mod gap_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6333,7 +6333,7 @@ pub mod gap_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ApplyScopeSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6343,7 +6343,7 @@ pub mod gap_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6379,7 +6379,7 @@ pub mod gap_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListScopeVersionsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6389,7 +6389,7 @@ pub mod gap_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -6709,14 +6709,14 @@ pub mod import_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ImportService/ListSnapshots",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ImportService", "ListSnapshots"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// A subject as it is on a list, with the history of its changes.
         pub async fn get_designation(
@@ -6734,14 +6734,14 @@ pub mod import_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ImportService/GetDesignation",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ImportService", "GetDesignation"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// What an authority added, changed and removed between two snapshots, in the order of the records' ids.
         pub async fn diff_snapshots(
@@ -6977,7 +6977,7 @@ pub mod import_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSnapshotsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -6987,7 +6987,7 @@ pub mod import_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7022,7 +7022,7 @@ pub mod import_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetDesignationSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7032,7 +7032,7 @@ pub mod import_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7270,14 +7270,14 @@ pub mod line_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.LineService/Greet",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.LineService", "Greet"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// A connection to another member's node, for a caller that cannot reach it directly. The data is encrypted between the two ends. The node
         /// in between passes it on and cannot read it.
@@ -7443,7 +7443,7 @@ pub mod line_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GreetSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -7453,7 +7453,7 @@ pub mod line_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -7893,14 +7893,14 @@ pub mod list_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ListService/GetEntry",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ListService", "GetEntry"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn list_entries(
             &mut self,
@@ -7917,14 +7917,14 @@ pub mod list_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ListService/ListEntries",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ListService", "ListEntries"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn get_list_status(
             &mut self,
@@ -7938,14 +7938,14 @@ pub mod list_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ListService/GetListStatus",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ListService", "GetListStatus"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The agreed list as one file that proves itself offline, in pieces.
         pub async fn export_list(
@@ -7988,14 +7988,14 @@ pub mod list_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ListService/ListPublications",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ListService", "ListPublications"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The leaves of the public log from one on, and then new ones as they are added. No leaf is left out or sent twice. After an
         /// interruption, continue with the leaf after the last one received.
@@ -8036,14 +8036,14 @@ pub mod list_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ListService/AttachMeasure",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ListService", "AttachMeasure"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member end its own measure. Waits for another person.
         pub async fn end_measure(
@@ -8058,14 +8058,14 @@ pub mod list_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ListService/EndMeasure",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ListService", "EndMeasure"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that this member record that it has reviewed an entry and wants to keep it. Waits for another person.
         pub async fn review_entry(
@@ -8080,14 +8080,14 @@ pub mod list_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ListService/ReviewEntry",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ListService", "ReviewEntry"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -8273,7 +8273,7 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetEntrySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8283,7 +8283,7 @@ pub mod list_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8318,7 +8318,7 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListEntriesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8328,7 +8328,7 @@ pub mod list_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8363,7 +8363,7 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetListStatusSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8373,7 +8373,7 @@ pub mod list_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8454,7 +8454,7 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListPublicationsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8464,7 +8464,7 @@ pub mod list_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8545,7 +8545,7 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AttachMeasureSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8555,7 +8555,7 @@ pub mod list_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8590,7 +8590,7 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = EndMeasureSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8600,7 +8600,7 @@ pub mod list_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8635,7 +8635,7 @@ pub mod list_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ReviewEntrySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -8645,7 +8645,7 @@ pub mod list_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -8944,14 +8944,14 @@ pub mod match_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.MatchService/ListCandidates",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.MatchService", "ListCandidates"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The subject of a record, with all its records and what joins them.
         pub async fn get_subject(
@@ -8966,14 +8966,14 @@ pub mod match_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.MatchService/GetSubject",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.MatchService", "GetSubject"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Subjects with this name, or a part of it, on any list, in any script and spelling.
         pub async fn list_subjects(
@@ -8991,14 +8991,14 @@ pub mod match_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.MatchService/ListSubjects",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.MatchService", "ListSubjects"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Says whether two records are the same subject. The last decision on a pair counts.
         pub async fn decide_match(
@@ -9013,14 +9013,14 @@ pub mod match_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.MatchService/DecideMatch",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.MatchService", "DecideMatch"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The decisions of people that count now.
         pub async fn list_match_decisions(
@@ -9038,14 +9038,14 @@ pub mod match_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.MatchService/ListMatchDecisions",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.MatchService", "ListMatchDecisions"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -9205,7 +9205,7 @@ pub mod match_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListCandidatesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9215,7 +9215,7 @@ pub mod match_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -9250,7 +9250,7 @@ pub mod match_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetSubjectSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9260,7 +9260,7 @@ pub mod match_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -9295,7 +9295,7 @@ pub mod match_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListSubjectsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9305,7 +9305,7 @@ pub mod match_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -9340,7 +9340,7 @@ pub mod match_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DecideMatchSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9350,7 +9350,7 @@ pub mod match_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -9386,7 +9386,7 @@ pub mod match_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListMatchDecisionsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9396,7 +9396,7 @@ pub mod match_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -9706,14 +9706,14 @@ pub mod member_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.MemberService/ListMembers",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.MemberService", "ListMembers"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// What the administrator of a new member needs to join: the genesis and the list with all commands, in pieces. The list proves itself
         /// with the genesis. Compare the genesis's name with other members by another way.
@@ -9755,14 +9755,14 @@ pub mod member_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.MemberService/ChangeKeys",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.MemberService", "ChangeKeys"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Submits a command that was signed with a recovery key, at once: revoke-keys for this member, or replace-node for any member, because
         /// that member's own node is lost.
@@ -9781,14 +9781,14 @@ pub mod member_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.MemberService/SubmitSigned",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.MemberService", "SubmitSigned"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -9948,7 +9948,7 @@ pub mod member_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListMembersSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -9958,7 +9958,7 @@ pub mod member_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10039,7 +10039,7 @@ pub mod member_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ChangeKeysSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10049,7 +10049,7 @@ pub mod member_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10084,7 +10084,7 @@ pub mod member_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SubmitSignedSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10094,7 +10094,7 @@ pub mod member_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10452,14 +10452,14 @@ pub mod node_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.NodeService/GetNodeStatus",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.NodeService", "GetNodeStatus"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Replaces the key that encrypts the keys of records. The node keeps serving.
         pub async fn rotate_store_key(
@@ -10477,14 +10477,14 @@ pub mod node_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.NodeService/RotateStoreKey",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.NodeService", "RotateStoreKey"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to declare which leaves of the access log were lost. This begins a new incarnation of the log. Waits for another person.
         pub async fn declare_loss(
@@ -10499,14 +10499,14 @@ pub mod node_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.NodeService/DeclareLoss",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.NodeService", "DeclareLoss"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Moves the next old leaves of the access log to an archive file that proves them. Call it again until nothing remains.
         pub async fn archive_log(
@@ -10524,14 +10524,14 @@ pub mod node_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.NodeService/ArchiveLog",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.NodeService", "ArchiveLog"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Lets the node serve although too few members have confirmed its access log.
         pub async fn start_unconfirmed(
@@ -10549,14 +10549,14 @@ pub mod node_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.NodeService/StartUnconfirmed",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.NodeService", "StartUnconfirmed"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -10714,7 +10714,7 @@ pub mod node_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetNodeStatusSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10724,7 +10724,7 @@ pub mod node_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10759,7 +10759,7 @@ pub mod node_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RotateStoreKeySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10769,7 +10769,7 @@ pub mod node_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10804,7 +10804,7 @@ pub mod node_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DeclareLossSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10814,7 +10814,7 @@ pub mod node_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10849,7 +10849,7 @@ pub mod node_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ArchiveLogSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10859,7 +10859,7 @@ pub mod node_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10894,7 +10894,7 @@ pub mod node_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StartUnconfirmedSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -10904,7 +10904,7 @@ pub mod node_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11215,14 +11215,14 @@ pub mod peer_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PeerService/FetchRecalls",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PeerService", "FetchRecalls"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Takes the caller's signed answer to a recall. Suspended and expelled members can call it, too.
         pub async fn answer_recall(
@@ -11240,14 +11240,14 @@ pub mod peer_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PeerService/AnswerRecall",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PeerService", "AnswerRecall"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -11448,7 +11448,7 @@ pub mod peer_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = FetchRecallsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11458,7 +11458,7 @@ pub mod peer_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11493,7 +11493,7 @@ pub mod peer_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AnswerRecallSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -11503,7 +11503,7 @@ pub mod peer_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -11913,14 +11913,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/CheckPolicy",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "CheckPolicy"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Decides test cases, with the policies in force or with one partner's replaced.
         pub async fn test_policy(
@@ -11938,14 +11938,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/TestPolicy",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "TestPolicy"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Why a partner may have a certain part of a record, and what prevents more.
         pub async fn explain_release(
@@ -11963,14 +11963,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/ExplainRelease",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "ExplainRelease"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// What a policy would change for all records of this node. Does not apply it.
         pub async fn simulate_policy(
@@ -11988,14 +11988,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/SimulatePolicy",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "SimulatePolicy"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that a policy be applied. It must be valid. Waits for another person.
         pub async fn apply_policy(
@@ -12010,14 +12010,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/ApplyPolicy",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "ApplyPolicy"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn get_policy(
             &mut self,
@@ -12031,14 +12031,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/GetPolicy",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "GetPolicy"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         pub async fn list_policies(
             &mut self,
@@ -12055,14 +12055,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/ListPolicies",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "ListPolicies"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Every version of a partner's policy that was ever in force, the newest first.
         pub async fn list_policy_versions(
@@ -12080,7 +12080,7 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/ListPolicyVersions",
             );
@@ -12089,7 +12089,7 @@ pub mod policy_service_client {
                 .insert(
                     GrpcMethod::new("comity.v1.PolicyService", "ListPolicyVersions"),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks that clearances of this member's people be applied. Waits for another person.
         pub async fn apply_people(
@@ -12104,14 +12104,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/ApplyPeople",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "ApplyPeople"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The clearances in force.
         pub async fn get_people(
@@ -12126,14 +12126,14 @@ pub mod policy_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.PolicyService/GetPeople",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "GetPeople"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -12324,7 +12324,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CheckPolicySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12334,7 +12334,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12369,7 +12369,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TestPolicySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12379,7 +12379,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12414,7 +12414,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ExplainReleaseSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12424,7 +12424,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12459,7 +12459,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = SimulatePolicySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12469,7 +12469,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12504,7 +12504,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ApplyPolicySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12514,7 +12514,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12549,7 +12549,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetPolicySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12559,7 +12559,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12594,7 +12594,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListPoliciesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12604,7 +12604,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12640,7 +12640,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListPolicyVersionsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12650,7 +12650,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12685,7 +12685,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ApplyPeopleSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12695,7 +12695,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -12730,7 +12730,7 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetPeopleSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -12740,7 +12740,7 @@ pub mod policy_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13050,14 +13050,14 @@ pub mod recall_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecallService/StartRecall",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecallService", "StartRecall"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The state of a recall, by its own id or that of the record.
         pub async fn get_recall(
@@ -13072,14 +13072,14 @@ pub mod recall_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecallService/GetRecall",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecallService", "GetRecall"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Recalls that this member made, and those that it received.
         pub async fn list_recalls(
@@ -13097,14 +13097,14 @@ pub mod recall_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecallService/ListRecalls",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecallService", "ListRecalls"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to keep a copy although it is recalled, or to allow its deletion again. Waits for another person.
         pub async fn hold_copy(
@@ -13119,14 +13119,14 @@ pub mod recall_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecallService/HoldCopy",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecallService", "HoldCopy"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to answer a recall: this member cannot comply. Waits for another person.
         pub async fn answer_cannot_comply(
@@ -13141,7 +13141,7 @@ pub mod recall_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecallService/AnswerCannotComply",
             );
@@ -13150,7 +13150,7 @@ pub mod recall_service_client {
                 .insert(
                     GrpcMethod::new("comity.v1.RecallService", "AnswerCannotComply"),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// This member's records that only partners still have, because the node's store lost them. StartRecall accepts their ids, too.
         pub async fn list_lost_records(
@@ -13168,14 +13168,14 @@ pub mod recall_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecallService/ListLostRecords",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecallService", "ListLostRecords"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to recall all of these. Waits for another person.
         pub async fn recall_lost_records(
@@ -13190,14 +13190,14 @@ pub mod recall_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecallService/RecallLostRecords",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecallService", "RecallLostRecords"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -13363,7 +13363,7 @@ pub mod recall_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StartRecallSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13373,7 +13373,7 @@ pub mod recall_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13408,7 +13408,7 @@ pub mod recall_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetRecallSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13418,7 +13418,7 @@ pub mod recall_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13453,7 +13453,7 @@ pub mod recall_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListRecallsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13463,7 +13463,7 @@ pub mod recall_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13498,7 +13498,7 @@ pub mod recall_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = HoldCopySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13508,7 +13508,7 @@ pub mod recall_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13544,7 +13544,7 @@ pub mod recall_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AnswerCannotComplySvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13554,7 +13554,7 @@ pub mod recall_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13590,7 +13590,7 @@ pub mod recall_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListLostRecordsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13600,7 +13600,7 @@ pub mod recall_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -13636,7 +13636,7 @@ pub mod recall_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RecallLostRecordsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -13646,7 +13646,7 @@ pub mod recall_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14115,14 +14115,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/CreateRecord",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "CreateRecord"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Replaces the document of one of this member's records, unless that is tabled, withdrawn or recalled. Custody events can only be added.
         pub async fn update_record(
@@ -14137,14 +14137,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/UpdateRecord",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "UpdateRecord"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// One of this member's records, or as much of a partner's record as it released to this node.
         pub async fn get_record(
@@ -14159,14 +14159,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/GetRecord",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "GetRecord"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// This member's records and those that partners released to it, the newest first.
         pub async fn list_records(
@@ -14184,14 +14184,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/ListRecords",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "ListRecords"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
         pub async fn preview_share(
@@ -14209,14 +14209,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/PreviewShare",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "PreviewShare"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to share records of this member with parties, all of them or none. Waits for another person.
         pub async fn share_records(
@@ -14231,14 +14231,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/ShareRecords",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "ShareRecords"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to give an opinion on a partner's proposal. Only that partner gets it. Waits for another person.
         pub async fn give_opinion(
@@ -14253,14 +14253,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/GiveOpinion",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "GiveOpinion"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to table one of this member's proposals: all members get its public part. Waits for another person.
         pub async fn table_proposal(
@@ -14275,14 +14275,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/TableProposal",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "TableProposal"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Withdraws one of this member's records. For a tabled proposal this is a decision and waits for another person.
         pub async fn withdraw_record(
@@ -14300,14 +14300,14 @@ pub mod record_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.RecordService/WithdrawRecord",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.RecordService", "WithdrawRecord"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -14487,7 +14487,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CreateRecordSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14497,7 +14497,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14532,7 +14532,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = UpdateRecordSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14542,7 +14542,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14577,7 +14577,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetRecordSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14587,7 +14587,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14622,7 +14622,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListRecordsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14632,7 +14632,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14667,7 +14667,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = PreviewShareSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14677,7 +14677,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14712,7 +14712,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ShareRecordsSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14722,7 +14722,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14757,7 +14757,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GiveOpinionSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14767,7 +14767,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14802,7 +14802,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = TableProposalSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14812,7 +14812,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -14847,7 +14847,7 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = WithdrawRecordSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -14857,7 +14857,7 @@ pub mod record_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15116,14 +15116,14 @@ pub mod release_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ReleaseService/RequestRelease",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ReleaseService", "RequestRelease"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Asks to answer a request, or to release one of this member's records without a request. Waits for another person.
         pub async fn answer_release(
@@ -15138,14 +15138,14 @@ pub mod release_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ReleaseService/AnswerRelease",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ReleaseService", "AnswerRelease"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Requests that this member made, those that it received, and their results.
         pub async fn list_releases(
@@ -15163,14 +15163,14 @@ pub mod release_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.ReleaseService/ListReleases",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.ReleaseService", "ListReleases"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -15314,7 +15314,7 @@ pub mod release_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = RequestReleaseSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15324,7 +15324,7 @@ pub mod release_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15359,7 +15359,7 @@ pub mod release_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AnswerReleaseSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15369,7 +15369,7 @@ pub mod release_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15404,7 +15404,7 @@ pub mod release_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListReleasesSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15414,7 +15414,7 @@ pub mod release_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15634,14 +15634,14 @@ pub mod witness_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.WitnessService/AddCheckpoint",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.WitnessService", "AddCheckpoint"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// The last checkpoints of the caller's own log that were cosigned here. A node asks this before it serves.
         pub async fn get_witnessed(
@@ -15659,14 +15659,14 @@ pub mod witness_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.WitnessService/GetWitnessed",
             );
             let mut req = request.into_request();
             req.extensions_mut()
                 .insert(GrpcMethod::new("comity.v1.WitnessService", "GetWitnessed"));
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
         /// Whether this node has cosigned another checkpoint of a log with the same size. A witness asks the others before it cosigns, so that a
         /// log cannot show each witness a different history.
@@ -15685,7 +15685,7 @@ pub mod witness_service_client {
                         format!("Service was not ready: {}", e.into()),
                     )
                 })?;
-            let codec = tonic_prost::ProstCodec::default();
+            let codec = crate::unary::Codec;
             let path = http::uri::PathAndQuery::from_static(
                 "/comity.v1.WitnessService/CompareCheckpoint",
             );
@@ -15694,7 +15694,7 @@ pub mod witness_service_client {
                 .insert(
                     GrpcMethod::new("comity.v1.WitnessService", "CompareCheckpoint"),
                 );
-            self.inner.unary(req, path, codec).await
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
     }
 }
@@ -15845,7 +15845,7 @@ pub mod witness_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = AddCheckpointSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15855,7 +15855,7 @@ pub mod witness_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15890,7 +15890,7 @@ pub mod witness_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetWitnessedSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15900,7 +15900,7 @@ pub mod witness_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -15936,7 +15936,7 @@ pub mod witness_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = CompareCheckpointSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
+                        let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
                                 accept_compression_encodings,
@@ -15946,7 +15946,7 @@ pub mod witness_service_server {
                                 max_decoding_message_size,
                                 max_encoding_message_size,
                             );
-                        let res = grpc.unary(method, req).await;
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
