@@ -224,7 +224,9 @@ impl<'a> Rules<'a> {
     }
 
     fn standing(&self, groups: &Groups, i: usize, group: &Group) -> Standing<'a> {
-        debug_assert!(groups.all().get(i).is_some_and(|known| known.records().eq(group.records())));
+        if cfg!(any(test, feature = "testing")) {
+            assert!(groups.all().get(i).is_some_and(|known| known.records().eq(group.records())));
+        }
         if let Some(rule) = self.excluded.get(&i).and_then(|rule| self.scope.exclude.get(*rule)) {
             return Standing::Excluded(rule);
         }

@@ -83,7 +83,7 @@ impl SimulatedDisk {
     pub(super) fn open(&self, owner: LogOwner) -> State {
         let mut disk = self.disk();
         let is_owner = |known: LogOwner| (known.federation, known.node) == (owner.federation, owner.node);
-        debug_assert!(disk.owner.is_none_or(is_owner), "another node's disk");
+        assert!(disk.owner.is_none_or(is_owner), "another node's disk");
         disk.owner = Some(owner);
         disk.staged.clear();
         let purged = disk.purged.as_ref().map(|purged| purged.last);

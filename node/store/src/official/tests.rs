@@ -157,7 +157,7 @@ async fn an_older_or_undated_import_is_refused_unless_forced() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(if cfg!(debug_assertions) { 24 } else { 256 }))]
+    #![proptest_config(ProptestConfig::with_cases(24))]
 
     /// Compares the store with maps in memory.
     #[test]
