@@ -1,4 +1,4 @@
-//! What a folder held before: whose files it has, and whether somebody changed them.
+//! Reads the folder that is about to be replaced, and checks that nobody changed its files.
 
 use std::fs::{self, File};
 use std::io;
@@ -19,21 +19,21 @@ use crate::site::Site;
 /// The largest index that is read, in bytes.
 pub(crate) const INDEX_MAX_BYTES: u64 = 64 * 1024 * 1024;
 
-/// What a folder held before.
+/// The contents of a folder before it is replaced.
 #[derive(Debug)]
 pub(crate) struct Before {
     pub(crate) index: Index,
-    /// Nothing where it has no site.
+    /// `None` if it has no site.
     pub(crate) pages: Option<SitePages>,
-    /// When its index was written, the last of its files.
+    /// When its index was written. The index is written last.
     pub(crate) written: Time,
-    /// Whether it still is what this machine published.
+    /// Whether it is unchanged since this machine published it.
     pub(crate) is_known: bool,
 }
 
 impl Before {
-    /// The folder as it is; nothing where it is empty or not there. `replaces_edited` takes a damaged index or list of pages, too. What was `published`
-    /// last is not read again where the folder still is that.
+    /// Reads the folder. `None` if it is empty or missing. With `replaces_edited`, a damaged index or list of pages is accepted. If the
+    /// folder is unchanged, `published` is used instead of reading it again.
     ///
     /// # Errors
     /// It holds anything that no published list has.
@@ -79,7 +79,7 @@ impl Before {
             return Err(PublishError::Stranger(stranger.path()));
         }
         let is_known = known.is_some_and(|known| known.is_still(dir, &index, pages.as_ref()));
-        // Whoever adds a file changes the times of its folder.
+        // Adding a file changes the times of its folder.
         if let Some(pages) = pages.as_ref().filter(|_| !is_known)
             && let Some(stranger) = pages.stranger(dir).map_err(failed)?
         {
@@ -88,7 +88,7 @@ impl Before {
         Ok(Some(Self { index, pages, written, is_known }))
     }
 
-    /// Nobody changed a file since it was published.
+    /// Checks that nobody changed a file since it was published.
     pub(crate) fn check_unchanged(&self, dir: &Path) -> Result<(), PublishError> {
         let files = self.index.files.iter().map(|file| (file.name.as_str(), file.sha256));
         let deltas = self.index.deltas.iter().map(|delta| (delta.name.as_str(), delta.sha256));
@@ -119,20 +119,20 @@ impl Before {
     }
 }
 
-/// The pages that the folder says it has; nothing where it has no site.
+/// Reads the folder's list of pages. `None` if it has no site.
 fn pages(dir: &Path, proven: &Proven, replaces_edited: bool) -> Result<Option<SitePages>, PublishError> {
     let path = dir.join(PAGES);
     let bytes = match read(&path, PAGES_MAX_BYTES) {
         Ok(bytes) => bytes,
         Err(source) if source.kind() != io::ErrorKind::NotFound => return Err(PublishError::Io { path, source }),
         Err(_) if !Site::is_in(dir) => return Ok(None),
-        // Somebody removed it, which is as if none of its lines could be read.
+        // A removed file is treated like one without a readable line.
         Err(_) if replaces_edited => Vec::new(),
         Err(_) => return Err(PublishError::Edited(path)),
     };
     match SitePages::from_bytes(&bytes) {
         Ok(pages) => Ok(Some(pages)),
-        // INVARIANT: whatever is replaced is known to be a page: by a line that can be read, or because the new site has one there.
+        // INVARIANT: only known pages are replaced: those in a readable line, and those that the new site has, too.
         Err(_) if replaces_edited => {
             let mut pages = SitePages::from_readable_lines(&bytes);
             pages.add_paths(Site::new(proven).files().into_iter().map(|file| file.path));
@@ -142,7 +142,7 @@ fn pages(dir: &Path, proven: &Proven, replaces_edited: bool) -> Result<Option<Si
     }
 }
 
-/// A whole file, unless it is larger than that.
+/// Reads a whole file, unless it is larger than `max_bytes`.
 pub(crate) fn read(path: &Path, max_bytes: u64) -> io::Result<Vec<u8>> {
     let size = fs::metadata(path)?.len();
     if size > max_bytes {

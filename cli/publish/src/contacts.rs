@@ -15,7 +15,7 @@ struct Row<'a> {
     contact: &'a Contact,
 }
 
-/// One object for each member that has said where, by code.
+/// Writes one object for each member that has given an address, sorted by code.
 pub(crate) fn write(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
     let rows: Vec<Row<'_>> =
         proven.contacts().iter().map(|(member, contact)| Row { member: *member, contact }).collect();

@@ -31,7 +31,7 @@ const COLUMNS: [&str; 16] = [
     "program_ids",
 ];
 
-/// Where the third edition has the last of these. Earlier ones do not have it.
+/// The position of `program_ids` in the third edition. Earlier editions do not have this column.
 const PROGRAMMES_IN_THIRD_EDITION: usize = 11;
 
 pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
@@ -86,7 +86,7 @@ fn cells(proven: &Proven, standing: &Standing<'_>, now: Timestamp) -> [String; C
         let until = ended.or(measure.until).map(|until| format!(" to {until}")).unwrap_or_default();
         format!("{member} - {} - {}{until}", measure.programme, measure.from)
     });
-    // Those of the official lists that the subject stands on, then those of the measures in force.
+    // First the programmes of the subject's official lists, then those of the measures in force.
     let listed = subject.programmes.iter().map(|programme| format!("{}-{}", programme.authority, programme.code));
     let imposed = standing.in_force(now).map(|(member, measure, _)| format!("{member}-{}", measure.programme));
     [
@@ -134,8 +134,8 @@ fn joined_as(values: impl Iterator<Item = String>, written: fn(&str) -> String) 
     cell
 }
 
-/// Telephone numbers are no formula that could do anything, and whoever reads them expects them as they are. Where one of them is something
-/// else, all are guarded: a spreadsheet reads the cell as one.
+/// Telephone numbers get no apostrophe, because they are harmless as formulas. If one value is not a telephone number, all are guarded,
+/// because a spreadsheet reads the cell as a whole.
 fn phones(values: Vec<String>) -> String {
     let is_number =
         |text: &String| !text.starts_with('-') && text.chars().all(|c| c.is_ascii_digit() || "+ ()-./".contains(c));

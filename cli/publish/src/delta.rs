@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::ftm::entities;
 use crate::proven::Proven;
 
-/// The lines of the full file that an entry has from now on: `entity`, then `adjacent`.
+/// An added or changed entry, with its lines of the full file: `entity`, then `adjacent`.
 #[derive(Debug, Serialize)]
 struct Line {
     op: &'static str,
@@ -17,7 +17,7 @@ struct Line {
     adjacent: Vec<Entity>,
 }
 
-/// That an entry has none any more.
+/// A deleted entry.
 #[derive(Debug, Serialize)]
 struct Gone {
     op: &'static str,
@@ -40,8 +40,7 @@ pub struct Tally {
     pub deleted: u64,
 }
 
-/// Writes what changed from one position to another. Looks at the publications between them and at the entries that those touch, and at
-/// nothing else.
+/// Writes the changes between two positions. Reads only the publications between them, and the entries that these concern.
 ///
 /// What was annulled since is in no line but the one that deletes it, however old the delta.
 ///

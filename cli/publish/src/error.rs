@@ -13,12 +13,12 @@ pub enum PublishError {
     /// A file or folder could not be read or written.
     #[error("{path}: {source}", path = .path.display())]
     Io {
-        /// Which.
+        /// The file or folder.
         path: PathBuf,
-        /// Why.
+        /// The error of the operating system.
         source: io::Error,
     },
-    /// What is there would be lost.
+    /// The folder has an unknown file, which would be lost.
     #[error(
         "{file} is no file of a published list, and would be lost: name a folder that holds nothing else",
         file = .0.display()
@@ -38,7 +38,7 @@ pub enum PublishError {
         path = .0.display()
     )]
     NoIndex(PathBuf),
-    /// The folder's deltas do not lead to where it says it is.
+    /// The folder's deltas do not end at the position in its index.
     #[error("{path}: its deltas do not lead to the position that it names: name another folder", path = .0.display())]
     Deltas(PathBuf),
     /// The file that names its pages cannot be read.
@@ -58,9 +58,9 @@ pub enum PublishError {
     /// Another federation's list is there.
     #[error("the folder holds the list of federation {found}, and this is one of {expected}: name another folder")]
     OtherFederation {
-        /// Whose is there.
+        /// The federation of the list in the folder.
         found: Hex32,
-        /// Whose was to be published.
+        /// The federation of the list to publish.
         expected: Hex32,
     },
     /// A newer list is there.
@@ -68,19 +68,19 @@ pub enum PublishError {
         "the folder is at position {published} already, and this list at {found}: export it again, from a node that is up to date"
     )]
     Older {
-        /// The folder's.
+        /// The position of the folder.
         published: u64,
-        /// The export's.
+        /// The position of the export.
         found: u64,
     },
-    /// Two lists of one federation, neither of which goes on from the other.
+    /// Two lists of one federation, and neither continues the other.
     #[error(
         "FORK: at position {0} the folder's list is another than this one. Keep both, and call the other members: one of them was forged"
     )]
     Fork(u64),
 }
 
-/// That a file or folder could not be read or written.
+/// Adds the path to an I/O error.
 pub(crate) fn at(path: &Path) -> impl Fn(io::Error) -> PublishError + use<> {
     let path = path.to_owned();
     move |source| PublishError::Io { path: path.clone(), source }

@@ -1,4 +1,4 @@
-//! `feed.atom`: what changed last, for whoever wants to be told (RFC 4287).
+//! `feed.atom`: the latest changes, for feed readers (RFC 4287).
 
 use std::io::{self, Write};
 
@@ -7,7 +7,7 @@ use comity_core::list::{Authority, EntryId, Publication, PublishedEvent};
 use crate::proven::Proven;
 use crate::xml::Elements;
 
-/// The most changes that are told, the newest ones.
+/// The feed has at most this many changes, the newest ones.
 const MAX_CHANGES: usize = 100;
 
 pub(crate) fn write(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
@@ -31,7 +31,7 @@ pub(crate) fn write(proven: &Proven, out: &mut dyn Write) -> io::Result<()> {
     xml.close("feed")
 }
 
-/// What happened, in a sentence; nothing for what does not change the list.
+/// Describes a publication in one sentence. `None` if it does not change the list.
 fn title(proven: &Proven, publication: &Publication) -> Option<String> {
     let named = |id: &EntryId| match proven.name_of(id) {
         Some(name) => format!("{id} ({name})"),

@@ -1,4 +1,4 @@
-//! The files of a published folder, one row each.
+//! The table of the files in a published folder.
 
 use std::io::{self, Write};
 
@@ -12,7 +12,7 @@ pub const INDEX: &str = "index.json";
 /// The list's proof: the export itself.
 pub(crate) const PROOF: &str = "proof.json";
 
-/// Where the public writes to each member. Only there once a member has said so, so that folders from before that stay as they are.
+/// The members' addresses for the public. The file exists only if a member has given one, so that older folders stay the same.
 pub(crate) const CONTACTS: &str = "contacts.json";
 
 /// A file that follows from the proof alone.
@@ -90,7 +90,7 @@ impl Part {
         }
     }
 
-    /// Writes it, and says what a delta changes. Pieces of a file are taken over.
+    /// Writes the file, and returns the counts if it is a delta. Unchanged pieces are copied.
     pub(crate) fn write(&self, proven: &Proven, pieces: &Pieces<'_>, out: &mut dyn Write) -> io::Result<Tally> {
         match self {
             Self::File(file) => {

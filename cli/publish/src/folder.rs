@@ -1,4 +1,4 @@
-//! Publishing the folder: whole or not at all.
+//! Publishes the folder, completely or not at all.
 
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -21,19 +21,19 @@ use crate::replaced::{Ready, Replaced};
 use crate::site::Since;
 use crate::writer::{Writer, write_file};
 
-/// What a folder is to hold.
+/// The options of a publication.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct How {
-    /// Whether with pages.
+    /// Whether the site is included.
     pub pages: Pages,
     /// Whether files that somebody changed are replaced.
     pub replaces_edited: bool,
 }
 
-/// Whether a folder has the pages of the public site beside its files. Versions that know no pages prove a folder only without.
+/// Whether a folder includes the public site. Versions of comity without a site can only verify folders without one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Pages {
-    /// A folder that is new has them, another as it had.
+    /// A new folder gets the site. An existing folder gets it if it had it.
     #[default]
     AsBefore,
     /// It has them.
@@ -49,11 +49,11 @@ pub struct Published {
     pub index: Index,
     /// How many files the site has.
     pub pages: usize,
-    /// What was made for it, and not taken over from the folder that was there.
+    /// What was made again instead of copied from the previous folder.
     pub made: Made,
 }
 
-/// How much of a folder was made anew.
+/// How many parts of a folder were made again.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Made {
     /// Files of the site.
@@ -62,8 +62,8 @@ pub struct Made {
     pub pieces: usize,
 }
 
-/// Writes the folder, or writes it anew with one more delta. Readers see the old folder or the new one, and so does whoever looks after a
-/// crash. Waits while another process publishes beside it.
+/// Writes the folder, or replaces it with one that has one more delta. Readers see either the old folder or the new one, even after a
+/// crash. Waits while another process publishes in the same parent folder.
 ///
 /// # Errors
 /// Nothing was published.
@@ -71,8 +71,8 @@ pub fn publish(dir: &Path, proven: &Proven, how: How) -> Result<Published, Publi
     replace(dir, proven, how, &mut Ready::default()).map(|(published, _)| published)
 }
 
-/// The same. Where the folder still is what this machine published, what did not change since is neither made nor read again. Says what it is
-/// now, for the next time; nothing where somebody else changed it meanwhile.
+/// Like [`publish`]. If nobody changed the folder since this machine published it, unchanged parts are neither made nor read again. Also
+/// returns the folder's new state for the next call, or `None` if somebody changed it meanwhile.
 ///
 /// # Errors
 /// Nothing was published.
@@ -86,7 +86,7 @@ pub fn publish_after(
     Ok((published, replaced.into_known()))
 }
 
-/// The same. Readers see the new folder once this is done, and something is left to do with the one that was there.
+/// Writes the new folder and puts it in place. The caller must still remove or reuse the old one.
 pub(crate) fn replace(
     dir: &Path,
     proven: &Proven,
@@ -111,7 +111,7 @@ pub(crate) fn replace(
         Pages::With => true,
         Pages::Without => false,
     };
-    // What is replaced whatever is in it is not taken over.
+    // If edited files are replaced, nothing is copied from the old folder.
     let before = before.filter(|_| !how.replaces_edited);
     let known = ready.known.as_ref().filter(|_| before.as_ref().is_some_and(|before| before.is_known));
     if let Some(before) = before.as_ref().filter(|_| known.is_none()) {

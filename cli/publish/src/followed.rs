@@ -1,4 +1,4 @@
-//! A list that is proved and published again and again while it grows.
+//! Verifies and publishes a growing list repeatedly.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -13,7 +13,7 @@ use crate::known::KnownFolder;
 use crate::proven::Proven;
 use crate::replaced::Ready;
 
-/// A list that is proved again and again while it grows. It stays in memory, so that only what came since is read.
+/// A growing list that is verified repeatedly. It stays in memory, so that only new publications are read.
 #[derive(Debug)]
 pub struct FollowedList {
     genesis: Arc<Genesis>,
@@ -23,12 +23,12 @@ pub struct FollowedList {
 }
 
 impl FollowedList {
-    /// `checked`: what this machine checked of it before.
+    /// `checked` is what this machine has verified of the list before.
     pub fn new(genesis: &Arc<Genesis>, checked: Option<CheckedBefore>) -> Self {
         Self { genesis: Arc::clone(genesis), proven: None, checked }
     }
 
-    /// Proves an export, without a second look at the signatures of what was checked before.
+    /// Verifies an export. Signatures that were checked before are skipped.
     ///
     /// # Errors
     /// It does not prove itself.
@@ -49,7 +49,7 @@ impl FollowedList {
         Ok(self.proven.insert(proven))
     }
 
-    /// What need not be checked again, to be kept for another run. Takes a moment, for which a publication need not wait.
+    /// What has been verified, to be saved for the next run. This takes a moment, so call it after publishing.
     pub fn checked(&mut self) -> Option<&CheckedBefore> {
         if self.checked.is_none() {
             self.checked = self.proven.as_ref().map(Proven::checked);
@@ -63,7 +63,7 @@ impl FollowedList {
 pub struct FollowedFolder {
     dir: PathBuf,
     ready: Ready,
-    /// Makes ready what the next publication needs, while readers see the last one.
+    /// Prepares the next publication in the background.
     preparing: Option<JoinHandle<Ready>>,
 }
 
@@ -90,7 +90,7 @@ impl FollowedFolder {
         self.ready.known.as_ref()
     }
 
-    /// Removes what stands beside the folder, and says what was published, to be kept for another run.
+    /// Removes the second folder, and returns what was published, to be saved for the next run.
     pub fn end(mut self) -> Option<KnownFolder> {
         self.prepare();
         std::mem::take(&mut self.ready).without_twin(&self.dir)
@@ -104,10 +104,10 @@ impl FollowedFolder {
 }
 
 impl Drop for FollowedFolder {
-    /// What stands beside the folder goes.
+    /// Removes the second folder.
     fn drop(&mut self) {
         if let Some(preparing) = self.preparing.take() {
-            // A thread that panicked left nothing to remove that the next publication does not.
+            // If the thread panicked, the next publication removes what it left.
             let _ = preparing.join();
         }
     }

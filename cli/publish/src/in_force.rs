@@ -1,19 +1,20 @@
-//! By which rules a list is told: which measures are in force, and in which words, and the columns of its table.
+//! The editions of the published files. They differ in which measures count as in force, in wording, and in columns.
 
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Measure, MeasureStanding};
 use comity_core::{MemberId, Timestamp};
 
-/// A measure, whose it is, and when it ended, where it did.
+/// A member, its measure, and the date on which the member ended it.
 pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>);
 
-/// By which rules a list is told. The index of a folder names them, so that what was published under earlier ones stays provable. Every list is
-/// published under the newest. INVARIANT: whatever changes a byte of a file or page needs a new edition.
+/// The version of the rules for writing the files. The index of a folder names it, so that older folders can still be verified. New
+/// folders always use the newest.
+/// INVARIANT: whatever changes a byte of a file or page needs a new edition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Edition {
-    /// Whatever did not end is in force.
+    /// Every measure that was not ended is in force.
     First,
-    /// What begins later, has passed its last day or names nothing that can be imposed is told as that.
+    /// A measure is not in force if it begins later, has passed its last day, or imposes nothing.
     Second,
     /// `targets.simple.csv` has the programmes in a column of their own, as OpenSanctions' file of that name since 2025.
     Third,
@@ -26,7 +27,7 @@ pub(crate) enum Edition {
 impl Edition {
     pub(crate) const NEWEST: Self = Self::Fifth;
 
-    /// As the index has it: nothing for the first.
+    /// The number in the index. `None` for the first edition.
     pub(crate) const fn number(self) -> Option<u32> {
         match self {
             Self::First => None,
@@ -37,7 +38,7 @@ impl Edition {
         }
     }
 
-    /// Nothing for one that this version does not know.
+    /// `None` for an edition that this version does not know.
     pub(crate) const fn of(number: Option<u32>) -> Option<Self> {
         match number {
             None => Some(Self::First),
@@ -57,7 +58,7 @@ impl Edition {
         }
     }
 
-    /// A measure's status in a file that is read long after it was written: what is to come has its day, which tells then.
+    /// The status of a measure. A future change is given with its date, because the file may be read much later.
     pub(crate) fn status(self, (_, measure, ended): &MemberMeasure<'_>, at: Timestamp) -> String {
         let announced = ended.filter(|day| self >= Self::Second && day.is_after(at));
         let last = |until: Option<PartialDate>| until.map(|day| format!(" until {day}")).unwrap_or_default();
@@ -86,7 +87,7 @@ impl Edition {
         }
     }
 
-    /// When something happens that is announced, as a sentence goes on; nothing where it has happened.
+    /// The words and date for an event in the future, to continue a sentence. `None` if it has happened.
     pub(crate) fn announced(self, word: &str, day: PartialDate, at: Timestamp) -> String {
         if self >= Self::Second && day.is_after(at) { format!(", {word} {day}") } else { String::new() }
     }

@@ -1,4 +1,4 @@
-//! `index.json`: what the folder holds, of which position of the list.
+//! `index.json`: the files of the folder, and the position of the list.
 
 use std::convert::Infallible;
 
@@ -23,12 +23,12 @@ const FILES_AT_A_TIME: usize = 6;
 pub struct Index {
     /// [`Index::FORMAT`].
     pub format: String,
-    /// By which rules the list is told; left out for the first.
+    /// The edition of the files. Left out for the first.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub edition: Option<u32>,
     /// SHA-256 of the genesis.
     pub federation: Hex32,
-    /// What the members call themselves.
+    /// The name of the federation.
     pub name: String,
     /// How many publications the list has had.
     pub size: u64,
@@ -38,7 +38,7 @@ pub struct Index {
     pub updated: Timestamp,
     /// When the last member cosigned, as it claims.
     pub cosigned: Timestamp,
-    /// How much there is.
+    /// The numbers of entries, names and so on.
     pub counts: Counts,
     /// Every other file but the deltas.
     pub files: Vec<IndexedFile>,
@@ -64,15 +64,15 @@ pub struct Counts {
     pub left: u64,
 }
 
-/// A file.
+/// A file's row in the index.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct IndexedFile {
     /// Its name in the folder.
     pub name: String,
-    /// What it is.
+    /// A description for people.
     pub title: String,
-    /// Its media type.
+    /// For the `Content-Type` header.
     pub media_type: String,
     /// In bytes.
     pub size: u64,
@@ -106,7 +106,7 @@ impl Index {
     /// The format that this software writes and reads.
     pub const FORMAT: &'static str = "comity-published-list/1";
 
-    /// Makes the index of a folder that has published these positions. `handle` writes each file, or holds what is there against it.
+    /// Makes the index of a folder that has published these positions. `handle` writes each file, or compares it with the existing one.
     pub(crate) fn make<E: Send>(
         proven: &Proven,
         positions: &[u64],
@@ -144,8 +144,8 @@ impl Index {
         })
     }
 
-    /// What a damaged index still says of its folder: whose list it is, and which positions were published. The rest is that of `proven`, without
-    /// sizes and hashes. Nothing where one of these lines cannot be read.
+    /// Recovers the federation and the published positions from a damaged index. The rest comes from `proven`, without sizes and hashes.
+    /// `None` if one of these lines cannot be read.
     pub(crate) fn from_readable_lines(bytes: &[u8], proven: &Proven) -> Option<Self> {
         let text = String::from_utf8_lossy(bytes);
         let values = |name: &'static str| {
@@ -171,7 +171,7 @@ impl Index {
         bytes
     }
 
-    /// Whether the folder has a file of that name by right.
+    /// Whether a file with this name belongs in the folder.
     pub(crate) fn names(&self, name: &str) -> bool {
         name == INDEX || self.files.iter().any(|file| file.name == name) || self.deltas.iter().any(|d| d.name == name)
     }

@@ -1,4 +1,4 @@
-//! What this machine published into a folder, so that the next time it need not read all of it again.
+//! Remembers the state of a published folder, so that the next publication need not read all of it again.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,22 +18,22 @@ use crate::side_by_side::side_by_side;
 /// How many files are looked at in one piece.
 const FILES_IN_PIECE: usize = 2_048;
 
-/// A folder as this machine published it: where every file and folder in it still has its place, its size and its times, nobody changed one. It
-/// is worth as much as the place where it is kept.
+/// The state of a folder that this machine published. If every file and folder in it has the same inode, size and times, nobody changed
+/// it. It can only be trusted as far as the place where it is saved.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct KnownFolder {
-    /// Which program published it: another may make other files of the same list.
+    /// Identifies the program that published it. Another version may make other files from the same list.
     program: Hex32,
     /// Over the inode, size and times of every file and folder.
     sha256: Hex32,
-    /// What its whole files are made of.
+    /// The pieces of the files that contain the whole list.
     pub(crate) pieces: PiecesOfFiles,
 }
 
 impl KnownFolder {
-    /// The folder as it is now. Nothing where somebody changed a file since it was written: then it is younger than the index, which comes last,
-    /// or than the one that stood there `before`, with these pages, where it was taken over from there.
+    /// The present state of the folder. `None` if somebody changed a file after it was written. Such a file is newer than the index, which
+    /// is written last. A page that was kept from the folder `before` is compared with the index of that folder.
     pub(crate) fn now(
         dir: &Path,
         index: &Index,
@@ -72,14 +72,14 @@ impl KnownFolder {
         Ok(seen.map(|seen| Self { program, sha256: Hex32(comity_core::sha256(&seen.concat())), pieces }))
     }
 
-    /// Whether a folder with these files still is this one, and nobody changed it.
+    /// Whether the folder with these files is unchanged.
     pub(crate) fn is_still(&self, dir: &Path, index: &Index, pages: Option<&SitePages>) -> bool {
         let now = Self::now(dir, index, pages, None, PiecesOfFiles::new());
         now.is_ok_and(|now| now.is_some_and(|now| (self.program, self.sha256) == (now.program, now.sha256)))
     }
 }
 
-/// The folders that paths lead through, the one that holds all of them as an empty path.
+/// All folders in these paths. The top folder is the empty path.
 pub(crate) fn folders_of<'p>(paths: impl Iterator<Item = &'p str>) -> BTreeSet<&'p str> {
     let mut folders = BTreeSet::from([""]);
     let mut last = "";
@@ -97,14 +97,14 @@ pub(crate) fn folders_of<'p>(paths: impl Iterator<Item = &'p str>) -> BTreeSet<&
     folders
 }
 
-/// The program that runs, by its file.
+/// Identifies the running program by its file.
 fn program() -> io::Result<Hex32> {
     Ok(Hex32(comity_core::sha256(&state(&fs::metadata("/proc/self/exe")?))))
 }
 
 pub(crate) const STATE_BYTES: usize = 48;
 
-/// What changes whenever a file does: nobody can set the last of its times.
+/// Metadata that changes whenever the file does. Nobody can set the last of these times (`ctime`).
 pub(crate) fn state(file: &fs::Metadata) -> [u8; STATE_BYTES] {
     let numbers = [file.ino(), file.len()].map(u64::to_be_bytes);
     let times = [file.mtime(), file.mtime_nsec(), file.ctime(), file.ctime_nsec()].map(i64::to_be_bytes);

@@ -1,7 +1,7 @@
 //! The agreed list as a folder of files that banks, exporters, journalists and courts work with.
 //!
-//! In the folder lies the list's proof, and whatever else is in it follows from that proof, to the byte: there is no clock, no choice of the
-//! machine and no order but the entries'. So anybody who holds the genesis can verify the whole folder offline.
+//! The folder contains the list's proof. Every byte of the other files is derived from it: no clock or setting of the machine is used, and
+//! entries keep their order. So anybody who has the genesis can verify the whole folder offline.
 //!
 //! May use `comity-core` and files; knows no node and no network.
 

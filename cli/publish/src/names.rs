@@ -1,4 +1,4 @@
-//! `names.txt`: for whoever greps.
+//! `names.txt`: one name on each line, for `grep`.
 
 use std::collections::BTreeSet;
 use std::io::{self, Write as _};

@@ -1,4 +1,4 @@
-//! What a newer export of the same list says beyond an older one, without reading again what both say.
+//! Finds the new publications in a newer export of the same list, without parsing the old ones again.
 
 use comity_core::canonical::Hex32;
 use comity_core::export::{ExportedPublication, ListExport};
@@ -10,7 +10,7 @@ const END: &[u8] = b"]}";
 /// The checkpoint stands before the publications, with a signature of each member.
 const HEAD_MAX_BYTES: usize = 1024 * 1024;
 
-/// An export that begins with the publications of an older one, and what it says beyond it.
+/// An export that begins with the publications of an older one, and its new publications.
 pub(crate) struct Newer {
     /// All of it, as [`ListExport::to_bytes`] writes it.
     pub(crate) bytes: Vec<u8>,
@@ -19,8 +19,8 @@ pub(crate) struct Newer {
 }
 
 impl Newer {
-    /// Gives the export back where it has to be read from its beginning: it says something else of what was published before, as it does once
-    /// an entry was annulled; it is another federation's; or it is written in another way.
+    /// Returns the export as an error if it must be parsed from its beginning: earlier publications differ (after an annulment), it is of
+    /// another federation, or it is formatted differently.
     pub(crate) fn than(older: &[u8], federation: Hex32, newer: Vec<u8>) -> Result<Self, Vec<u8>> {
         match beyond(older, &newer).filter(|export| export.federation == federation) {
             Some(ListExport { checkpoint, publications, .. }) => Ok(Self { bytes: newer, checkpoint, publications }),

@@ -14,7 +14,7 @@ use crate::proven::Proven;
 use crate::side_by_side::side_by_side;
 use crate::site::{Since, Site};
 
-/// The file that names the site's.
+/// The file that lists the files of the site.
 pub(crate) const PAGES: &str = "pages.sha256";
 /// The largest that is read, in bytes.
 pub(crate) const PAGES_MAX_BYTES: u64 = 256 * 1024 * 1024;
@@ -31,7 +31,7 @@ pub(crate) struct SitePages {
     files: BTreeMap<String, Hex32>,
 }
 
-/// Why a file names no pages.
+/// Why the list of pages cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidPages {
     /// Another program wrote it.
@@ -48,8 +48,8 @@ pub enum InvalidPages {
 }
 
 impl SitePages {
-    /// Makes every file of the site. `handle` writes it, or holds what is there against it. It is given nothing where the file is that of
-    /// `before`: the pages of an earlier position, and what can have changed since.
+    /// Makes every file of the site. `handle` writes it, or compares it with the existing one. It gets `None` for an unchanged file.
+    /// `before` has the pages of an earlier position, and what may have changed since.
     pub(crate) fn make<E: Send + From<askama::Error>>(
         proven: &Proven,
         before: Option<(&Self, &Since)>,
@@ -71,7 +71,7 @@ impl SitePages {
             handle(&file.path, Some(&bytes), hash)?;
             Ok(Some((file.path.clone(), hash)))
         })?;
-        // Most are those of before: only what is other is put among them.
+        // Most pages are unchanged, so start with the old list and add the differences.
         let mut files = before.map(|(pages, _)| pages.files.clone()).unwrap_or_default();
         files.extend(made.into_iter().flatten());
         if files.len() != list.len() {
@@ -107,7 +107,7 @@ impl SitePages {
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
         let mut lines = format!("{HEADING}{}\n", self.edition);
         for (path, hash) in &self.files {
-            // INVARIANT: a text takes whatever is written.
+            // INVARIANT: writing to a `String` cannot fail.
             let _ = writeln!(lines, "{hash}  {path}");
         }
         lines.into_bytes()
@@ -129,14 +129,14 @@ impl SitePages {
         Self { edition: 0, files: text.lines().filter_map(read_line).collect() }
     }
 
-    /// Takes these for pages, too, whatever is in them.
+    /// Adds these paths as pages, with unknown contents.
     pub(crate) fn add_paths(&mut self, paths: impl Iterator<Item = String>) {
         for path in paths {
             self.files.entry(path).or_insert(Hex32([0; 32]));
         }
     }
 
-    /// That this version can make the same pages.
+    /// Checks that this version can make the same pages.
     pub(crate) fn check_edition(&self, of_files: Edition) -> Result<(), InvalidPages> {
         let is_made = self.edition >= OLDEST_EDITION && of_files.number() == Some(self.edition);
         if is_made { Ok(()) } else { Err(InvalidPages::Edition(self.edition)) }
@@ -149,7 +149,7 @@ impl SitePages {
         Site::has_at_top(name) || self.files.contains_key(name) || is_folder()
     }
 
-    /// The first file below the site's folders that is none of its own.
+    /// The first file in the site's folders that does not belong to the site.
     pub(crate) fn stranger(&self, dir: &Path) -> io::Result<Option<String>> {
         for file in fs::read_dir(dir)? {
             let file = file?;

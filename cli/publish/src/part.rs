@@ -1,4 +1,4 @@
-//! The folder that is written beside the published one.
+//! The temporary folder beside the published one.
 
 use std::fs;
 use std::io;
@@ -10,13 +10,13 @@ use crate::side_by_side::on_threads;
 /// How many files of an old folder are removed at a time.
 const REMOVED_AT_A_TIME: usize = 16;
 
-/// The folder that is written, and after the exchange the one that was there before. It goes in the end.
+/// The temporary folder: first the new contents, and after the exchange the old ones. It is removed when dropped.
 #[derive(Debug)]
 pub(crate) struct Part(PathBuf);
 
 impl Part {
     pub(crate) fn create(path: PathBuf) -> Result<Self, PublishError> {
-        // Whatever is there was left by a run that was killed.
+        // Remove what a killed run has left.
         let cleared = remove(&path).or_else(|e| if e.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(e) });
         match cleared.and_then(|()| fs::create_dir(&path)) {
             Ok(()) => Ok(Self(path)),
@@ -31,12 +31,12 @@ impl Part {
 
 impl Drop for Part {
     fn drop(&mut self) {
-        // Not there where it was put in place of nothing.
+        // It does not exist if there was no old folder.
         let _ = remove(&self.0);
     }
 }
 
-/// Removes a folder with all that is in it, many files at a time: some disks take a millisecond for each that goes.
+/// Removes a folder and its contents, many files at a time, because some disks need a millisecond for each.
 fn remove(folder: &Path) -> io::Result<()> {
     let (mut folders, mut files) = (vec![folder.to_owned()], Vec::new());
     let mut read = 0;
@@ -49,7 +49,7 @@ fn remove(folder: &Path) -> io::Result<()> {
         read += 1;
     }
     on_threads(REMOVED_AT_A_TIME, &files, |file| fs::remove_file(file.as_path()))?;
-    // They were found from above.
+    // Remove the deepest folders first.
     let depth = |folder: &PathBuf| folder.components().count();
     for level in folders.chunk_by(|a, b| depth(a) == depth(b)).rev() {
         on_threads(REMOVED_AT_A_TIME, level, |folder| fs::remove_dir(folder.as_path()))?;
@@ -60,7 +60,7 @@ fn remove(folder: &Path) -> io::Result<()> {
 /// Removes a page, and its folder where it was the last in it.
 pub(crate) fn remove_page(path: &Path) -> io::Result<()> {
     fs::remove_file(path)?;
-    // Where it was not, this fails.
+    // This fails if the folder is not empty.
     let _ = path.parent().map(fs::remove_dir);
     Ok(())
 }

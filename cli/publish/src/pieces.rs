@@ -1,5 +1,4 @@
-//! Whole files in pieces, each of what some entries add. A piece that no change concerns is copied from the file that was there before, and
-//! not made again.
+//! Writes the files with the whole list in pieces of a hundred entries. An unchanged piece is copied from the previous file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -13,10 +12,10 @@ use comity_core::Timestamp;
 use comity_core::export::PublicEntry;
 use serde::{Deserialize, Serialize};
 
-/// So many entries make a piece, by their place among all that there ever were: none ever gets another.
+/// The number of entries in a piece. Former entries count, too, so an entry always stays in the same piece.
 const ENTRIES_IN_PIECE: usize = 100;
 
-/// Puts into a piece what is another in all of them.
+/// Updates a value that changes in every piece.
 pub(crate) type Renew<'a> = &'a dyn Fn(&mut Vec<u8>);
 
 /// Where a piece lies in its file.
@@ -30,7 +29,7 @@ pub(crate) struct Piece {
     pub(crate) sheet: Option<SheetPiece>,
 }
 
-/// What a workbook says of its sheets, by which it can say the same of a piece that is not read again.
+/// What is needed to reuse a piece of a workbook's sheet without reading it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SheetPiece {
@@ -43,18 +42,18 @@ pub(crate) struct SheetPiece {
 /// The pieces of each file, by its path; a workbook has those of one sheet after another.
 pub(crate) type PiecesOfFiles = BTreeMap<String, Vec<Vec<Piece>>>;
 
-/// A published folder whose pieces can be taken over.
+/// A published folder whose pieces can be copied.
 pub(crate) struct Earlier<'a> {
     dir: &'a Path,
     pieces: &'a PiecesOfFiles,
     /// Its list time.
     updated: Timestamp,
-    /// The pieces that hold an entry that is another since, by number.
+    /// The numbers of the pieces with a changed entry.
     changed: BTreeSet<usize>,
 }
 
 impl<'a> Earlier<'a> {
-    /// `entries` are all that there ever were, and `is_changed` says which are other than when the folder was published.
+    /// `entries` includes former entries. `is_changed` says which have changed since the folder was published.
     pub(crate) fn new<'e>(
         dir: &'a Path,
         pieces: &'a PiecesOfFiles,
@@ -100,7 +99,7 @@ impl<'a> Pieces<'a> {
         Ok(result)
     }
 
-    /// A file is the one of before.
+    /// Notes that a file is unchanged.
     pub(crate) fn keep(&self, path: &str) {
         if let Some(pieces) = self.earlier.as_ref().and_then(|earlier| earlier.pieces.get(path)) {
             self.now.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), pieces.clone());
@@ -139,9 +138,9 @@ pub(crate) struct Out<'a> {
 
 /// A piece that is to be written.
 pub(crate) enum Part {
-    /// As it lies in the file that was there before.
+    /// Copied from the previous file.
     Kept(Piece),
-    /// Another.
+    /// Newly made.
     New(Vec<u8>, Option<SheetPiece>),
 }
 
@@ -188,7 +187,8 @@ impl Out<'_> {
         self.renewed_entries(entries, add, None)
     }
 
-    /// The same, where something is another in all pieces. `renew` puts it into those that are taken over, without changing their size.
+    /// Like [`Self::entries`], for files with a value that changes in every piece. `renew` updates it in copied pieces, without changing
+    /// their size.
     pub(crate) fn renewed_entries<'e>(
         &mut self,
         entries: &[&'e PublicEntry],

@@ -1,4 +1,4 @@
-//! A proven list, and how each entry stood at each position of its log.
+//! A verified list, and the state of each entry at each position of its log.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -17,7 +17,7 @@ use comity_core::{MemberId, Timestamp};
 use crate::in_force::{Edition, MemberMeasure};
 use crate::newer::Newer;
 
-/// A list export that was proved by the genesis: all that is published follows from it.
+/// A list export that was verified against the genesis. All published files are made from it.
 #[derive(Debug)]
 pub struct Proven {
     export: ListExport,
@@ -28,7 +28,7 @@ pub struct Proven {
     edition: Edition,
 }
 
-/// An entry as it stood on the list at some position.
+/// The state of a listed entry at some position.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Standing<'a> {
     pub(crate) id: &'a EntryId,
@@ -45,7 +45,7 @@ pub(crate) struct Standing<'a> {
     pub(crate) listed: Timestamp,
     /// When anything of the above last changed.
     pub(crate) changed: Timestamp,
-    /// By which rules its measures are told.
+    /// The edition that describes its measures.
     pub(crate) edition: Edition,
 }
 
@@ -65,7 +65,7 @@ impl Proven {
         Self::after(bytes, genesis, None)
     }
 
-    /// Proves an export, without a second look at the signatures of what was checked before.
+    /// Verifies an export. Signatures that were checked before are skipped.
     ///
     /// # Errors
     /// It does not prove itself.
@@ -89,7 +89,7 @@ impl Proven {
         Ok(proven)
     }
 
-    /// What an export says beyond this one. Gives it back where it has to be read from its beginning.
+    /// Finds the new publications in an export. Returns the export as an error if it must be parsed from its beginning.
     pub(crate) fn newer(&self, export: Vec<u8>) -> Result<Newer, Vec<u8>> {
         Newer::than(&self.bytes, self.export.federation, export)
     }
@@ -118,12 +118,12 @@ impl Proven {
         CheckedBefore::all_of(&self.export, &self.list)
     }
 
-    /// The same, told by other rules.
+    /// The same list, to be written in another edition.
     pub(crate) fn told_by(self, edition: Edition) -> Self {
         Self { edition, ..self }
     }
 
-    /// By which rules it is told.
+    /// The edition in which it is written.
     pub(crate) fn edition(&self) -> Edition {
         self.edition
     }
@@ -143,7 +143,7 @@ impl Proven {
         &self.list.contacts
     }
 
-    /// What the members call themselves.
+    /// The name of the federation.
     pub(crate) fn name(&self) -> &str {
         &self.genesis.document().name
     }
@@ -161,7 +161,7 @@ impl Proven {
         leaves.filter_map(move |(n, p)| Some((from + n as u64, Publication::from_bytes(p.leaf.as_bytes()).ok()?)))
     }
 
-    /// The log's root when it was so long; nothing where it never was.
+    /// The root of the log at this size. `None` if the log is shorter.
     pub(crate) fn root_at(&self, size: u64) -> Option<Hex32> {
         self.log.root_at(size)
     }
@@ -186,7 +186,7 @@ impl Proven {
         self.list.list.entries().collect()
     }
 
-    /// An entry as it stands; nothing where it is not on the list.
+    /// The present state of an entry. `None` if it is not on the list.
     pub(crate) fn now<'a>(&self, entry: &'a PublicEntry) -> Option<Standing<'a>> {
         let part = entry.public_part.as_ref().filter(|_| entry.status == PublishedStatus::Listed)?;
         Some(Standing {
@@ -214,8 +214,8 @@ impl Proven {
         changes.peek().is_some() && !changes.any(|(_, publication)| left(&publication.event))
     }
 
-    /// An entry as it stood when the log was so long. Nothing where it was not on the list, nor where it was annulled since: what is
-    /// erased is gone from the past, too. Costs what the entry's own history is long.
+    /// The state of an entry at this size of the log. `None` if it was not listed then, or was annulled since, because its texts are
+    /// erased. The time depends only on the length of the entry's own history.
     pub(crate) fn standing(&self, id: &EntryId, size: u64) -> Option<Standing<'_>> {
         let entry = self.list.list.get(id)?;
         if size >= self.list.size {
@@ -261,7 +261,7 @@ impl Proven {
         leaves.into_iter().filter_map(|leaf| PublicPart::from_json(text(leaf)?.text.as_bytes()).ok()).collect()
     }
 
-    /// The measures that stood on an entry, those of the entries that were merged into it among them.
+    /// The measures of an entry at this size of the log, including those of entries that were merged into it.
     fn measures_at(&self, id: &EntryId, size: u64) -> Vec<MemberMeasure<'_>> {
         let mut measures: Vec<MemberMeasure<'_>> = Vec::new();
         let Some(entry) = self.list.list.get(id) else { return measures };
@@ -303,7 +303,7 @@ impl Proven {
     }
 }
 
-/// What changed an entry before the log was so long. A review changes nothing of it.
+/// The changes of an entry before this size of the log. A review is not a change.
 fn changes(entry: &PublicEntry, size: u64) -> impl Iterator<Item = &(u64, Publication)> {
     let before = entry.history.iter().take_while(move |(leaf, _)| *leaf < size);
     before.filter(|(_, publication)| !matches!(publication.event, PublishedEvent::Reviewed { .. }))

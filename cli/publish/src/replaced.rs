@@ -1,4 +1,4 @@
-//! What is left to do once readers see a new folder: the one that was there goes, or is made ready for the next time.
+//! After a publication: removes the old folder, or prepares it for the next publication.
 
 use std::fs::File;
 use std::path::{Path, PathBuf};
@@ -11,7 +11,7 @@ use crate::part::Part;
 use crate::pieces::PiecesOfFiles;
 use crate::twin::Twin;
 
-/// What a publication finds ready. All of it only saves time.
+/// What is prepared for the next publication. All of it only saves time.
 #[derive(Debug, Default)]
 pub(crate) struct Ready {
     /// The folder as this machine published it.
@@ -22,7 +22,7 @@ pub(crate) struct Ready {
 }
 
 impl Ready {
-    /// Removes the folder beside the published one. The times of its files change with that, so that it is known by others from then on.
+    /// Removes the second folder. This changes the times of the linked files, so the folder's state is read again.
     pub(crate) fn without_twin(self, dir: &Path) -> Option<KnownFolder> {
         let Self { known, published, twin } = self;
         let (known, (index, pages)) = known.zip(published)?;
@@ -36,16 +36,16 @@ impl Ready {
 /// A folder that was replaced.
 #[derive(Debug)]
 pub(crate) struct Replaced {
-    /// The one that was there before; nothing there where there was none.
+    /// The old folder. It does not exist after a first publication.
     pub(crate) part: Part,
-    /// INVARIANT: while this is locked, nobody else publishes beside it. It is unlocked after the other folder went.
+    /// INVARIANT: while this is locked, nobody else publishes in the same parent folder. It is unlocked after the old folder is removed.
     pub(crate) locked: File,
     pub(crate) dir: PathBuf,
     pub(crate) index: Index,
     pub(crate) pages: Option<SitePages>,
     pub(crate) before: Option<Before>,
     pub(crate) pieces: PiecesOfFiles,
-    /// The pages that are other files than before, where both folders had the same ones.
+    /// The pages that changed, if both folders had the same pages before.
     pub(crate) changed: Option<Vec<String>>,
 }
 
@@ -71,7 +71,7 @@ impl Replaced {
             }
             (None, _) => None,
         };
-        // A file's times change with its place in the folder beside.
+        // Linking a file into the second folder changes its times.
         let known = KnownFolder::now(&dir, &index, pages.as_ref(), written_before(before.as_ref()), pieces);
         drop(locked);
         Ready { known: known.ok().flatten(), published: Some((index, pages)), twin }

@@ -1,4 +1,4 @@
-//! Work of which one piece does not wait for another, on all processors that there are.
+//! Runs independent tasks in parallel, on all processors.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;

@@ -1,5 +1,5 @@
-//! A second folder, which stands beside the published one and holds the same pages, as the same files. What changes is written into that, and
-//! the two change places. So a publication costs what changed, and not a link for each page.
+//! A second folder beside the published one, with hard links to the same pages. Changes are written into it, and then the two are
+//! exchanged. So a publication need not link every page again.
 
 use std::fs;
 use std::io;
@@ -13,11 +13,11 @@ use crate::pages::SitePages;
 use crate::part::{Part, remove_page};
 use crate::side_by_side::side_by_side;
 
-/// The folder that stands beside the published one. It goes with this.
+/// The second folder. It is removed when dropped.
 #[derive(Debug)]
 pub(crate) struct Twin {
     part: Part,
-    /// Over the times of its folders.
+    /// A hash of the times of its folders.
     folders: Hex32,
 }
 
@@ -36,7 +36,7 @@ impl Twin {
         Ok(Self { part, folders })
     }
 
-    /// Makes one of the folder that stood there before, of which these pages are others now.
+    /// Reuses the old folder, and links the pages that have changed.
     pub(crate) fn after(part: Part, dir: &Path, pages: &SitePages, changed: &[String]) -> io::Result<Self> {
         for file in fs::read_dir(part.path())? {
             let file = file?;
@@ -60,8 +60,8 @@ impl Twin {
         Ok(Self { part, folders })
     }
 
-    /// Whether it is there and nobody added or removed a page. INVARIANT: only asked where nobody changed the published folder: whoever writes
-    /// into a page of this one writes into that.
+    /// Whether it exists and nobody added or removed a page.
+    /// INVARIANT: only asked if the published folder is unchanged. The pages are linked, so an edit here would also change that folder.
     pub(crate) fn is_of(&self, path: &Path, pages: &SitePages) -> bool {
         self.part.path() == path && folders(path, pages).is_ok_and(|folders| folders == self.folders)
     }

@@ -28,9 +28,9 @@ pub enum UnprovenFolder {
     /// A file cannot be read.
     #[error("{file}: {source}")]
     Io {
-        /// Which.
+        /// Its name in the folder.
         file: String,
-        /// Why.
+        /// The error of the operating system.
         source: io::Error,
     },
     /// The list's own proof does not hold.
@@ -45,7 +45,7 @@ pub enum UnprovenFolder {
     /// The folder was written by a later version.
     #[error("{file}: edition {0}, which this version does not know: verify it with a newer comity", file = INDEX)]
     Edition(u32),
-    /// Its pages cannot be told.
+    /// The list of pages cannot be read.
     #[error("{file}: {0}", file = PAGES)]
     Pages(#[from] InvalidPages),
     /// A page could not be made.
@@ -54,19 +54,19 @@ pub enum UnprovenFolder {
     /// A file says something else than the proof.
     #[error("{file}, line {line}: not what follows from the proof")]
     Differs {
-        /// Which.
+        /// Its name in the folder.
         file: String,
-        /// The first line that is another, from 1.
+        /// The first line that differs, counted from 1.
         line: u64,
     },
-    /// The index was written beside another file.
+    /// A file does not have the hash that the index names.
     #[error("{file}: its SHA-256 is {found}, and {INDEX} says {said}")]
     Hash {
-        /// Which.
+        /// Its name in the folder.
         file: String,
-        /// What it is.
+        /// The hash of the file.
         found: Hex32,
-        /// What the index says.
+        /// The hash in the index.
         said: Hex32,
     },
     /// A file that no published list has.
@@ -85,8 +85,8 @@ pub struct VerifiedFolder {
     pub pages: usize,
 }
 
-/// Proves a folder offline: first the export in it, then that every other file is what follows from it, to the byte. Its deltas then lead
-/// from the empty list to the full file, for they are made of the same lines.
+/// Verifies a folder offline: first its export, then that every other file is derived from it, byte for byte. This also proves that the
+/// deltas lead from the empty list to the full file, because they are made of the same lines.
 ///
 /// # Errors
 /// The first file that does not hold, and its first line that is another.
@@ -115,7 +115,7 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, Unpr
     Ok(VerifiedFolder { proven, index: expected, pages })
 }
 
-/// Holds the site against what follows from the proof.
+/// Compares the site with the pages made from the proof.
 fn verify_pages(dir: &Path, proven: &Proven) -> Result<usize, UnprovenFolder> {
     let io = |source| UnprovenFolder::Io { file: PAGES.to_owned(), source };
     SitePages::from_bytes(&read(&dir.join(PAGES), PAGES_MAX_BYTES).map_err(io)?)?.check_edition(proven.edition())?;
@@ -141,7 +141,7 @@ fn no_stranger(dir: &Path, index: &Index, has_pages: bool) -> Result<(), Unprove
     Ok(())
 }
 
-/// Holds a file against what is written.
+/// Compares a file with the bytes that are written.
 fn compare<T>(
     dir: &Path,
     name: &str,
@@ -161,7 +161,7 @@ fn compare<T>(
     }
 }
 
-/// Takes what a file should hold, and stops at the first byte that it does not.
+/// A writer that compares its input with a file, and stops at the first difference.
 struct Expected {
     file: File,
     read: Vec<u8>,

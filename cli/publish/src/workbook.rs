@@ -1,4 +1,4 @@
-//! Workbooks as spreadsheets read them (ECMA-376). Text is never taken for a formula (18.3.1.4), and whatever is too much for a sheet is said.
+//! Writes workbooks (ECMA-376). Text is never read as a formula (18.3.1.4). If a cell or sheet is cut, a note says so.
 
 use std::borrow::Cow;
 use std::io;
@@ -38,9 +38,9 @@ pub(crate) struct Look {
     pub(crate) is_fitted: bool,
     /// Whether sheets are compressed.
     pub(crate) is_compressed: bool,
-    /// Stands at the end of a cell that would hold more.
+    /// The note at the end of a cell that was cut.
     pub(crate) too_long: &'static str,
-    /// The last row of a sheet that would hold more.
+    /// The last row of a sheet that was cut.
     pub(crate) too_many: &'static str,
 }
 
@@ -162,7 +162,7 @@ fn body<'a>(
     let mut head = beginning(sheet, look);
     let widths: Vec<u8> = sheet.columns.iter().map(|(_, width)| *width).collect();
     let mut written = usize::from(sheet.headings != Headings::None);
-    // One row is kept for what says that there are more.
+    // Reserve one row for the note that rows are missing.
     let left = |written: usize| max_rows - written - 1;
     let add = |text: &mut String, rows: &[Vec<Cell<'_>>], left: usize| {
         for cells in rows.iter().take(left) {
@@ -238,7 +238,7 @@ fn stored(text: String, look: &Look, is_last: bool) -> io::Result<Vec<u8>> {
     is_whole.then_some(bytes).ok_or_else(|| io::Error::other("a sheet could not be compressed"))
 }
 
-/// What comes before the first row that is not the titles of the columns.
+/// The XML of a sheet up to its first row of data.
 fn beginning(sheet: &Sheet<'_>, look: &Look) -> String {
     let direction = if look.is_right_to_left { " rightToLeft=\"1\"" } else { "" };
     let frozen = match sheet.headings {
@@ -375,7 +375,7 @@ mod tests {
         assert!(within_bounds(&"é".repeat(CELL_MAX_UNITS + 1), " (cut)").ends_with("é (cut)"));
     }
 
-    /// Whoever changes the compressor changes the pages: [`crate::pages`] has an edition for that.
+    /// Another compressor changes the published files, and needs a new edition.
     #[test]
     fn compressed_sheets_have_the_same_bytes_in_every_version() {
         let look = Look {

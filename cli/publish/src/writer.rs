@@ -1,4 +1,4 @@
-//! Writing what a folder is to hold, beside the one that is there.
+//! Writes the new files into the temporary folder.
 
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write as _};
@@ -18,7 +18,7 @@ use crate::pieces::{Pieces, PiecesOfFiles};
 use crate::proven::Proven;
 use crate::site::Since;
 
-/// A file that is larger goes to the disk at once, so that it has work while others are made.
+/// Larger files are sent to the disk at once, so that it works while other files are made.
 const LARGE_FILE_BYTES: u64 = 1024 * 1024;
 
 /// Writes a folder's files beside the one that is there.
@@ -37,8 +37,8 @@ pub(crate) struct Writer<'a> {
 }
 
 impl<'a> Writer<'a> {
-    /// `before` is what is in `dir`, checked. `since`: what can have changed since this machine made all that is there; nothing where all of it
-    /// may be another. `has_same_pages`: whether the pages that are in `dir` are in `part`, too.
+    /// `before` is the checked content of `dir`. `since` is what may have changed since this machine published it, or `None` if anything
+    /// may have. `has_same_pages` says whether `part` already has the pages of `dir`.
     pub(crate) fn new(
         dir: &'a Path,
         part: &'a Path,
@@ -73,7 +73,7 @@ impl<'a> Writer<'a> {
         })
     }
 
-    /// What was said of a file that is in the folder as it would be made again.
+    /// The index's row for a file that has not changed.
     fn same_as_before(&self, file: &files::Part) -> Option<(Tally, Written)> {
         let index = &self.before?.index;
         match file {
@@ -148,13 +148,14 @@ impl<'a> Writer<'a> {
         self.changed.lock().unwrap_or_else(PoisonError::into_inner).push(page.to_owned());
     }
 
-    /// Has the new folder share a file with the old one.
+    /// Links a file of the old folder into the new one.
     fn take_over(&self, name: &str) -> io::Result<()> {
         fs::hard_link(self.dir.join(name), self.part.join(name))
     }
 }
 
-/// Writes a file that was not there. INVARIANT: what is there may be a file of the published folder, too, and is never written into.
+/// Writes a new file.
+/// INVARIANT: an existing file is never written to, because it may be linked to the published folder.
 fn write_anew(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut file = match File::create_new(path) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {

@@ -1,4 +1,4 @@
-//! `list.xml`: the whole list, by the schema that lies beside it.
+//! `list.xml`: the whole list, in the schema `list.xsd`.
 
 use std::borrow::Cow;
 use std::io::{self, Write};

@@ -1,4 +1,4 @@
-//! To whom somebody writes who is listed, or is taken for somebody who is.
+//! The addresses for people who are listed, or are mistaken for somebody who is.
 
 use comity_core::MemberId;
 use comity_core::contact::Contact;

@@ -1,4 +1,4 @@
-//! The page of an entry on the list: the answer first, then the measures, who it is, why, who decided, and what to do where it is wrong.
+//! The page of a listed entry: its status, the measures, the subject, the reasons, who decided, and how to report an error.
 
 use askama::Template;
 use comity_core::edtf::DateRange;

@@ -1,4 +1,4 @@
-//! `changes.atom`: what changed last, in a language's words. Whoever left the list has its name, unless it was annulled.
+//! `changes.atom`: the latest changes in one language. Former entries keep their names, unless they were annulled.
 
 use std::io;
 

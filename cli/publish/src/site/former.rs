@@ -1,4 +1,4 @@
-//! The page of an entry that is no longer on the list: taken off it, annulled, or made one with another.
+//! The page of an entry that was delisted, annulled or merged into another.
 
 use askama::Template;
 use comity_core::export::{PublicEntry, PublishedStatus};
@@ -24,7 +24,7 @@ pub(crate) struct FormerPage<'a> {
     /// The entry that it became a part of.
     now_at: Option<Link>,
     facts: Vec<Fact<'a>>,
-    /// Whether there may be measures that outlive the entry. Those of one that was merged stand on the other.
+    /// Whether measures may still be in force. Those of a merged entry are shown on the other entry.
     has_measures_of_states: bool,
     /// Those that are in force, or will be.
     states: Vec<StateMeasures<'a>>,
@@ -71,7 +71,7 @@ impl<'a> FormerPage<'a> {
             }
             _ => (words.left, words.left_note, None),
         };
-        // INVARIANT: of what was annulled no measure is told either.
+        // INVARIANT: no measures are shown for an annulled entry.
         let has_measures_of_states = matches!(entry.status, PublishedStatus::Delisted(_)) && !is_annulled;
         let mut states = if has_measures_of_states {
             by_state(entry, site.now, language, site.proven.edition())

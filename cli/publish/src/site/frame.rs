@@ -1,4 +1,4 @@
-//! What stands around every page: its language, its title, and the way from it to all others.
+//! The parts that every page has: language, title and navigation.
 
 use comity_core::Timestamp;
 
@@ -40,7 +40,6 @@ pub(crate) fn list_time_style(now: Timestamp) -> String {
     std::iter::once("@charset \"UTF-8\";\n".to_owned()).chain(Language::ALL.map(rule)).collect()
 }
 
-/// A way to another page.
 pub(crate) struct Link {
     pub(crate) title: String,
     pub(crate) path: String,
@@ -58,12 +57,12 @@ impl Link {
 }
 
 impl Frame<'_> {
-    /// The way up to the language's folder.
+    /// The relative path to the language's folder.
     pub(crate) fn up(&self) -> String {
         "../".repeat(self.path.matches('/').count())
     }
 
-    /// The way up to the published folder.
+    /// The relative path to the published folder.
     pub(crate) fn top(&self) -> String {
         format!("{}../", self.up())
     }

@@ -10,14 +10,14 @@ use super::words::Language;
 pub(crate) struct Event {
     pub(crate) day: String,
     pub(crate) what: String,
-    /// The entry that it is about, and the one that it was merged into: where another page than theirs tells it.
+    /// The entry that it is about, and the one that it was merged into. Only for pages other than their own.
     pub(crate) entries: Vec<Link>,
     /// What else there is to say, in the page's language: the kinds of a measure, a ground.
     pub(crate) more: String,
     pub(crate) by: String,
 }
 
-/// Tells publications in their order. `about` is the entry whose page it is.
+/// Describes publications in their order. `about` is the entry whose page it is.
 pub(crate) fn events<'p>(
     site: &Site<'_>,
     publications: impl Iterator<Item = &'p (u64, Publication)>,

@@ -1,4 +1,4 @@
-//! The attacks that entries name: one page for each, whoever names it and in whatever capitals.
+//! The attacks that entries name. Each has one page, even if entries write it in different letter case.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,7 +10,7 @@ use comity_core::subject::CountryCode;
 use super::words::Language;
 use crate::proven::Proven;
 
-/// How much of a place's name stands in an address.
+/// How many characters of a place's name are used in an address.
 const PLACE_MAX_CHARS: usize = 48;
 
 pub(crate) struct Incident<'a> {
@@ -22,7 +22,7 @@ pub(crate) struct Incident<'a> {
     pub(crate) findings: BTreeSet<&'a str>,
     /// Who is on the list for it.
     pub(crate) listed: Vec<&'a PublicEntry>,
-    /// Those, and whoever was ever named for it.
+    /// The listed entries, and all others that ever named it.
     pub(crate) named: Vec<&'a PublicEntry>,
 }
 

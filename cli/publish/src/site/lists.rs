@@ -22,7 +22,7 @@ pub(crate) struct ListPage<'a> {
     /// Whether the title is a text of the members.
     is_record: bool,
     note: &'static str,
-    /// Whether it tells who has a measure in force, which is judged at list time.
+    /// Whether it shows measures in force, which depends on list time.
     is_judged: bool,
     facts: Vec<Fact<'a>>,
     heading: &'static str,

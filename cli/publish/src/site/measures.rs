@@ -1,4 +1,4 @@
-//! States' measures on an entry, as a page tells them.
+//! The states' measures on the page of an entry.
 
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::export::PublicEntry;
@@ -30,7 +30,7 @@ pub(crate) struct MeasureView<'a> {
     pub(crate) from: String,
     /// The last day in force, where it is known.
     pub(crate) until: String,
-    /// The first day on which it is no longer, where its state ended it.
+    /// The first day on which it is not in force, if its state ended it.
     pub(crate) ended: String,
     /// What it imposes, and on what ground.
     pub(crate) facts: Vec<Fact<'a>>,
@@ -60,7 +60,7 @@ pub(crate) fn by_state(
         }
     };
     let mut states: Vec<_> = members.into_iter().map(state).collect();
-    // What binds somebody stands first.
+    // States with a measure in force come first.
     states.sort_by_key(|state| !state.is_in_force);
     states
 }

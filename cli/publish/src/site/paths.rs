@@ -4,7 +4,7 @@ use comity_core::MemberId;
 use comity_core::list::EntryId;
 use comity_core::subject::CountryCode;
 
-/// Where an entry's page lies in each language's folder. Its number is never another's, so that this is for ever.
+/// The path of an entry's page in each language's folder. It never changes, because numbers are not reused.
 pub(crate) fn entry_path(id: &EntryId) -> String {
     format!("entry/{id}.html")
 }

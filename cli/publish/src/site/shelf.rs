@@ -1,6 +1,5 @@
-//! Entries on pages of a bounded length, by name. What is added or taken away changes the one page that it stands on. Whoever is on it no more,
-//! or has another name now, still counts for its length, so that no page goes away with them. An annulment alone can take pages away: it
-//! erases the name that they were made for.
+//! Divides entries by name into pages of limited length. Adding or removing an entry changes only its own page. Former entries and former
+//! names still count for the length, so that no page disappears. Only an annulment can remove pages, because it erases the name.
 
 use std::collections::BTreeSet;
 
@@ -9,13 +8,13 @@ use comity_core::proposal::PublicPart;
 
 use crate::in_force::Edition;
 
-/// So many entries stand on a page at most, unless their names begin with the same letters.
+/// The most entries on a page, unless their names begin with the same letters.
 const PAGE_MAX_ENTRIES: usize = 200;
 /// Entries whose rows are longer together go on numbered pages.
 const ROWS_MAX_BYTES: usize = 75_000;
 /// What is counted for a row without its name.
 const ROW_BYTES: usize = 230;
-/// How many letters part names at most.
+/// The longest prefix by which names are divided.
 const PREFIX_MAX_LETTERS: usize = 8;
 /// What [`letters`] can begin with, in order. A list that is divided has a page for each, whether a name begins with it or not.
 const FIRST_LETTERS: &str = "0123456789_abcdefghijklmnopqrstuvwxyz";
@@ -27,7 +26,7 @@ pub(crate) struct Shelved<'a> {
     entry: &'a PublicEntry,
     /// Of its row, with the longest name that it ever had.
     bytes: usize,
-    /// Whether it stands there now.
+    /// Whether it is shown there now.
     is_shown: bool,
 }
 
@@ -47,13 +46,13 @@ impl<'a> Shelved<'a> {
             .collect()
     }
 
-    /// The same where it stands only if this is so, too.
+    /// A copy that is shown only if `is_so` is also true.
     pub(crate) fn shown_if(&self, is_so: bool) -> Self {
         Self { is_shown: self.is_shown && is_so, ..self.clone() }
     }
 }
 
-/// One page: entries, or the letters that they go on with.
+/// One page: entries, or links to longer prefixes.
 pub(crate) struct ShelfPage<'a> {
     /// What all names here begin with.
     pub(crate) prefix: String,
@@ -82,7 +81,7 @@ pub(crate) fn file(prefix: &str, number: usize) -> String {
     if prefix.is_empty() { format!("index{number}.html") } else { format!("begins-{prefix}{number}.html") }
 }
 
-/// The pages of some entries, the one that leads to the others first. `count` says how many ever stood on them, by which they are divided.
+/// Divides entries into pages, the overview first. `count` includes former entries, and decides how they are divided.
 pub(crate) fn shelve(mut entries: Vec<Shelved<'_>>, count: usize, edition: Edition) -> Vec<ShelfPage<'_>> {
     entries.sort_by(|a, b| (&a.letters, &a.entry.id).cmp(&(&b.letters, &b.entry.id)));
     let mut pages = Vec::new();
@@ -131,7 +130,7 @@ fn divided<'a>(entries: &[Shelved<'a>], max_bytes: usize) -> Vec<Vec<&'a PublicE
     pages
 }
 
-/// Those of the entries, which stand in the order of their letters, whose letters begin so.
+/// The entries whose letters begin with `prefix`. `entries` must be sorted by their letters.
 fn beginning_with<'s, 'a>(prefix: &str, entries: &'s [Shelved<'a>]) -> &'s [Shelved<'a>] {
     let from = entries.partition_point(|shelved| shelved.letters.as_str() < prefix);
     let rest = entries.get(from..).unwrap_or_default();

@@ -1,5 +1,5 @@
-//! Which pages are sure to be as they were at an earlier position: what the publications since then can have changed is told apart by entry,
-//! name, country, state and incident. Whatever is harder to tell counts as changed.
+//! Finds the pages that cannot have changed since an earlier position. Changes are tracked by entry, name, country, state and incident. In
+//! doubt, a page counts as changed.
 
 use std::collections::BTreeSet;
 use std::ops::Bound;
@@ -22,7 +22,7 @@ use crate::proven::Proven;
 pub(crate) struct Since {
     /// How long the log was.
     size: u64,
-    /// Whether it was no longer then: all follows from the publications alone.
+    /// Whether the log has not grown. Then nothing has changed.
     is_same_position: bool,
     entries: BTreeSet<EntryId>,
     /// What these entries are found under, or ever were.
@@ -32,12 +32,12 @@ pub(crate) struct Since {
     incidents: BTreeSet<String>,
     /// Incidents that another text may name first now, in other capitals.
     renamed: BTreeSet<String>,
-    /// Where the pages of changes begin that tell of these entries.
+    /// The first positions of the pages of changes that mention these entries.
     told_from: BTreeSet<u64>,
 }
 
 impl Since {
-    /// Nothing where every page may be another.
+    /// `None` if any page may have changed.
     pub(crate) fn new(proven: &Proven, size: u64) -> Option<Self> {
         let now = proven.list().list.list_time();
         let (_, last) = proven.publications(size.checked_sub(1)?).next()?;
@@ -45,13 +45,13 @@ impl Since {
         let (mut entries, mut amended) = (BTreeSet::new(), BTreeSet::new());
         for (_, publication) in proven.publications(size) {
             match &publication.event {
-                // It takes texts out of the past.
+                // An annulment erases earlier texts.
                 PublishedEvent::Delisted { ground, .. } if ground.annuls() => return None,
                 PublishedEvent::Amended { entry } => drop(amended.insert(entry.clone())),
                 PublishedEvent::Merged { into, .. } => drop(entries.insert(into.clone())),
                 _ => {}
             }
-            // What is about no entry changes whom the public writes to.
+            // A publication without an entry can change the addresses for the public.
             entries.insert(publication.event.entry()?.clone());
         }
         let list = &proven.list().list;
@@ -97,7 +97,7 @@ impl Since {
         self.is_same_position
     }
 
-    /// Whether what is told of an entry may be other than it was.
+    /// Whether the description of an entry may have changed.
     pub(crate) fn concerns(&self, entry: &PublicEntry) -> bool {
         self.entries.contains(&entry.id)
     }
@@ -122,7 +122,7 @@ impl Since {
         }
     }
 
-    /// Whether one of the entries stands on a page, or below it, or did.
+    /// Whether a changed entry is or was on this page, or on one below it.
     fn is_on(&self, shelf: &ShelfPage<'_>) -> bool {
         // Letters that begin with the prefix follow it.
         let next = self.letters.range::<str, _>((Bound::Included(shelf.prefix.as_str()), Bound::Unbounded)).next();

@@ -1,4 +1,4 @@
-//! Pages that there is one of: where a reader begins, the position, the changes, and what is told to data users and to whoever verifies.
+//! The pages that exist once: start, search, position, changes, and the help for data users and verifiers.
 
 use askama::Template;
 
@@ -10,7 +10,7 @@ use super::words::Language;
 use crate::files::{CONTACTS, INDEX};
 use crate::in_force::Edition;
 
-/// So many publications stand on a page of changes: always the same ones.
+/// The number of publications on a page of changes. A publication always stays on the same page.
 pub(crate) const CHANGES_ON_A_PAGE: usize = 200;
 /// The names on a page of changes are cut where together they are longer.
 const NAMES_MAX_BYTES: usize = 24_000;

@@ -1,4 +1,4 @@
-//! The list as a workbook in a language's words: what it is of when on the first sheet, headers that stay, filters, dates that are dates.
+//! The list as a workbook in one language. The first sheet says what it is and how old. Sheets have fixed headers, filters and real dates.
 
 use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
