@@ -1,8 +1,8 @@
 //! Australia's consolidated list, a workbook with one row for each name: the layouts until 2025 and since November 2025, which has columns for
 //! what is imposed, the strength of aliases, and ships' numbers.
 //!
-//! What is said of a subject stands in each of its rows, mostly the same; the digits of the reference (`2361`, `2361a`, `2361b1`) are the
-//! subject, whose rows need not be together. Dates are numbers, years, or text in some hundred shapes.
+//! Each row of a subject repeats its details, mostly unchanged. The digits of the reference (`2361`, `2361a`, `2361b1`) identify the
+//! subject, whose rows need not be together. Dates are numbers, years, or text in some hundred forms.
 
 mod citizenships;
 mod documents;

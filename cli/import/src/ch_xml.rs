@@ -1,8 +1,8 @@
 //! Switzerland's list of sanctioned subjects (SECO), XML in the form that came in December 2023.
 //!
-//! Programmes, places and other subjects are referred to by number, and the places stand at the end: so the file is read twice. Subjects
-//! that were taken off stay in it, and each change repeats what the record was before; that history is not taken over, for snapshots keep
-//! it. A file of amendments alone is refused: taken for the list, it would seem to take all others off.
+//! Programmes, places and other subjects are referred to by number, and the places are at the end. So the file is read twice. It also has
+//! delisted subjects and earlier versions of records. These are not imported, because snapshots keep the history. A file with only
+//! amendments is refused, because all other subjects would look delisted.
 
 mod details;
 mod names;

@@ -1,4 +1,4 @@
-//! Numbers whose last digits are computed from the others, so that a number tells itself what it is.
+//! Numbers with check digits, which show what kind of number it is.
 
 use std::borrow::Cow;
 

@@ -1,7 +1,7 @@
 //! Dates as lists, spreadsheets and people write them: `07 Feb 1944`, `1944-02-07`, `Feb 1961`, `circa 1961`, `1960 to 1962`, `7/2/61`, `22660`.
 //!
-//! What can be read in two ways is asked for, or stays a text that goes into the notes. So do years of other calendars: 1340 is one of Iran's,
-//! 昭和36年 one of Japan's.
+//! For an ambiguous date the user is asked, or it goes into the notes as text. So do years of other calendars, such as 1340 (Iran) and
+//! 昭和36年 (Japan).
 
 mod claim;
 mod day_order;

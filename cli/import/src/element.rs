@@ -1,4 +1,4 @@
-//! A record of a source as a small tree that remembers what was looked at, so that nothing is dropped silently.
+//! A record of a source as a small tree. It remembers which parts were read, so that nothing is dropped silently.
 
 use std::borrow::Cow;
 use std::cell::Cell;

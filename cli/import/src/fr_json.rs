@@ -1,7 +1,7 @@
 //! France's national register of asset freezes, JSON.
 //!
-//! A record has few fields of its own; the rest is a list of typed details, each with one or more values. Written from the published layout:
-//! no whole list was to be had.
+//! A record has few fields of its own; the rest is a list of typed details, each with one or more values. This reader follows the
+//! published layout. No complete list was available to test it.
 
 mod pays;
 

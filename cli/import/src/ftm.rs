@@ -1,7 +1,7 @@
 //! FollowTheMoney entities, one JSON object a line, as OpenSanctions and this project publish them.
 //!
-//! What belongs to a subject stands anywhere in the file, in entities of its own. So the file is read twice: first for who refers to whom, then
-//! subject by subject with what is around it. Only the references are held.
+//! The details of a subject are separate entities, anywhere in the file. So the file is read twice: first for the references, then subject
+//! by subject. Only the references are kept in memory.
 
 mod index;
 

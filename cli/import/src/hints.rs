@@ -1,4 +1,4 @@
-//! What a person says of files that do not show it.
+//! The user's options for what cannot be detected from a file.
 
 use jiff::civil::Date;
 

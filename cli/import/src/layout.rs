@@ -1,5 +1,5 @@
-//! How a table was saved: between what its cells stand, where its header is, in which code page it is, and which number of a date is the
-//! day. A file says none of it, and spreadsheets of other languages write each in their own way, so the whole file is looked at once.
+//! Detects how a table was saved: its separator, header row, code page and order of day and month. Files do not declare these, and they
+//! depend on the spreadsheet's language, so the whole file is examined once.
 
 use std::collections::HashMap;
 

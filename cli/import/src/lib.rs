@@ -1,8 +1,8 @@
 //! Official sanctions lists, as the authorities publish them, read into [`Designation`]s.
 //!
-//! May use `comity-core` and files; knows no node and no network. Files are streamed: what is held at a time is bounded, however large they
-//! are. An importer loses nothing: what a source says stands in a field or, as written, in the notes, and what was not understood is
-//! counted in the [`Tally`].
+//! May use `comity-core` and files, but no node and no network. Files are streamed, so memory is limited however large they are. An
+//! importer loses nothing: everything goes into a field or, as written, into the notes. What was not understood is counted in the
+//! [`Tally`].
 
 mod au_reference;
 mod au_xlsx;

@@ -1,4 +1,5 @@
-//! Ids of records as people copy them: with the list before them, in another letter case, with what a page or a spreadsheet added.
+//! Parses ids of records as people copy them: with the list's name in front, in another letter case, or with characters that a web page or
+//! a spreadsheet added.
 
 use crate::text::{clean, record_number};
 use crate::{au_reference, ca_xml, eu_fsf, uk_xml, un_xml};

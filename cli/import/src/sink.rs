@@ -1,4 +1,4 @@
-//! Where importers put what they have read: checked, counted, each id once.
+//! Receives the records from an importer, checks and counts them, and accepts each id once.
 
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;

@@ -1,4 +1,4 @@
-//! What a reader is given, and what it says of its format.
+//! The input of a reader, and the description of its format.
 
 use std::path::{Path, PathBuf};
 

@@ -1,7 +1,7 @@
-//! Text out of people's files and hands, in one form whatever program saved it: every file that a person gives passes here.
+//! Converts people's files and typed text into one form, whatever program saved them. Every file from a person is read here.
 //!
-//! Files say nothing of how their letters are written, and editors, spreadsheets and web pages add what nobody sees. What can be told is
-//! told from the bytes themselves; what cannot be told is refused with its line, and never guessed into other letters.
+//! Files do not declare their encoding, and editors, spreadsheets and web pages add invisible characters. The encoding is detected from
+//! the bytes. If that is not possible, the file is refused with the line's number. It is never guessed.
 
 mod code_page;
 mod unicode;

@@ -1,5 +1,5 @@
-//! What every designation goes through before it is checked: each text in one line, nothing said twice, and what no field can hold in
-//! the notes. Official lists break names over lines, repeat rows, and hold marks that no reader sees.
+//! Cleans each designation before it is checked: texts become one line, duplicates are removed, and values without a field go into the
+//! notes. Official lists break names over lines, repeat rows, and contain invisible characters.
 
 use std::collections::HashMap;
 use std::mem;

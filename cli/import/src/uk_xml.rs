@@ -1,7 +1,7 @@
 //! The UK Sanctions List, XML or CSV: since 2026 the only list of the United Kingdom.
 //!
-//! What can stand several times is a list in an element of its own. Rows of the authority's tables are joined with one another, so that
-//! one passport may be printed ten times. What is not known of a date are the letters `dd` and `mm`.
+//! Repeated values are lists in their own elements. The authority joins the rows of its tables, so one passport may appear ten times.
+//! Unknown parts of a date are written `dd` and `mm`.
 
 mod rows;
 

@@ -1,8 +1,8 @@
-//! Workbooks: the rows of the sheet that holds a list, one after the other. What a workbook holds in common is bounded. People save tables as
-//! workbooks, and sheets as tables: each is read as the other.
+//! Reads the rows of the sheet that has the list, one after the other. The data shared by all sheets has a size limit. People save tables
+//! as workbooks and sheets as tables, so both are accepted.
 //!
-//! Ready-made readers hold a whole sheet as a rectangle, which two cells far apart make larger than any memory, and stop the program at a damaged
-//! file. So each format has a reader of its own here.
+//! Existing libraries keep a sheet in memory as a rectangle, so two cells far apart can exhaust the memory, and they panic on damaged
+//! files. So each format has its own reader here.
 
 mod cells;
 mod compound;

@@ -1,5 +1,5 @@
-//! Passports and ships' numbers, which stand in the text of the additional information alone: `Tunisian passport number G737411`. The text
-//! stays as it is; here is found what certainly is a number, so that it can be compared.
+//! Finds the numbers of passports and ships in the additional information: `Tunisian passport number G737411`. The text is kept. Only
+//! numbers that are certain are extracted, so that they can be compared.
 
 use comity_core::subject::{CountryCode, Identifier, Subject};
 

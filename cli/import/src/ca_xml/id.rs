@@ -1,10 +1,10 @@
 //! Ids for records that have none: `syria-2-74-9c1e`, the regime, the part of the schedule, the item in it, and a check of the name.
 //!
-//! The item's number is what the regulations themselves cite, and it stays when others are repealed. What the file calls the schedule
-//! does not stay (`2`, later `Part 2`, later `1, Part 2`), so it is brought to one form. The check tells when a number was given to
-//! somebody else: that is another id, and what was decided on the former record does not pass to another subject. The weakness that
-//! remains: a corrected surname makes another id, too, so that the record is seen as removed and added. Between the lists of April 2020
-//! and May 2025, 1,258 records have the same place; 1,256 of them keep their id, and the other two are persons who changed places.
+//! The regulations cite the item's number, and it stays when others are repealed. The name of the schedule changes (`2`, later `Part 2`,
+//! later `1, Part 2`), so it is normalised. If a number is given to somebody else, the check changes the id, so that decisions on the
+//! former record do not apply to the new subject. A weakness: a corrected surname also changes the id, so that the record looks removed
+//! and added. Between the lists of April 2020 and May 2025, 1,258 records have the same place; 1,256 of them keep their id, and the other
+//! two are persons who changed places.
 
 /// The id of a record. `name` is the surname, or the name of an organisation or ship.
 pub(super) fn of(regime: &str, schedule: Option<&str>, item: &str, name: &str) -> String {

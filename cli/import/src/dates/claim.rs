@@ -1,4 +1,4 @@
-//! What a list says of a date: a day, a month, a year, about one, or between two.
+//! A date in a list: a day, a month or a year, an approximate one, or a range.
 
 use comity_core::edtf::{DateRange, PartialDate};
 

@@ -1,4 +1,4 @@
-//! Which number of `07/02/1961` is the day: what a column shows, and what nobody can tell.
+//! Finds out from a whole column which number of `07/02/1961` is the day, or that this is ambiguous.
 
 use std::fmt;
 use std::str::FromStr;

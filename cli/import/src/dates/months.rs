@@ -1,4 +1,4 @@
-//! The months by their names, in the languages of members and of those they write to.
+//! The names of months, in the languages of members and their correspondents.
 
 use unicode_normalization::UnicodeNormalization as _;
 use unicode_normalization::char::is_combining_mark;

@@ -1,4 +1,4 @@
-//! Where each entity of a file stands, and who refers to it.
+//! The position of each entity in a file, and the entities that refer to it.
 
 use std::collections::hash_map::RandomState;
 use std::collections::{HashMap, HashSet};

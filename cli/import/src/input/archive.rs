@@ -1,4 +1,4 @@
-//! ZIP archives: what lists come packed in, and what workbooks are. Neither the table of contents nor a part can grow without end.
+//! Reads ZIP archives: packed lists and workbooks. The table of contents and each part have a size limit.
 
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read, Seek as _, SeekFrom};

@@ -1,4 +1,4 @@
-//! Files as they are read from the disk: how much of them, and how much at a time.
+//! Reads files from the disk, and counts the bytes.
 
 use std::fs::File;
 use std::io::{self, Read};

@@ -1,4 +1,4 @@
-//! Who is listed under which name: links are written as names, and a name leads to a record where exactly one subject has it.
+//! Finds records by name. OFAC writes links as names, and a name is resolved if exactly one subject has it.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasher as _, RandomState};

@@ -1,4 +1,4 @@
-//! Lists of a test's own, read as users read them.
+//! Makes lists for tests, and reads them as users do.
 
 use std::path::{Path, PathBuf};
 

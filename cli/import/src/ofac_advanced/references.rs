@@ -1,4 +1,4 @@
-//! What parties refer to: words by number, places, documents, relations, and what is imposed on whom.
+//! The tables that parties refer to: terms, places, documents, relations and sanctions.
 
 use std::collections::HashMap;
 

@@ -1,4 +1,4 @@
-//! What the numbers stand for that records use in place of words.
+//! The terms that records refer to by number.
 
 use std::collections::HashMap;
 

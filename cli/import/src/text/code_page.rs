@@ -1,4 +1,4 @@
-//! Code pages: which letters the bytes of a file are that is not in Unicode.
+//! Decodes files that are not in Unicode.
 
 use std::borrow::Cow;
 use std::fmt;

@@ -1,4 +1,4 @@
-//! One form for texts that look the same: what nobody sees goes, accents become one letter with theirs, and each space is a space.
+//! Normalises texts that look the same: removes invisible characters, joins accents with their letters, and uses one kind of space.
 
 use std::borrow::Cow;
 

@@ -1,4 +1,4 @@
-//! Compound files (MS-CFB), in which programs of the nineties keep their documents: streams of bytes in chained sectors.
+//! Compound files (MS-CFB), the container of old Excel files: streams of bytes in chained sectors.
 
 use crate::input::COMPOUND_FILE;
 

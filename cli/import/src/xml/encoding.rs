@@ -1,4 +1,4 @@
-//! Which encoding an XML file is in: what its first bytes are, or else what its declaration says.
+//! Detects the encoding of an XML file from its first bytes, or else from its declaration.
 
 use std::io::BufRead;
 
