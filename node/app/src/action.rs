@@ -2,7 +2,7 @@
 //! further effect.
 //!
 //! Kinds are grouped by the room that carries them out. A new kind needs a variant in its group, a line in the group's
-//! `about`, and one in its room's `carry_out`. The compiler reports what is missing.
+//! `about`, one in its room's `carry_out`, and one in `approvals/act.rs`. The compiler reports what is missing in this crate.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
