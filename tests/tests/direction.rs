@@ -1,7 +1,7 @@
 //! Checks which crate may use which, and that the files of a crate import each other in one direction.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::path::Path;
 use std::process::Command;
 
@@ -118,49 +118,70 @@ fn every_edge_goes_the_way_of_the_design() {
     assert!(wrong.is_empty(), "dependencies that are not allowed: {wrong:?}");
 }
 
-/// Crates whose files import each other in one direction, and the files of each that do not do so yet.
-const WITHOUT_CIRCLES: &[(&str, &[&str])] = &[
-    ("node/core/src", &[]),
-    ("node/policy/src", &[]),
-    ("node/identity/src", &[]),
-    ("node/store/src", &[]),
-    ("node/app/src", &[]),
-    ("node/api/src", &[]),
-    ("node/client/src", &[]),
-    ("node/console/src", &[]),
-    ("cli/src", &[]),
-    ("cli/import/src", &[]),
-    ("cli/publish/src", &[]),
-    ("cli/demo/src", &[]),
-    ("node/consensus/src", &[]),
-    ("node/bin/src", &[]),
-    ("tests/src", &[]),
-    ("tests/simulation/src", &[]),
+/// The source folder of each crate that has more than one written file.
+const SOURCES: &[&str] = &[
+    "node/core/src",
+    "node/policy/src",
+    "node/identity/src",
+    "node/store/src",
+    "node/app/src",
+    "node/api/src",
+    "node/client/src",
+    "node/console/src",
+    "cli/src",
+    "cli/import/src",
+    "cli/publish/src",
+    "cli/demo/src",
+    "node/consensus/src",
+    "node/bin/src",
+    "tests/src",
+    "tests/simulation/src",
 ];
 
-/// INVARIANT: the files of these crates import each other in one direction, so that each can be understood with only those that it imports.
+/// INVARIANT: the files of a crate import each other in one direction, so that each can be understood with only those that it imports.
 #[test]
 fn files_import_each_other_one_way() {
-    for (folder, excepted) in WITHOUT_CIRCLES {
-        let mut left = imports(&Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(folder));
-        assert!(left.len() > 10, "{folder} has {} files", left.len());
-        loop {
-            let before = left.len();
-            let files: BTreeSet<String> = left.keys().cloned().collect();
-            let imported: BTreeSet<String> = left.values().flatten().cloned().collect();
-            // Remove files that import none of the others, or that none of them imports. Only circles stay.
-            left.retain(|file, uses| imported.contains(file) && !uses.is_disjoint(&files));
-            if left.len() == before {
-                break;
-            }
-        }
-        let files: Vec<&str> = left.keys().map(String::as_str).collect();
-        assert_eq!(files, *excepted, "files of {folder} in a circle, and what each imports: {left:#?}");
+    let mut wrong = Vec::new();
+    for folder in SOURCES {
+        let texts = texts_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(folder));
+        assert!(texts.len() > 10, "{folder} has {} files", texts.len());
+        wrong.extend(circles(&texts).iter().map(|circle| format!("{folder}: {circle}")));
     }
+    assert!(wrong.is_empty(), "files that import each other:\n{}", wrong.join("\n"));
 }
 
-/// For each file of a crate except tests, the files that it imports. Files have the names of their modules; that of `lib.rs` is empty.
-fn imports(source: &Path) -> BTreeMap<String, BTreeSet<String>> {
+#[test]
+fn a_circle_is_found_however_its_paths_are_written() {
+    let has_circle = |parent: &str| {
+        let files = [("lib", "mod a;"), ("a", parent), ("a::attestation", "use super::{A, B};"), ("b", "")];
+        !circles(&files.map(|(name, text)| (name.to_owned(), text.to_owned())).into()).is_empty()
+    };
+    for parent in [
+        "pub use self::attestation::X;",
+        "use crate::{b::Y, a::{attestation::{X}},};",
+        "fn f() { attestation::run::<u8>() }",
+        "fn f() { crate::a::attestation::run() }",
+        "use crate::a as here; fn f() { here::attestation::run() }",
+        "mod inner { use super::attestation::X; }",
+        "fn f<'a>(_: &'a str) { g('\"', \"\\\"\", r#\"\"\"#); attestation::run() }",
+        "#[cfg(test)] fn g(a: u8, b: u8) {} fn f() { attestation::run() }",
+        "struct S { #[cfg(test)] a: u8, b: attestation::X }",
+    ] {
+        assert!(has_circle(parent), "{parent}");
+    }
+    for parent in [
+        "mod attestation; use crate::b::Y;",
+        "/// [`attestation::X`]\nconst A: &str = \"attestation::X\"; /* attestation::X */",
+        "fn f() { other_crate::attestation::run() }",
+        "#[cfg(test)] mod tests { fn f() {} use super::attestation::X; }",
+    ] {
+        assert!(!has_circle(parent), "{parent}");
+    }
+    assert!(!is_for_tests("access::attestation") && is_for_tests("list::tests::world") && is_for_tests("wire_tests"));
+}
+
+/// The text of each file of a crate except tests, by the name of its module.
+fn texts_in(source: &Path) -> BTreeMap<String, String> {
     let (mut folders, mut texts) = (vec![source.to_owned()], BTreeMap::new());
     while let Some(folder) = folders.pop() {
         for entry in std::fs::read_dir(folder).unwrap() {
@@ -168,89 +189,175 @@ fn imports(source: &Path) -> BTreeMap<String, BTreeSet<String>> {
             let name = path.strip_prefix(source).unwrap().with_extension("").to_str().unwrap().replace('/', "::");
             if path.is_dir() {
                 folders.push(path);
-            } else if path.extension().is_some_and(|extension| extension == "rs") && !name.contains("test") {
-                let code = without_tests(&std::fs::read_to_string(&path).unwrap());
-                texts.insert(if name == "lib" { String::new() } else { name }, code);
+            } else if path.extension().is_some_and(|extension| extension == "rs") && !is_for_tests(&name) {
+                texts.insert(name, std::fs::read_to_string(&path).unwrap());
             }
         }
     }
-    let files: BTreeSet<String> = texts.keys().cloned().collect();
-    let uses = |file: &str, code: &str| {
-        let statements = code.split(';').filter_map(|statement| {
-            let visibilities = ["pub ", "pub(crate) ", "pub(super) "];
-            let lines = statement.lines();
-            let lines = lines.map(|line| visibilities.iter().find_map(|v| line.strip_prefix(v)).unwrap_or(line));
-            let rest: Vec<&str> = lines.skip_while(|line| !line.starts_with("use ")).collect();
-            rest.first().map(|_| rest.concat().trim_start_matches("use ").replace(' ', ""))
-        });
-        let paths = statements.flat_map(|statement| paths_of(&statement));
-        let imported = paths.filter_map(|path| file_of(&path, file, &files)).filter(|imported| imported != file);
-        imported.collect()
-    };
-    texts.iter().map(|(file, code)| (file.clone(), uses(file, code))).collect()
+    texts
 }
 
-/// A file's text without its test modules.
-fn without_tests(text: &str) -> String {
-    let mut parts = text.split("#[cfg(test)]");
-    let mut code = parts.next().unwrap().to_owned();
-    for part in parts {
-        // A module in another file ends at the semicolon. A module that is written here is the last thing in its file.
-        match part.split_once(';') {
-            Some((declaration, rest)) if !declaration.contains('{') => code.push_str(rest),
-            _ => break,
+fn is_for_tests(module: &str) -> bool {
+    module.split([':', '_']).any(|part| ["test", "tests", "testing"].contains(&part))
+}
+
+/// For each file that is in a circle, the imports of the shortest one.
+fn circles(texts: &BTreeMap<String, String>) -> BTreeSet<String> {
+    let file_of = |path: &[String]| {
+        let mut modules = (1..=path.len()).rev().map(|length| path[..length].join("::"));
+        modules.find(|module| texts.contains_key(module)).unwrap_or("lib".to_owned())
+    };
+    let mut imports: BTreeMap<&str, BTreeMap<String, String>> = BTreeMap::new();
+    for (file, text) in texts {
+        let paths = paths_in(file, &without_tests(&tokens(text)), texts);
+        let imported = paths.iter().map(|path| (file_of(path), path.join("::")));
+        imports.insert(file, imported.filter(|(other, _)| other != file).collect());
+    }
+    let shortest_from = |start: &str| {
+        let (mut seen, mut ways) = (BTreeSet::new(), VecDeque::from([(start, Vec::new())]));
+        while let Some((file, way)) = ways.pop_front() {
+            for (other, path) in imports[file].iter().filter(|(other, _)| seen.insert(*other)) {
+                let mut way = [&way[..], &[format!("{file} uses crate::{path}")]].concat();
+                if other == start {
+                    way.sort();
+                    return Some(way.join(", "));
+                }
+                ways.push_back((other, way));
+            }
         }
+        None
+    };
+    imports.keys().filter_map(|file| shortest_from(file)).collect()
+}
+
+/// The words, `::` and other signs of Rust code, without comments, strings and characters.
+fn tokens(mut text: &str) -> Vec<&str> {
+    let after = |text: &str, start: usize, end: &str| start + text[start..].find(end).unwrap() + end.len();
+    let mut tokens = Vec::new();
+    while let Some(first) = text.chars().next() {
+        let word = text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len());
+        let quote = text.len() - text[word..].trim_start_matches('#').len();
+        let length = if text.starts_with("//") {
+            text.find('\n').unwrap_or(text.len())
+        } else if text.starts_with("/*") {
+            after(text, 2, "*/")
+        } else if ["r", "br"].contains(&&text[..word]) && text[quote..].starts_with('"') {
+            after(text, quote + 1, &format!("\"{}", &text[word..quote]))
+        } else if first == '"' {
+            let mut end = 1;
+            while text.as_bytes()[end] != b'"' {
+                end += if text.as_bytes()[end] == b'\\' { 2 } else { 1 };
+            }
+            end + 1
+        } else if text.starts_with("'\\") {
+            after(text, 3, "'")
+        } else if first == '\'' && text.chars().nth(2) == Some('\'') {
+            after(text, 1, "'")
+        } else {
+            let length = if text.starts_with("::") { 2 } else { word.max(first.len_utf8()) };
+            tokens.extend(Some(&text[..length]).filter(|_| !first.is_whitespace()));
+            length
+        };
+        text = &text[length..];
+    }
+    tokens
+}
+
+/// The tokens without the items and fields that have `#[cfg(test)]`.
+fn without_tests<'a>(mut tokens: &[&'a str]) -> Vec<&'a str> {
+    let mut code = Vec::new();
+    while let Some((first, rest)) = tokens.split_first() {
+        let starts = [&["#", "[", "cfg", "(", "test"][..], &["#", "[", "cfg", "(", "all", "(", "test"]];
+        if !starts.iter().any(|start| tokens.starts_with(start)) {
+            code.push(*first);
+            tokens = rest;
+            continue;
+        }
+        let mut depth = 0;
+        let last = tokens.iter().position(|token| {
+            depth += i32::from(["(", "[", "{"].contains(token)) - i32::from([")", "]", "}"].contains(token));
+            depth == 0 && [";", ",", "}"].contains(token)
+        });
+        tokens = &tokens[last.unwrap() + 1..];
     }
     code
 }
 
-/// The paths in `a::{b, c::{d, e}}`.
-fn paths_of(tree: &str) -> Vec<String> {
-    let Some((before, rest)) = tree.split_once('{') else { return vec![tree.to_owned()] };
-    let (mut paths, mut depth, mut begin) = (Vec::new(), 0, 0);
-    for (at, c) in rest.char_indices() {
-        match c {
-            '{' => depth += 1,
-            ',' | '}' if depth == 0 => {
-                // Nothing stands behind a comma at the end.
-                let path = Some(&rest[begin..at]).filter(|path| !path.is_empty());
-                paths.extend(path.into_iter().flat_map(paths_of).map(|path| format!("{before}{path}")));
-                begin = at + 1;
+/// The paths into the own crate that a file has, in `use` or elsewhere, each from the root of the crate.
+fn paths_in(file: &str, mut tokens: &[&str], texts: &BTreeMap<String, String>) -> Vec<Vec<String>> {
+    let mut module: Vec<String> = file.split("::").filter(|_| file != "lib").map(str::to_owned).collect();
+    // For each open brace, whether it begins a module.
+    let mut braces = Vec::new();
+    let (mut paths, mut used) = (Vec::new(), BTreeMap::<String, Vec<String>>::new());
+    loop {
+        tokens = match tokens {
+            [] => return paths,
+            ["mod", name, "{", rest @ ..] => {
+                module.push((*name).to_owned());
+                braces.push(true);
+                rest
             }
-            '}' => depth -= 1,
-            _ => {}
-        }
+            ["{", rest @ ..] => {
+                braces.push(false);
+                rest
+            }
+            ["}", rest @ ..] => {
+                module.truncate(module.len() - usize::from(braces.pop().unwrap()));
+                rest
+            }
+            // `pub(in crate::a)` imports nothing.
+            ["pub", "(", "in", rest @ ..] => &rest[rest.iter().position(|token| *token == ")").unwrap()..],
+            [first, "::", ..] if first.starts_with(char::is_alphabetic) => {
+                let child = [&module[..], &[(*first).to_owned()]].concat();
+                let start = match *first {
+                    "crate" => Some(Vec::new()),
+                    "self" => Some(module.clone()),
+                    "super" => module.split_last().map(|(_, parent)| parent.to_vec()),
+                    _ if texts.contains_key(&child.join("::")) => Some(child),
+                    _ => used.get(*first).cloned(),
+                };
+                let mut named = Vec::new();
+                let rest = read_tree(&tokens[2..], start.clone().unwrap_or_default(), &mut named);
+                for (name, path) in named.into_iter().filter(|_| start.is_some()) {
+                    used.entry(name).or_insert_with(|| path.clone());
+                    paths.push(path);
+                }
+                rest
+            }
+            [_, rest @ ..] => rest,
+        };
     }
-    paths
 }
 
-/// The file of the same crate in which a path from another file ends.
-fn file_of(path: &str, from: &str, files: &BTreeSet<String>) -> Option<String> {
-    let path = match path.split_once("::")? {
-        ("crate", path) => path.to_owned(),
-        ("self", path) => format!("{from}::{path}"),
-        ("super", path) => {
-            let above = |file: &str| file.rsplit_once("::").map_or("", |(folder, _)| folder).to_owned();
-            let (mut path, mut folder) = (path, above(from));
-            while let Some(rest) = path.strip_prefix("super::") {
-                (path, folder) = (rest, above(&folder));
+/// Reads `a::{b, c::{d, e as f}}` after `path`, adds each path with the name that it gets, and returns the other tokens.
+fn read_tree<'a, 'b>(
+    tokens: &'a [&'b str],
+    mut path: Vec<String>,
+    named: &mut Vec<(String, Vec<String>)>,
+) -> &'a [&'b str] {
+    match tokens {
+        ["{", rest @ ..] => {
+            let mut rest = rest;
+            while rest[0] != "}" {
+                rest = if rest[0] == "," { &rest[1..] } else { read_tree(rest, path.clone(), named) };
             }
-            format!("{folder}::{path}")
+            return &rest[1..];
         }
-        // A module that this file declares.
-        (first, _) => {
-            let folder = if from.is_empty() { String::new() } else { format!("{from}::") };
-            if !files.contains(&format!("{folder}{first}")) {
-                return None;
-            }
-            format!("{folder}{path}")
+        ["super", ..] => path.truncate(path.len().saturating_sub(1)),
+        ["<", ..] => {
+            named.push((String::new(), path));
+            return tokens;
         }
-    };
-    let mut path = path.trim_start_matches("::");
-    while !files.contains(path) {
-        path = path.rsplit_once("::").map_or("", |(folder, _)| folder);
+        ["self" | "*", ..] => {}
+        _ => path.push(tokens[0].to_owned()),
     }
-    Some(path.to_owned())
+    let (name, rest) = match &tokens[1..] {
+        ["::", rest @ ..] => return read_tree(rest, path, named),
+        ["as", name, rest @ ..] => ((*name).to_owned(), rest),
+        rest => (path.last().cloned().unwrap_or_default(), rest),
+    };
+    named.push((name, path));
+    rest
 }
 
 /// INVARIANT: the core uses neither prost nor an async runtime, sockets or a database.
