@@ -162,6 +162,7 @@ fn a_circle_is_found_however_its_paths_are_written() {
         "fn f() { attestation::run::<u8>() }",
         "fn f() { crate::a::attestation::run() }",
         "use crate::a as here; fn f() { here::attestation::run() }",
+        "#[serde(try_from = \"attestation::X\")] struct S;",
         "mod inner { use super::attestation::X; }",
         "fn f<'a>(_: &'a str) { g('\"', \"\\\"\", r#\"\"\"#); attestation::run() }",
         "#[cfg(test)] fn g(a: u8, b: u8) {} fn f() { attestation::run() }",
@@ -233,7 +234,7 @@ fn circles(texts: &BTreeMap<String, String>) -> BTreeSet<String> {
 /// The words, `::` and other signs of Rust code, without comments, strings and characters.
 fn tokens(mut text: &str) -> Vec<&str> {
     let after = |text: &str, start: usize, end: &str| start + text[start..].find(end).unwrap() + end.len();
-    let mut tokens = Vec::new();
+    let mut found = Vec::new();
     while let Some(first) = text.chars().next() {
         let word = text.find(|c: char| !c.is_alphanumeric() && c != '_').unwrap_or(text.len());
         let quote = text.len() - text[word..].trim_start_matches('#').len();
@@ -248,6 +249,11 @@ fn tokens(mut text: &str) -> Vec<&str> {
             while text.as_bytes()[end] != b'"' {
                 end += if text.as_bytes()[end] == b'\\' { 2 } else { 1 };
             }
+            // Serde's attributes name types and functions in strings.
+            let names = ["from", "try_from", "into", "default", "with", "serialize_with", "deserialize_with"];
+            if matches!(found[..], [.., "(" | ",", name, "="] if names.contains(&name)) {
+                found.extend(tokens(&text[1..end]));
+            }
             end + 1
         } else if text.starts_with("'\\") {
             after(text, 3, "'")
@@ -255,12 +261,12 @@ fn tokens(mut text: &str) -> Vec<&str> {
             after(text, 1, "'")
         } else {
             let length = if text.starts_with("::") { 2 } else { word.max(first.len_utf8()) };
-            tokens.extend(Some(&text[..length]).filter(|_| !first.is_whitespace()));
+            found.extend(Some(&text[..length]).filter(|_| !first.is_whitespace()));
             length
         };
         text = &text[length..];
     }
-    tokens
+    found
 }
 
 /// The tokens without the items and fields that have `#[cfg(test)]`.
