@@ -11,6 +11,7 @@ mod import;
 mod list_commit;
 mod list_grow;
 mod measure;
+mod options;
 mod policy;
 mod process;
 mod publish;
@@ -19,13 +20,12 @@ mod report;
 mod watch;
 
 use std::ffi::OsString;
-use std::path::PathBuf;
 use std::process::ExitCode;
 
-use clap::{Args, Parser, Subcommand};
+use clap::{CommandFactory as _, Parser, Subcommand};
 
-/// With this first argument, the executable of the benchmarks runs as the `comity` command.
-pub const COMMAND: &str = "comity";
+use self::options::Options;
+pub use self::process::COMMAND;
 
 /// Measures comity. Use a release build.
 #[derive(Debug, Parser)]
@@ -101,17 +101,9 @@ enum Bench {
     Audit(audit::AuditOptions),
 }
 
-#[derive(Debug, Clone, Args)]
-struct Options {
-    /// Write one JSON object for each row to FILE; `-` is stdout, and the table then goes to stderr
-    #[arg(long, value_name = "FILE")]
-    json: Option<PathBuf>,
-    /// Run only this case
-    #[arg(long, value_name = "NAME")]
-    case: Option<String>,
-    /// How long each case is measured, in seconds
-    #[arg(long, value_name = "N", default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=3600))]
-    seconds: u64,
+/// Every benchmark with its options, as clap describes them.
+pub fn command_line() -> clap::Command {
+    CommandLine::command()
 }
 
 /// Runs the program with a command line.

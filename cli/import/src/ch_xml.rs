@@ -15,7 +15,7 @@ use comity_core::subject::{Subject, SubjectKind};
 use self::tables::Tables;
 use crate::element::Element;
 use crate::error::ImportError;
-use crate::sink::Sink;
+use crate::sink::{Sink, Unread};
 use crate::source::{Source, Spec};
 use crate::tidy::push_within;
 use crate::un_reference;
@@ -33,9 +33,6 @@ pub(crate) const SPEC: Spec = Spec {
     looks_like: |start| crate::xml::has_root(start, "swiss-sanctions-list"),
     read,
 };
-
-/// Something in the source that no field holds: its place, and the text.
-type Unread = Vec<(String, String)>;
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
     let tables = Tables::read(source)?;

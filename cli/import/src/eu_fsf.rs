@@ -12,7 +12,7 @@ use comity_core::subject::{Name, NameKind, NameQuality, Programme, Subject, Subj
 
 use crate::element::Element;
 use crate::error::ImportError;
-use crate::sink::Sink;
+use crate::sink::{Sink, Unread};
 use crate::source::{Source, Spec};
 use crate::xml::Document;
 use crate::{languages, script, un_reference};
@@ -35,9 +35,6 @@ pub(crate) const SPEC: Spec = Spec {
     },
     read,
 };
-
-/// Something in the source that no field holds: its place, and the text.
-type Unread = Vec<(String, String)>;
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
     let mut document = Document::open(source.open_only()?)?;

@@ -4,6 +4,7 @@ mod document;
 mod features;
 mod identifiers;
 mod listed;
+mod names;
 mod statements;
 #[cfg(test)]
 pub(crate) mod testing;
@@ -11,14 +12,15 @@ pub(crate) mod testing;
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
-use comity_core::subject::{Address, Name, NameKind, NameQuality, Programme, Slug, SubjectKind};
+use comity_core::subject::{Address, Programme, Slug, SubjectKind};
 
 pub(crate) use self::document::Document;
 pub(crate) use self::features::period;
 pub(crate) use self::listed::Listed;
+pub(crate) use self::names::{full_name, name, name_kind};
 pub(crate) use self::statements::{Profile, is_label, split};
+use crate::countries;
 use crate::text::word;
-use crate::{countries, script};
 
 /// The list of specially designated nationals, as source records name it.
 pub(crate) const SDN: &str = "us-ofac-sdn";
@@ -53,30 +55,6 @@ pub(crate) fn kind(stated: &str) -> Option<SubjectKind> {
         ("aircraft", SubjectKind::Aircraft),
     ];
     kinds.into_iter().find(|(known, _)| *known == stated).map(|(_, kind)| kind)
-}
-
-/// `a.k.a.`, `aka`, `F.K.A.`: which name it is.
-pub(crate) fn name_kind(word: &str) -> Option<NameKind> {
-    let letters = word.bytes().filter(u8::is_ascii_alphabetic).map(|letter| letter.to_ascii_lowercase());
-    match letters.take(4).collect::<Vec<u8>>().as_slice() {
-        b"aka" | b"dba" => Some(NameKind::Alias),
-        b"fka" => Some(NameKind::Former),
-        b"nka" => Some(NameKind::Current),
-        _ => None,
-    }
-}
-
-/// `SURNAME, Given`: names as OFAC writes them whole. Where there is no given name, the surname is all of it.
-pub(crate) fn full_name(last: Option<&str>, first: Option<&str>) -> Option<String> {
-    match (last, first) {
-        (Some(last), Some(first)) => Some(format!("{last}, {first}")),
-        (one, other) => one.or(other).map(str::to_owned),
-    }
-}
-
-pub(crate) fn name(full: String, kind: NameKind, quality: NameQuality) -> Name {
-    let script = script::of(&full);
-    Name { full, kind, quality, script, language: None }
 }
 
 pub(crate) fn programme(code: &str) -> Programme {

@@ -13,6 +13,9 @@ use crate::error::ImportError;
 use crate::text::CodePage;
 use crate::tidy::{mark_false_papers, prose, tidy};
 
+/// Values of a record that fit into no field: for each its place in the source, and its text.
+pub(crate) type Unread = Vec<(String, String)>;
+
 /// Whoever takes the designations wants no more of them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Stopped;

@@ -5,6 +5,7 @@
 //! them together. Several values of one cell are numbered. The layout of 2022 has columns for names in other scripts and for the numbers
 //! of documents, and writes the rest as labelled remarks.
 
+mod cells;
 mod documents;
 mod remarks;
 
@@ -14,16 +15,17 @@ use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Address, Name, NameKind, NameQuality, Programme, SourceRecord, Subject, SubjectKind};
 
+use self::cells::values;
 use crate::dates::DayOrder;
 use crate::element::Element;
 use crate::error::ImportError;
 use crate::layout::{Columns, Layout, has_columns};
-use crate::sink::Sink;
+use crate::sink::{Sink, Unread};
 use crate::source::{Source, Spec};
 use crate::table::{Groups, Table};
 use crate::text::{record_number, word};
 use crate::tidy::push_once;
-use crate::{countries, dates, languages, numbered, script, uk_reference};
+use crate::{countries, dates, languages, script, uk_reference};
 use comity_core::subject::is_rounded;
 
 pub(crate) const SPEC: Spec = Spec {
@@ -83,9 +85,6 @@ const COLUMNS: Columns = Columns {
     births: &["DOB"],
     order: Some(DayOrder::DayFirst),
 };
-
-/// Something in the source that no field holds: its place, and the text.
-type Unread = Vec<(String, String)>;
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
     let layout = Layout::of(source.look_first()?, &COLUMNS, source.hints)?;
@@ -170,10 +169,6 @@ fn designation(record: SourceRecord, rows: &[Element]) -> (Designation, Unread) 
         imposes: Vec::new(),
     };
     (designation, unread)
-}
-
-fn values<'a>(row: &'a Element, column: &str) -> Vec<&'a str> {
-    row.child_text(column).map(numbered::split).unwrap_or_default()
 }
 
 fn kind(rows: &[Element], unread: &mut Unread) -> SubjectKind {

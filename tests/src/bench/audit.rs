@@ -3,19 +3,21 @@
 
 mod filled;
 mod reference;
+mod sample;
 
 use std::path::Path;
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use comity_core::VersionId;
 use comity_core::access::{AccessRecord, ExchangedPage, Touched};
 use comity_core::canonical::Hex32;
-use comity_core::{MemberId, Timestamp, VersionId};
 use comity_store::{AccessLog, KeyFile, NationalStore, StoreLocation};
 use tokio::task::JoinSet;
 
-use super::Options;
+use self::sample::{member, record};
 use super::measure::{Taken, Window, micros};
+use super::options::Options;
 use super::report::{Row, note, percentile};
 use crate::Problem;
 
@@ -98,30 +100,6 @@ async fn open(folder: &Path) -> Result<NationalStore, Problem> {
     let key = KeyFile::at(folder.join("store.key"));
     let federation = Hex32([7; 32]);
     Ok(NationalStore::open(&location, key, folder.join("erasures"), member()?, federation).await?)
-}
-
-fn member() -> Result<MemberId, Problem> {
-    Ok("FR".parse()?)
-}
-
-/// An operator reads a record: a record of the usual length.
-fn record(n: u64) -> Result<AccessRecord, Problem> {
-    let touched = Touched {
-        because: vec!["own-people".to_owned()],
-        view: Some("read".to_owned()),
-        ..Touched::resource(format!("FR-P-{:016}", n % 10_000))
-    };
-    Ok(AccessRecord {
-        who: Some(format!("spiffe://fr.comity.example/operator/desk-{}", n % 50).parse()?),
-        member: Some(member()?),
-        touched: vec![touched],
-        request_id: Some(format!("{n:032x}")),
-        ..AccessRecord::new(
-            Timestamp::from_jiff(jiff::Timestamp::now()),
-            "10.20.30.40:50607",
-            "RecordService/GetRecord",
-        )
-    })
 }
 
 /// Each caller appends one record after the other, and waits until it is durable.

@@ -18,7 +18,7 @@ use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
 use sha2::{Digest as _, Sha256};
 
-use super::Options;
+use super::options::Options;
 use super::report::{Row, note, percentile};
 use crate::Problem;
 use crate::federation::{lay_out, plan};

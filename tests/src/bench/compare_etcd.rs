@@ -14,8 +14,9 @@ use super::etcd::api::kv_client::KvClient;
 use super::etcd::{self, Cluster};
 use super::list_commit::{CONNECTIONS, CommitOptions, TestBed, WARM_UP, cases};
 use super::measure::{Taken, Window};
+use super::options::Options;
+use super::reference;
 use super::report::{Row, note};
-use super::{Options, reference};
 use crate::Problem;
 use crate::seed::Dice;
 

@@ -4,20 +4,22 @@
 //! gRPC calls are those that the console makes for the page, over one connection that stays open.
 
 mod answers;
+mod case;
 mod visitor;
 
 use std::time::{Duration, Instant};
 
-use clap::{Args, ValueEnum};
+use clap::{Args, ValueEnum as _};
 use comity_client::{Calling, ContextsFile, Freshness, Node};
 use comity_core::Role;
 use comity_demo::federation::{Federation, Plan};
 
+use self::case::Case;
 use self::visitor::Visitor;
-use super::Options;
 use super::list_commit::WARM_UP;
 use super::list_grow::grow;
 use super::measure::{Taken, micros};
+use super::options::Options;
 use super::process::Watched;
 use super::report::{Row, note};
 use crate::Problem;
@@ -41,35 +43,6 @@ pub(super) struct ConsoleOptions {
     /// How many entries the list has
     #[arg(long, value_name = "N", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(100..=200_000))]
     entries: u64,
-}
-
-/// A page.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum Case {
-    /// The start page of an operator.
-    Start,
-    /// The first page of the list.
-    List,
-    /// A name that is not on the list, so that the node searches all of it.
-    Search,
-}
-
-impl Case {
-    fn name(self) -> &'static str {
-        match self {
-            Self::Start => "start",
-            Self::List => "list",
-            Self::Search => "search",
-        }
-    }
-
-    fn path(self) -> String {
-        match self {
-            Self::Start => "/".to_owned(),
-            Self::List => "/list".to_owned(),
-            Self::Search => format!("/list?name={}", answers::NOBODY),
-        }
-    }
 }
 
 pub(super) async fn run(options: &ConsoleOptions) -> Result<(Vec<Row>, Vec<String>), Problem> {

@@ -3,6 +3,7 @@
 
 mod bare;
 mod logged;
+mod nodes;
 mod put_back;
 
 use std::time::{Duration, Instant};
@@ -15,15 +16,14 @@ use comity_proto::v1;
 use comity_proto::v1::node_service_client::NodeServiceClient;
 use tonic::transport::Channel;
 
-use super::Options;
+use self::nodes::{PATIENCE, pids};
+use super::options::Options;
 use super::process::{Watched, cpu_seconds, peak_rss_mib};
 use super::report::{Row, note};
 use crate::Problem;
 use crate::federation::{certificate, dial_lazily, lay_out, plan};
 use crate::stock::Stock;
 
-/// How long to wait for nodes to start and for the exchange to continue.
-const PATIENCE: Duration = Duration::from_secs(120);
 /// The approximate size of an item without the record's own text.
 const ITEM_OVERHEAD_BYTES: usize = 900;
 const READS: &str = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 4 };"#;
@@ -137,11 +137,6 @@ async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem
         operations: moved,
         seconds,
     })
-}
-
-fn pids(federation: &Federation) -> Result<(u32, u32), Problem> {
-    let pid = |seat| federation.process_id(seat).ok_or("a node is not running");
-    Ok((pid(0)?, pid(1)?))
 }
 
 /// An operator of a member, who asks for the node's status.

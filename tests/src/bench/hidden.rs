@@ -12,8 +12,8 @@ use comity_demo::federation::Federation;
 use comity_node::config::Config;
 use comity_node::{Opened, open};
 
-use super::Options;
 use super::measure::{Taken, micros};
+use super::options::Options;
 use super::report::{Row, note, percentile};
 use crate::Problem;
 use crate::federation::{lay_out, plan};

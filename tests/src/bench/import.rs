@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use comity_import::{Format, Progress, read};
 
-use super::Options;
 use super::measure::micros;
+use super::options::Options;
 use super::process::{cpu_seconds, peak_rss_mib};
 use super::report::{Row, note, percentile};
 use crate::Problem;

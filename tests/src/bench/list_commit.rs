@@ -17,9 +17,10 @@ use comity_demo::net::Net;
 use tokio::task::JoinSet;
 
 use super::measure::{Taken, Window};
+use super::options::Options;
 use super::process::Watched;
+use super::reference;
 use super::report::{Row, note};
-use super::{Options, reference};
 use crate::Problem;
 use crate::commands::Authors;
 use crate::door::{Answer, Door, leader};

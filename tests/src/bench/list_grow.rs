@@ -17,8 +17,8 @@ use comity_core::list::Choice;
 use comity_demo::federation::{Federation, NodeProgram, Plan};
 use tokio::task::JoinSet;
 
-use super::Options;
 use super::measure::{Taken, micros};
+use super::options::Options;
 use super::process::{Watched, peak_rss_mib};
 use super::report::{Row, note};
 use crate::Problem;

@@ -5,7 +5,7 @@ mod decisions;
 
 use clap::{Args, ValueEnum};
 
-use super::Options;
+use super::options::Options;
 use super::report::Row;
 use crate::Problem;
 

@@ -5,6 +5,9 @@ use std::path::Path;
 
 use comity_demo::federation::Federation;
 
+/// With this first argument, the executable of the benchmarks runs as the `comity` command.
+pub const COMMAND: &str = "comity";
+
 /// Clock ticks a second of `/proc/PID/stat`: fixed at 100 on Linux for user space.
 const TICKS_PER_SECOND: f64 = 100.0;
 

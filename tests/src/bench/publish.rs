@@ -1,6 +1,7 @@
 //! `publish`: a list of 100,000 entries as a folder, and the cost of a change, compared with writing the same bytes.
 
 mod fixture;
+mod row;
 mod site;
 
 use std::fs::{self, File};
@@ -12,10 +13,10 @@ use clap::Args;
 use comity_publish::{How, Pages, Proven, publish, write_delta};
 
 use self::fixture::Growing;
-use super::Options;
+use self::row::row;
 use super::measure::micros;
-use super::process::peak_rss_mib;
-use super::report::{Row, percentile};
+use super::options::Options;
+use super::report::Row;
 use crate::Problem;
 
 /// How often the whole folder and a delta are written.
@@ -110,21 +111,4 @@ fn write(path: &Path, write: impl FnOnce(&mut dyn Write) -> io::Result<()>) -> i
     let mut out = BufWriter::with_capacity(1 << 16, File::create(path)?);
     write(&mut out)?;
     out.into_inner()?.sync_all()
-}
-
-fn row(case: &str, entries: usize, mut times: Vec<u64>, bytes: usize) -> Row {
-    times.sort_unstable();
-    let median = percentile(&times, 0.5);
-    Row {
-        bench: "publish",
-        case: case.to_owned(),
-        per_s: entries as f64 / (median.max(1) as f64 / 1e6),
-        p50_us: median,
-        p99_us: percentile(&times, 0.99),
-        cpu_us_op: 0.0,
-        rss_mb: peak_rss_mib(std::process::id()),
-        disk_mb: bytes as f64 / (1024.0 * 1024.0),
-        operations: entries as u64,
-        seconds: times.iter().sum::<u64>() as f64 / 1e6,
-    }
 }

@@ -19,8 +19,9 @@ use super::etcd::api::{PutRequest, WatchCreateRequest, WatchRequest, WatchRespon
 use super::etcd::{self, Cluster};
 use super::list_commit::{Clerk, TestBed, WARM_UP, hand_in_now};
 use super::measure::{Taken, micros};
+use super::options::Options;
+use super::reference;
 use super::report::{Row, note};
-use super::{Options, reference};
 use crate::Problem;
 use crate::reader::Reader;
 use crate::seed::Dice;

@@ -3,9 +3,10 @@
 use comity_core::edtf::DateRange;
 use comity_core::subject::{Address, Contact, Identifier, Link, SourceRecord, Subject, SubjectKind};
 
+use super::names;
 use super::tables::{Place, Tables};
-use super::{Unread, names};
 use crate::element::Element;
+use crate::sink::Unread;
 use crate::tidy::push_within;
 use crate::{countries, dates};
 

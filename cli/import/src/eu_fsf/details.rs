@@ -3,10 +3,10 @@
 use comity_core::edtf::DateRange;
 use comity_core::subject::{Address, Contact, CountryCode, FALSE_SCHEME, Identifier, Subject};
 
-use super::Unread;
 use crate::countries;
 use crate::dates;
 use crate::element::Element;
+use crate::sink::Unread;
 
 /// What a type of document stands for. Others are taken as `other_id`, with what the source calls them.
 const DOCUMENTS: &[(&str, &str)] = &[

@@ -3,7 +3,7 @@
 
 use comity_core::subject::{Link, Name, NameKind, NameQuality, Subject, SubjectKind};
 
-use super::identifiers;
+use super::{identifiers, names};
 use crate::text::hyphened;
 use crate::tidy::push_once;
 use crate::{countries, dates};
@@ -309,7 +309,7 @@ fn weak_name(text: &str) -> Option<Name> {
     ];
     let (kind, quoted) = kinds.into_iter().find_map(|(label, kind)| Some((kind, text.strip_prefix(label)?)))?;
     let full = quoted.trim().strip_prefix('\'')?.strip_suffix('\'')?.trim().to_owned();
-    (!full.is_empty()).then(|| super::name(full, kind, NameQuality::Weak))
+    (!full.is_empty()).then(|| names::name(full, kind, NameQuality::Weak))
 }
 
 #[cfg(test)]

@@ -3,7 +3,7 @@
 
 use comity_core::subject::{Identifier, Slug, Subject};
 
-use super::values;
+use super::cells::values;
 use crate::element::Element;
 use crate::{countries, document_number};
 

@@ -3,7 +3,7 @@
 
 use comity_core::edtf::PartialDate;
 
-use super::put;
+use super::record::put;
 use crate::dates::DayOrder;
 use crate::element::Element;
 use crate::error::ImportError;

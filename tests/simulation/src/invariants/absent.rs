@@ -1,6 +1,7 @@
 //! Nothing is adopted by the silence of members who took no notice.
 
-use super::{Invariant, adopted_wrongly};
+use super::invariant::Invariant;
+use super::wrongly_adopted::adopted_wrongly;
 use crate::judge::{End, How};
 use crate::views::NodeView;
 

@@ -1,6 +1,6 @@
 //! What was acknowledged stands where it was said to stand, for ever.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::ledger::Ledger;
 use crate::views::{EndView, NodeView};
 

@@ -1,6 +1,6 @@
 //! Whoever is suspended or expelled says nothing that has an effect.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::judge::Judge;
 use crate::leaf::Leaf;
 

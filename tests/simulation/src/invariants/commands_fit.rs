@@ -1,6 +1,6 @@
 //! Every command in the log could be taken as things stood: its id new, its ballot open, its turn.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::judge::Judge;
 use crate::leaf::Leaf;
 

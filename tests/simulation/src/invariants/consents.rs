@@ -7,7 +7,8 @@ use comity_core::MemberId;
 use comity_core::canonical::Hex32;
 use comity_core::list::{self, Choice, Consent, Publication};
 
-use super::{Invariant, adopted_wrongly};
+use super::invariant::Invariant;
+use super::wrongly_adopted::adopted_wrongly;
 use crate::judge::{Authority, How, Judge};
 use crate::views::NodeView;
 

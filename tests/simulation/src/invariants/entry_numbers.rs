@@ -1,6 +1,6 @@
 //! Entry numbers are given once, in their order, and stay with the ballot that gave them.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::views::NodeView;
 
 pub(crate) struct EntryNumbers;

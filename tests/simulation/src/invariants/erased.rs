@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_core::canonical::Hex32;
 use futures::FutureExt as _;
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::views::EndView;
 
 pub(crate) struct Erased;

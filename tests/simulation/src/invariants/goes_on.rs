@@ -1,6 +1,6 @@
 //! No message, command or crash stops a node for good.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::views::NodeView;
 
 pub(crate) struct GoesOn;

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::{MemberId, Timestamp};
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::views::NodeView;
 
 /// What each node showed last.

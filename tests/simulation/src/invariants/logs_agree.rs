@@ -1,6 +1,6 @@
 //! Every honest node's command log is a beginning of the one history.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::views::NodeView;
 
 pub(crate) struct LogsAgree;

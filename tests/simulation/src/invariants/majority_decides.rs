@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::views::NodeView;
 
 /// Within which time something that one of them hands in is decided.

@@ -1,6 +1,6 @@
 //! Every ballot stands as a plain reading of the log has it, and as many leaves are published.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::judge::End;
 use crate::views::NodeView;
 

@@ -1,6 +1,6 @@
 //! Where a member has its people sign, two different ones signed whatever it decided.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::judge::Judge;
 use crate::leaf::Leaf;
 

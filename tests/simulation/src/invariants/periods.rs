@@ -1,6 +1,7 @@
 //! No period ends before its time: not because somebody lies about time, and not while a hold stands.
 
-use super::{Invariant, adopted_wrongly};
+use super::invariant::Invariant;
+use super::wrongly_adopted::adopted_wrongly;
 use crate::judge::How;
 use crate::views::NodeView;
 

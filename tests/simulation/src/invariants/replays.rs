@@ -4,7 +4,7 @@ use comity_core::canonical::Hex32;
 use comity_core::list::{ListState, check_accepted};
 use comity_core::testing::{Federation, Snapshot};
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::judge::Judge;
 use crate::leaf::Leaf;
 use crate::views::NodeView;

@@ -1,6 +1,6 @@
 //! Every command in the log was signed by its member, with the keys that it had then, for this federation.
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::judge::Judge;
 use crate::leaf::Leaf;
 

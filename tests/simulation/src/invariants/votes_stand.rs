@@ -2,7 +2,7 @@
 
 use comity_consensus::simulation::broken_promise;
 
-use super::Invariant;
+use super::invariant::Invariant;
 use crate::views::NodeView;
 
 pub(crate) struct VotesStand;

@@ -9,7 +9,7 @@ use ed25519_dalek::SigningKey;
 use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqliteSynchronous};
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, SqliteConnection};
 
-use super::record;
+use super::sample::record;
 use crate::Problem;
 
 /// Leaves to a statement.

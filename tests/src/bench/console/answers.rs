@@ -4,10 +4,8 @@ use comity_client::{Node, collect, full_page};
 use comity_proto::v1;
 use tonic::Status;
 
-use super::Case;
+use super::case::{Case, NOBODY};
 
-/// A name that is not on the list.
-pub(super) const NOBODY: &str = "Qasreli";
 /// As many entries as on a page of the console.
 const ENTRIES: usize = 50;
 const DRAFTS: i32 = 50;

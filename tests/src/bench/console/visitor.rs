@@ -11,8 +11,7 @@ use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
 use crate::Problem;
-use crate::bench::COMMAND;
-use crate::bench::process::{Watched, own_mib, peak_rss_mib};
+use crate::bench::process::{COMMAND, Watched, own_mib, peak_rss_mib};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 

@@ -10,7 +10,7 @@ use comity_demo::desk::Desk;
 use comity_demo::federation::Federation;
 use serde_json::Value;
 
-use super::{PATIENCE, pids};
+use super::nodes::{PATIENCE, pids};
 use crate::Problem;
 use crate::bench::process::{cpu_seconds, peak_rss_mib};
 use crate::bench::report::{Row, note};

@@ -9,7 +9,7 @@ use std::time::{Duration, Instant, SystemTime};
 use comity_publish::{FollowedFolder, FollowedList, How, INDEX, Pages, Proven, publish};
 
 use super::fixture::Growing;
-use super::row;
+use super::row::row;
 use crate::Problem;
 use crate::bench::measure::micros;
 use crate::bench::report::{Row, note};

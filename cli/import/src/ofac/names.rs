@@ -1,0 +1,29 @@
+//! Names as OFAC writes them.
+
+use comity_core::subject::{Name, NameKind, NameQuality};
+
+use crate::script;
+
+/// `a.k.a.`, `aka`, `F.K.A.`: which name it is.
+pub(crate) fn name_kind(word: &str) -> Option<NameKind> {
+    let letters = word.bytes().filter(u8::is_ascii_alphabetic).map(|letter| letter.to_ascii_lowercase());
+    match letters.take(4).collect::<Vec<u8>>().as_slice() {
+        b"aka" | b"dba" => Some(NameKind::Alias),
+        b"fka" => Some(NameKind::Former),
+        b"nka" => Some(NameKind::Current),
+        _ => None,
+    }
+}
+
+/// `SURNAME, Given`: names as OFAC writes them whole. Where there is no given name, the surname is all of it.
+pub(crate) fn full_name(last: Option<&str>, first: Option<&str>) -> Option<String> {
+    match (last, first) {
+        (Some(last), Some(first)) => Some(format!("{last}, {first}")),
+        (one, other) => one.or(other).map(str::to_owned),
+    }
+}
+
+pub(crate) fn name(full: String, kind: NameKind, quality: NameQuality) -> Name {
+    let script = script::of(&full);
+    Name { full, kind, quality, script, language: None }
+}
