@@ -6,6 +6,7 @@
 
 mod compare;
 mod links;
+mod mentions;
 mod page;
 mod shell;
 
@@ -18,6 +19,7 @@ use comity_cli::NODE_PROCESS;
 use comity_demo::federation::{Federation, NodeProgram};
 
 use compare::Examples;
+use mentions::Programs;
 use page::{End, Page, Typed};
 use shell::{Ran, Shell};
 
@@ -33,16 +35,22 @@ fn checkout() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_owned()
 }
 
-/// The paths of the pages in `docs/`, by name.
-fn paths() -> Vec<PathBuf> {
-    let folder = fs::read_dir(checkout().join("docs")).unwrap().map(|entry| entry.unwrap().path());
+/// The paths of the pages in a folder, sorted by name.
+fn paths(folder: &str) -> Vec<PathBuf> {
+    let folder = fs::read_dir(checkout().join(folder)).unwrap().map(|entry| entry.unwrap().path());
     let mut paths: Vec<PathBuf> = folder.filter(|path| path.extension().is_some_and(|e| e == "md")).collect();
     paths.sort();
     paths
 }
 
+/// The paths of all pages, also of those whose commands are not run here.
+fn all_paths() -> Vec<PathBuf> {
+    let others = ["README.md", "CONTRIBUTING.md", "deploy/README.md", "node/ARCHITECTURE.md"];
+    others.iter().map(|path| checkout().join(path)).chain(paths("docs")).chain(paths("docs/recovery")).collect()
+}
+
 fn pages() -> Vec<Page> {
-    paths().iter().map(|path| Page::read(path)).collect()
+    paths("docs").iter().map(|path| Page::read(path)).collect()
 }
 
 /// Tests these pages, one after the other, and reports those with other output.
@@ -87,10 +95,19 @@ fn pages_with_their_own_nodes_show_the_real_output() {
 
 #[test]
 fn links_lead_to_existing_files_and_headings() {
-    let others = ["README.md", "CONTRIBUTING.md", "deploy/README.md", "node/ARCHITECTURE.md"];
-    let others = others.iter().map(|path| checkout().join(path));
-    let broken: Vec<String> = others.chain(paths()).flat_map(|path| links::broken(&path)).collect();
+    let broken: Vec<String> = all_paths().iter().flat_map(|path| links::broken(path)).collect();
     assert_eq!(broken, Vec::<String>::new());
+}
+
+#[test]
+fn commands_that_are_not_run_have_existing_verbs_and_options() {
+    let programs = Programs::new();
+    let mut unknown = Vec::new();
+    for path in all_paths() {
+        let found = programs.unknown_in(&fs::read_to_string(&path).unwrap());
+        unknown.extend(found.iter().map(|found| format!("{}: {found}", path.display())));
+    }
+    assert_eq!(unknown, Vec::<String>::new());
 }
 
 /// Runs the commands of a page one after the other, as a reader does who starts in an empty folder.
@@ -98,6 +115,10 @@ fn follow(page: &Page, room: &Path) -> Result<(), String> {
     let mut shell = Shell::open(room, &checkout());
     let mut examples = Examples::default();
     for typed in &page.typed {
+        if let Some(missing) = shell::missing_for(&typed.command) {
+            eprintln!("{}:{}: skipped: needs {missing}", page.name, typed.line);
+            continue;
+        }
         let begin = Instant::now();
         let mut first = None;
         while let Err(why) = attempt(&mut shell, typed, &mut examples) {

@@ -12,6 +12,19 @@ use comity_cli::NODE_PROCESS;
 /// The longest time for one command.
 const LONGEST: Duration = Duration::from_secs(60);
 const BETWEEN_LOOKS: Duration = Duration::from_millis(5);
+/// Names a Python that has the package cryptography. The shell runs it as `python3`.
+const PYTHON: &str = "COMITY_TEST_PYTHON";
+
+/// The optional program that a command begins with, if this machine does not have it.
+pub fn missing_for(command: &str) -> Option<String> {
+    match command.split_whitespace().next()? {
+        "python3" => std::env::var_os(PYTHON).is_none().then(|| format!("a Python with cryptography in {PYTHON}")),
+        program @ ("jq" | "xmllint") => {
+            Command::new(program).arg("--version").output().is_err().then(|| program.to_owned())
+        }
+        _ => None,
+    }
+}
 
 /// The folder that the shell uses as `/tmp`.
 pub fn tmp(room: &Path) -> PathBuf {
@@ -46,10 +59,13 @@ impl Shell {
         }
         let program = env!("CARGO_BIN_EXE_comity-under-test");
         symlink(program, room.join("bin/comity")).unwrap();
-        let node = room.join("bin/comity-node");
-        fs::write(&node, format!("#!/bin/sh\nexec '{program}' {NODE_PROCESS} \"$@\"\n")).unwrap();
-        fs::set_permissions(&node, fs::Permissions::from_mode(0o755)).unwrap();
-        let path = format!("{}:{}", room.join("bin").display(), std::env::var("PATH").unwrap());
+        write_script(&room.join("bin/comity-node"), &format!("'{program}' {NODE_PROCESS}"));
+        let outer_path = std::env::var("PATH").unwrap();
+        if let Ok(python) = std::env::var(PYTHON) {
+            // With the shell's `PATH`, the name `python3` would be this script. Without -B, Python writes files into the checkout.
+            write_script(&room.join("bin/python3"), &format!("env PATH='{outer_path}' '{python}' -B"));
+        }
+        let path = format!("{}:{outer_path}", room.join("bin").display());
         let mut command = Command::new("bash");
         for (name, _) in std::env::vars().filter(|(name, _)| name.starts_with("COMITY")) {
             command.env_remove(name);
@@ -141,6 +157,12 @@ impl Drop for Shell {
         let _ = self.process.kill();
         let _ = self.process.wait();
     }
+}
+
+/// Writes a program that runs a command with its own arguments.
+fn write_script(path: &Path, command: &str) {
+    fs::write(path, format!("#!/bin/sh\nexec {command} \"$@\"\n")).unwrap();
+    fs::set_permissions(path, fs::Permissions::from_mode(0o755)).unwrap();
 }
 
 /// Linux has many loopback addresses. On its own one, a test can use the ports of the page, whatever else runs on this machine.
