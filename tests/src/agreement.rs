@@ -50,7 +50,7 @@ pub async fn reached(federation: &Federation, patience: Duration) -> Result<Agre
     }
 }
 
-/// A difference that may disappear.
+/// How the nodes differ for now.
 type Difference = String;
 
 /// Whether all nodes report the same sizes, and all of it agreed.
@@ -70,7 +70,7 @@ async fn settled(nodes: &[Reader]) -> Result<(), Difference> {
     Err(format!("(commands, agreed, publications, agreed) are {all:?}"))
 }
 
-/// The verified exports of all nodes. If nodes have continued between two exports, that is a difference and no error.
+/// The verified exports of all nodes. If nodes have continued between two exports, this returns a difference, not an error.
 async fn exported(
     nodes: &[Reader],
     federation: &Federation,

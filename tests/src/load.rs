@@ -102,12 +102,12 @@ struct Client {
 
 impl Client {
     async fn run(mut self) -> Result<Journal, Problem> {
-        while self.circle().await? {}
+        while self.run_ballot().await? {}
         Ok(self.journal)
     }
 
     /// Tables and votes. Returns whether to continue.
-    async fn circle(&mut self) -> Result<bool, Problem> {
+    async fn run_ballot(&mut self) -> Result<bool, Problem> {
         let turn = self.turn;
         self.turn += 1;
         let table = self.authors.table(turn, &mut self.dice).ok_or("no members")?;

@@ -10,7 +10,7 @@ use comity_store::records::{NewRecord, NewShare, StoredShare};
 
 use crate::{Problem, stores};
 
-/// Records to a transaction.
+/// Records in one transaction.
 const STEP_RECORDS: usize = 1_000;
 
 /// The records and policies that a member starts with.

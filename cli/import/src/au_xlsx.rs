@@ -61,14 +61,14 @@ const CONTROL_DATE: &str = "Control Date";
 const ALIAS_STRENGTH: &str = "Alias Strength";
 const IMO_NUMBER: &str = "IMO Number";
 const INSTRUMENT: &str = "Instrument of Designation";
-/// What is imposed, each in a column of its own, and what other lists call it.
+/// The columns for measures, each with the name that other lists use for it.
 const MEASURES: [(&str, &str); 4] = [
     ("Targeted Financial Sanction", "asset_freeze"),
     ("Travel Ban", "travel_ban"),
     ("Arms Embargo", "arms_embargo"),
     ("Maritime Restriction", "maritime_restriction"),
 ];
-/// What these columns hold. A spreadsheet that saves a table writes `TRUE` and `FALSE` in its own language.
+/// The values of these columns. A spreadsheet that saves a table writes `TRUE` and `FALSE` in its own language.
 const YES: &[&str] = &[
     "1",
     "true",
@@ -116,9 +116,9 @@ const COLUMNS: [&str; 19] = [
     MEASURES[3].0,
 ];
 
-/// The most that the rows of a list may hold: Australia's hold 12 MiB.
+/// The memory limit for all rows. The real list needs 12 MiB.
 const ROWS_MAX_BYTES: usize = 96 * 1024 * 1024;
-/// What a cell costs beside its text.
+/// The memory of a cell without its text.
 const CELL_BYTES: usize = 48;
 
 /// Whether a workbook is Australia's.
@@ -126,7 +126,7 @@ pub(crate) fn is_list(file: &Path) -> bool {
     Sheet::open(file, &Progress::default(), TABLE.needed).is_ok()
 }
 
-/// The sheet as a table. Which number of a date is the day is told by the same rules as in the workbook.
+/// The columns of the sheet when it is saved as a table. The order of day and month is found as in the workbook.
 const TABLE: layout::Columns =
     layout::Columns { needed: &[REFERENCE, NAME], known: &COLUMNS, dates: &[], births: &[], order: OWN_ORDER };
 
@@ -138,7 +138,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     let file = input.path().to_owned();
     let file = file.as_path();
     let (mut sheet, header) = if has_columns(input.peek()?, TABLE.needed) {
-        let layout = Layout::of(source.look_first()?, &TABLE, source.hints)?;
+        let layout = Layout::of(source.open_first_pass()?, &TABLE, source.hints)?;
         sink.read_as(layout.guessed);
         Sheet::of_table(input, &layout)?
     } else {
@@ -153,7 +153,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     };
     let columns = Columns::of(&header);
     if MEASURES.iter().any(|(measure, _)| columns.0.values().any(|name| name == measure)) {
-        sink.measures_are_said();
+        sink.clear_default_measure();
     }
     let mut subjects: Vec<Entry> = Vec::new();
     let mut places: HashMap<String, usize> = HashMap::new();
@@ -161,7 +161,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     while let Some(row) = sheet.next_row()? {
         let reference = record_number(columns.text(&row, REFERENCE).unwrap_or_default()).into_owned();
         let (id, alias) = au_reference::parts(&reference);
-        // Of `9,101a` the 9 alone would be another subject's.
+        // In `9,101a`, the 9 alone would be the number of another subject.
         let is_cut = alias
             .strip_prefix([',', '.', ' ', '\'', '’'])
             .is_some_and(|rest| rest.starts_with(|c: char| c.is_ascii_digit()));
@@ -215,7 +215,7 @@ fn imo_numbers(text: &str) -> Vec<String> {
     if several.iter().all(|number| number.len() == DIGITS) { several } else { vec![bare(text)] }
 }
 
-/// Which number of a date is the day, where dates came as texts.
+/// The order of day and month in dates that are texts.
 #[derive(Clone, Copy)]
 struct Orders {
     birth_date: DayOrder,
@@ -231,13 +231,13 @@ fn orders(subjects: &[Entry], columns: &Columns, hints: &Hints) -> Result<Orders
     };
     let (births, controls) = (of(BIRTH_DATE), of(CONTROL_DATE));
     let order = |column: &Evidence, other| hints.day_order.map_or_else(|| column.order(other, OWN_ORDER), Ok);
-    // Dates of birth were typed by the authority, in its own order: of days that a spreadsheet wrote as texts, that shows nothing.
+    // The authority typed dates of birth in its own order. They do not show the order of dates that a spreadsheet turned into texts.
     let nothing = Evidence::default();
     let saved = if births.shows_month_first() { &births } else { &nothing };
     Ok(Orders { birth_date: order(&births, &controls).unwrap_or_default(), control_date: order(&controls, saved)? })
 }
 
-/// The names of the columns, by their places.
+/// The names of the columns, by position.
 struct Columns(HashMap<usize, String>);
 
 impl Columns {
@@ -269,7 +269,7 @@ struct Reader<'a> {
     columns: &'a Columns,
     orders: Orders,
     entry: Entry,
-    /// What no field holds, with its column.
+    /// Values that fit into no field, each with its column.
     unread: Vec<(String, String)>,
 }
 
@@ -338,7 +338,7 @@ impl Reader<'_> {
         }
     }
 
-    /// What is imposed by the columns that say it.
+    /// The measures, from their columns.
     fn imposed(&mut self) -> Vec<Slug> {
         let mut imposed = Vec::new();
         for (column, measure) in MEASURES {
@@ -359,7 +359,7 @@ impl Reader<'_> {
             let Some(full) = self.columns.text(row, NAME) else { continue };
             let stated = self.columns.text(row, NAME_TYPE).unwrap_or_default();
             let kind = match word(stated).as_str() {
-                // Rows of aliases are sometimes marked so, too: the first name is the one under which the subject is listed.
+                // Some rows of aliases are also marked as primary. Only the first such name is the primary one.
                 "primary name" if names.iter().any(|name| name.kind == NameKind::Primary) => {
                     self.unread.push((NAME_TYPE.to_owned(), format!("{full}: {stated}, too")));
                     NameKind::Alias
@@ -383,7 +383,7 @@ impl Reader<'_> {
             };
             names.push(Name { full: full.to_owned(), kind, quality, script: script::of(full), language: None });
         }
-        // The first row is the primary name's, however its type may be spelt one day.
+        // If no row is marked as primary, take the first: the spelling of the type may have changed.
         if names.iter().all(|name| name.kind != NameKind::Primary)
             && let Some(first) = names.first_mut()
         {
@@ -417,7 +417,7 @@ impl Reader<'_> {
         dates
     }
 
-    /// What the rows have in columns that are new.
+    /// Collects the values of unknown columns.
     fn unknown_columns(&mut self) {
         let mut found = HashSet::new();
         for (column, cell) in self.entry.rows.iter().flat_map(|row| &row.cells) {
@@ -429,7 +429,7 @@ impl Reader<'_> {
         }
     }
 
-    /// What the rows say in a column, each once. Where it is not known, they say so in words.
+    /// The distinct values of a column, without the words that mean "unknown".
     fn distinct(&self, name: &str) -> Vec<Cell> {
         let mut cells: Vec<Cell> = Vec::new();
         for cell in self.entry.rows.iter().filter_map(|row| self.columns.cell(row, name)) {
@@ -441,7 +441,7 @@ impl Reader<'_> {
         cells
     }
 
-    /// As [`Self::distinct`], of a column of dates: what spreadsheets show as `45,963` and save as text is a number.
+    /// Like [`Self::distinct`], for a column of dates. A text such as `45,963` is a number that a spreadsheet formatted.
     fn dated(&self, name: &str) -> Vec<Cell> {
         let number = |cell: Cell| match &cell {
             Cell::Text(text) if let Cow::Owned(number) = record_number(text) => Cell::Number(number.into()),

@@ -18,7 +18,7 @@ use crate::sink::Sink;
 use crate::source::{Source, Spec};
 use crate::xml::Document;
 
-/// The list, as records of it and references to them name it.
+/// The id of the list in source records.
 pub(crate) const LIST: &str = "ca-sema";
 
 pub(crate) const SPEC: Spec = Spec {
@@ -47,7 +47,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         unread.extend(record.unread());
         sink.put(document.file(), record.line, designation, unread)?;
     }
-    // The file does not say of which day it is.
+    // The file has no date.
     Ok(None)
 }
 
@@ -86,14 +86,14 @@ fn designation(
     let (primary, inside) = aliases::within(&full);
     subject.names.push(name(primary, NameKind::Primary));
     if let Some(inside) = inside {
-        // Where `and` joins two names or belongs to one, a reader has to tell.
+        // `and` may join two names or be part of one. A person must decide.
         unread.push(("name".to_owned(), full.clone()));
         subject.names.extend(aliases::split(inside, kind == SubjectKind::Person));
     }
     if let Some(stated) = text(record, "Aliases") {
         let names = aliases::split(stated, kind == SubjectKind::Person);
         if !matches!(names.as_slice(), [only] if only.full == stated) {
-            // Where one name ends and the next begins is a guess: a reader finds here what was written.
+            // The split into names is a guess, so keep the original text, too.
             unread.push(("Aliases".to_owned(), stated.to_owned()));
         }
         subject.names.extend(names);
@@ -128,8 +128,8 @@ fn designation(
     }
 }
 
-/// Whether a schedule names those in whose property nobody may deal: the first does in all of its parts (the third holds those listed for
-/// human-rights violations), or the only one. Others restrict debt or ships.
+/// Whether a schedule freezes assets. This is true for the only schedule of a regulation, and for all parts of the first (the third is for
+/// human-rights violations). Other schedules restrict debt or ships.
 fn is_frozen(schedule: Option<&str>) -> bool {
     let schedule = schedule.unwrap_or_default();
     let number = schedule.split_once("Part").map_or(schedule, |(number, _)| number);
@@ -140,7 +140,7 @@ fn name(full: &str, kind: NameKind) -> Name {
     Name { full: full.to_owned(), kind, quality: NameQuality::Strong, script: script::of(full), language: None }
 }
 
-/// `1965-07-15 OR 1969-09-28`: all of them, or nothing where one is no date.
+/// Reads `1965-07-15 OR 1969-09-28`. `None` if any part is not a date.
 fn birth_dates(text: &str) -> Option<Vec<DateRange>> {
     let date =
         |text: &str| dates::parse(text).or_else(|| dates::in_any_order(text, dates::saved).map(DateRange::single));

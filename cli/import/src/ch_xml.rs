@@ -122,7 +122,7 @@ fn designation(
     }
 }
 
-/// When the authority listed, changed and took off a subject.
+/// When the authority listed, changed and delisted a subject.
 #[derive(Default)]
 struct History {
     listed_on: Option<PartialDate>,
@@ -131,7 +131,7 @@ struct History {
 }
 
 impl History {
-    /// The last change decides whether the subject is on the list: one that was taken off may have come back.
+    /// The last change decides whether the subject is on the list, because a delisted subject may be listed again.
     fn of(record: &Element, published: PartialDate) -> Self {
         let mut history = Self::default();
         let mut last: Option<(Option<PartialDate>, bool)> = None;
@@ -144,7 +144,7 @@ impl History {
                 Some("listed") => history.listed_on = [history.listed_on, day].into_iter().flatten().min(),
                 _ => history.amended_on = history.amended_on.max(day),
             }
-            // The newest stands first, which decides between changes of one day.
+            // The newest change comes first. This decides between changes of the same day.
             if last.is_none_or(|(known, _)| day > known) {
                 last = Some((day, kind == Some("de-listed")));
             }

@@ -9,8 +9,8 @@ use crate::text::record_number;
 const OF_SHIP: &str = "imo_number";
 const OF_COMPANY: &str = "imo_company_number";
 
-/// Corrects what an identifier is called by what it shows itself: lists write the IMO numbers of ships and of companies alike, and legal
-/// entity identifiers (ISO 17442) among all sorts of numbers.
+/// Corrects the kind of an identifier by its check digits. Lists use one label for the IMO numbers of ships and of companies, and put legal
+/// entity identifiers (ISO 17442) among other numbers.
 pub(crate) fn name(identifier: &mut Identifier, subject: SubjectKind) {
     if matches!(identifier.kind.as_str(), OF_SHIP | OF_COMPANY)
         && let Cow::Owned(plain) = record_number(&identifier.value)
@@ -27,7 +27,8 @@ pub(crate) fn name(identifier: &mut Identifier, subject: SubjectKind) {
     }
 }
 
-/// Whose IMO number it is, by its last digit: resolutions A.1117(30) for ships and MSC.160(78) for companies. Nothing where it fits neither or both.
+/// The kind of an IMO number, by its check digit: resolutions A.1117(30) for ships and MSC.160(78) for companies. `None` if it fits neither
+/// or both.
 fn imo_kind(value: &str) -> Option<&'static str> {
     let value = value.trim().trim_start_matches("IMO").trim();
     let digits: Vec<u32> = value.chars().map(|c| c.to_digit(10)).collect::<Option<_>>()?;

@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 
 use comity_core::subject::{CountryCode, country_codes, is_country_code};
 
-/// What OFAC writes, and the code of ISO 3166-1. Regions (`Region: Crimea`, `West Bank`) and states that are no more
-/// (`Netherlands Antilles`) have none: to give them one would say more than the source does.
+/// OFAC's names of countries, with their ISO 3166-1 codes. Regions (`Region: Crimea`, `West Bank`) and former states (`Netherlands
+/// Antilles`) have no code, because it would say more than the source does.
 #[rustfmt::skip]
 const NAMES: &[(&str, &str)] = &[
     ("Afghanistan", "AF"), ("Aland Islands", "AX"), ("Albania", "AL"), ("Algeria", "DZ"),
@@ -75,7 +75,7 @@ const NAMES: &[(&str, &str)] = &[
     ("Western Sahara", "EH"), ("Yemen", "YE"), ("Zambia", "ZM"), ("Zimbabwe", "ZW"),
 ];
 
-/// What other authorities write. The Soviet Union, Yugoslavia and their parts have no code any more.
+/// The names that other authorities use. The Soviet Union, Yugoslavia and their parts have no code any more.
 #[rustfmt::skip]
 const OTHER_NAMES: &[(&str, &str)] = &[
     ("Åland Islands", "AX"), ("Bolivia (Plurinational State of)", "BO"), ("Brunei Darussalam", "BN"),
@@ -92,7 +92,7 @@ const OTHER_NAMES: &[(&str, &str)] = &[
     ("Viet Nam", "VN"),
 ];
 
-/// What the people of a country are called, where lists write a nationality so.
+/// Adjectives that lists use for nationalities.
 #[rustfmt::skip]
 const PEOPLES: &[(&str, &str)] = &[
     ("Afgan", "AF"), ("Afghan", "AF"), ("Afghani", "AF"), ("Albanian", "AL"), ("Algerian", "DZ"), ("American", "US"), ("Armenian", "AM"),
@@ -116,7 +116,7 @@ const PEOPLES: &[(&str, &str)] = &[
     ("Uzbek", "UZ"), ("Uzbekistani", "UZ"), ("Venezuelan", "VE"), ("Vietnamese", "VN"), ("Yemeni", "YE"), ("Zimbabwean", "ZW"),
 ];
 
-/// The country of that name, or nothing. `Congo` is the name of two.
+/// The country with this name. `None` for `Congo`, which is the name of two.
 pub(crate) fn code(name: &str) -> Option<CountryCode> {
     look_up([NAMES, OTHER_NAMES], name)
 }
@@ -126,7 +126,7 @@ pub(crate) fn of_un_name(name: &str) -> Option<CountryCode> {
     code(name).or_else(|| look_up([&[("Congo", "CG")]], name))
 }
 
-/// The country that a nationality is of, `Syria` or `Syrian`, or nothing. `Congolese` are the people of two.
+/// The country of a nationality, `Syria` or `Syrian`. `None` for `Congolese`, which fits two.
 pub fn of_people(name: &str) -> Option<CountryCode> {
     let name = name.trim();
     let name = [" citizenship", " nationality", " national"]
@@ -136,7 +136,7 @@ pub fn of_people(name: &str) -> Option<CountryCode> {
     look_up([PEOPLES], name).or_else(|| code(name))
 }
 
-/// The country of an address, and what else stands there: `Syria (since 2013)`, `Region of Kandahar`.
+/// The country of an address, and any other text in that field: `Syria (since 2013)`, `Region of Kandahar`.
 pub(crate) fn of_address(text: &str) -> (Option<CountryCode>, Option<String>) {
     if let Some(code) = code(text) {
         return (Some(code), None);
@@ -145,8 +145,8 @@ pub(crate) fn of_address(text: &str) -> (Option<CountryCode>, Option<String>) {
     (bare, Some(format!("country: {}", text.trim())))
 }
 
-/// `(Afghan)`, `Libyan passport number …`, `Jordan 654781`: who issued a document, where a remark on it names one people, or one country in
-/// brackets or before all else. Where it was issued, it says in other words.
+/// The country that issued a document, from a remark: `(Afghan)`, `Libyan passport number …`, `Jordan 654781`. The remark must name one
+/// nationality, or one country in brackets or at its beginning. The place of issue is worded differently.
 pub(crate) fn issuer(text: &str) -> Option<CountryCode> {
     let in_brackets = text.split('(').skip(1).filter_map(|part| part.split(')').next());
     let begins = text.split(|c: char| c.is_ascii_digit()).next();
@@ -163,7 +163,7 @@ pub(crate) fn issuer(text: &str) -> Option<CountryCode> {
     codes.first().copied().filter(|_| codes.len() == 1)
 }
 
-/// A country by its code. To parse one means to go through all that there are.
+/// Looks up a country code. This is faster than parsing, which searches all codes.
 pub(crate) fn by_code(code: &str) -> Option<CountryCode> {
     static ALL: LazyLock<HashMap<&str, CountryCode>> =
         LazyLock::new(|| country_codes().filter_map(|code| Some((code, code.parse().ok()?))).collect());

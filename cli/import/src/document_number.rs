@@ -4,14 +4,14 @@ use comity_core::subject::is_rounded;
 
 /// The longest number of a document.
 const LONGEST_BYTES: usize = 40;
-/// The most documents that one text counts.
+/// The most numbered documents in one text.
 const NUMBERS_MAX: usize = 20;
-/// Among other words, fewer digits than this are as likely something else.
+/// Among other words, a document number needs at least this many digits.
 const DIGITS_AMONG_WORDS: usize = 4;
 
-/// The numbers of documents in a text: one, or one after each `(1)`, `(a)` where it counts them.
+/// The document numbers in a text: one, or one after each marker such as `(1)` or `(a)`.
 pub(crate) fn find_all(text: &str) -> Vec<&str> {
-    // Where each count begins and ends.
+    // The start and end of each marker.
     let mut counts = vec![(0, 0)];
     for word in text.split_whitespace().filter(|word| is_count(word)).take(NUMBERS_MAX) {
         let begin = offset(text, word);
@@ -29,7 +29,7 @@ fn is_count(word: &str) -> bool {
     is_letter || (matches!(number.len(), 1 | 2) && number.bytes().all(|byte| byte.is_ascii_digit()))
 }
 
-/// The first number of a document in a text; nothing where there is none, or only a date.
+/// The first document number in a text. `None` if it has none, or only a date.
 fn find(text: &str) -> Option<&str> {
     let mut before: Vec<&str> = Vec::new();
     for word in text.split_whitespace() {
@@ -40,15 +40,15 @@ fn find(text: &str) -> Option<&str> {
             continue;
         }
         let last = before.last().copied();
-        // Of a rounded number, `2,87E+11`, the digits are gone that told one person from the next.
-        if last.is_some_and(speaks_of_a_date) || begins_rounded(rest) {
+        // A rounded number such as `2,87E+11` has lost the digits that identify a person.
+        if last.is_some_and(is_date_word) || begins_rounded(rest) {
             return None;
         }
         // `OP 0024910`, `JMM MDI 68A25`: a series belongs to the number.
         let series = before.iter().rev().take_while(|word| is_series(word)).last();
         let start = series.map_or(at, |series| offset(text, series));
         let number = text.get(start..at + length(rest))?;
-        // `8208 No. 555627`: half of a number is another one.
+        // `8208 No. 555627`: half of a number would identify somebody else.
         let mut after = text.get(start + number.len()..)?.split_whitespace();
         if after.next().is_some_and(is_label)
             && after.next().is_some_and(|word| word.starts_with(|c: char| c.is_ascii_digit()))
@@ -63,7 +63,7 @@ fn find(text: &str) -> Option<&str> {
     None
 }
 
-/// Whether a text begins with a rounded number, be it typed in two or three parts: `2.87 E+11`.
+/// Whether a text begins with a rounded number, even one in two or three parts: `2.87 E+11`.
 fn begins_rounded(text: &str) -> bool {
     (1..=3).any(|words| {
         let number: String = text.split_whitespace().take(words).collect();
@@ -76,7 +76,7 @@ fn offset(text: &str, part: &str) -> usize {
     part.as_ptr().addr() - text.as_ptr().addr()
 }
 
-/// `number:F50859`, `no.205939411`: how long the label is.
+/// The length of the label in `number:F50859` or `no.205939411`.
 fn without_label(word: &str) -> usize {
     let digit = word.find(|c: char| c.is_ascii_digit()).unwrap_or(word.len());
     let before = word.get(..digit).unwrap_or_default();
@@ -86,7 +86,7 @@ fn without_label(word: &str) -> usize {
     colon.max(label).max(before.len() - before.trim_start_matches(['(', '#', '.']).len())
 }
 
-/// How far a number goes that a text begins with: over words of digits, until something closes it.
+/// The length of the number at the beginning of a text. It can have several groups of digits.
 fn length(text: &str) -> usize {
     let mut end = 0;
     for word in text.split_whitespace() {
@@ -118,7 +118,7 @@ fn is_series(word: &str) -> bool {
         && !["NO", "ID", "NI", "NR"].contains(&word)
 }
 
-fn speaks_of_a_date(word: &str) -> bool {
+fn is_date_word(word: &str) -> bool {
     let word = word.trim_matches(['(', ',', '.', ':']).to_ascii_lowercase();
     let words = ["issued", "expired", "expires", "expiring", "expiry", "on", "in", "dated", "until", "since", "valid"];
     words.contains(&word.as_str()) || crate::dates::month(&word).is_some()

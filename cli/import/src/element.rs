@@ -5,7 +5,7 @@ use std::cell::Cell;
 
 use crate::text::{is_invisible, received};
 
-/// An element of XML, or an object of another format that is read alike. Names are local names.
+/// An XML element, or an object of another format in the same form. Names are local names.
 #[derive(Debug, Default)]
 pub(crate) struct Element {
     /// Its name, without the namespace.
@@ -52,25 +52,25 @@ impl Element {
         }
     }
 
-    /// An attribute's text without the space around it; nothing where it is blank or not there.
+    /// An attribute's trimmed text. `None` if it is blank or missing.
     pub(crate) fn attribute(&self, name: &str) -> Option<&str> {
         let item = self.attributes.iter().find(|item| item.name == name)?;
         item.is_read.set(true);
         filled(&item.value)
     }
 
-    /// Its own text without the space around it; nothing where it is blank.
+    /// Its own trimmed text. `None` if it is blank.
     pub(crate) fn text(&self) -> Option<&str> {
         self.is_read.set(true);
         filled(&self.text)
     }
 
-    /// Its own text, not taken as looked at.
+    /// Its own text, without marking it as read.
     pub(crate) fn peek(&self) -> Option<&str> {
         filled(&self.text)
     }
 
-    /// Its own text as it stands: a piece of one that goes on in the next element.
+    /// Its own text, not trimmed, for a text that continues in the next element.
     pub(crate) fn raw_text(&self) -> &str {
         self.is_read.set(true);
         &self.text
@@ -86,7 +86,6 @@ impl Element {
         self.children.iter().filter(move |child| child.name == name)
     }
 
-    /// Every child.
     pub(crate) fn all_children(&self) -> impl Iterator<Item = &Element> {
         self.children.iter()
     }
@@ -108,8 +107,8 @@ impl Element {
         size_of::<Self>() + self.name.len() + self.text.len() + attributes.chain(children).sum::<usize>()
     }
 
-    /// How much memory the places of all that is in it would take, were nothing of it looked at: of long names within one another, far more
-    /// than the names themselves.
+    /// How much memory the paths of all its contents would take if nothing were read. For nested long names, this is far more than the
+    /// names themselves.
     pub(crate) fn place_bytes(&self) -> usize {
         self.place_bytes_below(0)
     }
@@ -120,27 +119,27 @@ impl Element {
         children.fold(own * (1 + self.attributes.len()), usize::saturating_add)
     }
 
-    /// Takes all that is in it as looked at: for what only repeats what stands elsewhere, or means nothing to a reader.
+    /// Marks all its contents as read. For values that are repeated elsewhere, or mean nothing to a reader.
     pub(crate) fn skip(&self) {
         self.is_read.set(true);
         self.attributes.iter().for_each(|item| item.is_read.set(true));
         self.children.iter().for_each(Element::skip);
     }
 
-    /// Takes an attribute as looked at.
+    /// Marks these attributes as read.
     pub(crate) fn skip_attributes(&self, names: &[&str]) {
         for item in self.attributes.iter().filter(|item| names.contains(&item.name.as_str())) {
             item.is_read.set(true);
         }
     }
 
-    /// Takes attributes of those names as looked at, here and in all that is within.
+    /// Marks these attributes as read, here and in all descendants.
     pub(crate) fn skip_all_attributes(&self, names: &[&str]) {
         self.skip_attributes(names);
         self.children.iter().for_each(|child| child.skip_all_attributes(names));
     }
 
-    /// What nobody looked at: its place below this element, as `address/@zipCode`, and its text.
+    /// The values that were not read, each with its path below this element, such as `address/@zipCode`.
     pub(crate) fn unread(&self) -> Vec<(String, String)> {
         let mut found = Vec::new();
         self.collect_unread("", &mut found);
@@ -163,7 +162,7 @@ impl Element {
     }
 }
 
-/// A text without the space around it, no-break spaces and what programs fill up fields with, too; nothing where that is all there is.
+/// Trims white space, no-break spaces and padding characters. `None` if nothing is left.
 pub(crate) fn filled(text: &str) -> Option<&str> {
     let text = text.trim_matches(|c: char| c.is_whitespace() || c.is_control() || is_invisible(c, None));
     (!text.is_empty()).then_some(text)

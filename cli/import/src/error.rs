@@ -12,18 +12,18 @@ pub enum ImportError {
     Read {
         /// The file.
         file: PathBuf,
-        /// What the system says.
+        /// The error of the operating system.
         source: io::Error,
     },
     /// The files are not those of the format.
     #[error("expected {expected}, found {found}")]
     Files {
-        /// What the format comes in.
+        /// The files that the format needs.
         expected: &'static str,
         /// What was given.
         found: String,
     },
-    /// The file is no list of this format.
+    /// The file is not a list of this format.
     #[error("{}: not {}{}", file.display(), format.title, looks_like(*found, what))]
     OtherFormat {
         /// The file.
@@ -32,44 +32,44 @@ pub enum ImportError {
         format: FormatName,
         /// What it looks like instead.
         found: Option<FormatName>,
-        /// What it begins with, where it looks like no list.
+        /// The beginning of the file, if it does not look like any list.
         what: String,
     },
-    /// A part of the file is not as it must be.
+    /// A part of the file is invalid.
     #[error("{}: line {line}{}: {problem}", file.display(), of_record(record.as_deref()))]
     Malformed {
         /// The file.
         file: PathBuf,
         /// The line, from 1.
         line: u64,
-        /// The record's id, where it is known.
+        /// The record's id, if it is known.
         record: Option<String>,
         /// What is wrong, and what was expected.
         problem: String,
     },
-    /// The file can be read once somebody says what it does not.
+    /// The file is ambiguous. It can be read with an option.
     #[error("{}: line {line}: {problem}", file.display())]
     Unclear {
         /// The file.
         file: PathBuf,
         /// The line, from 1.
         line: u64,
-        /// What cannot be told.
+        /// What is ambiguous.
         problem: String,
-        /// The options that say it, as they are typed.
+        /// The options that resolve it, as they are typed.
         options: &'static str,
     },
-    /// Whoever takes the designations wants no more.
+    /// The receiver of the designations has stopped the import.
     #[error("stopped before the end")]
     Stopped,
 }
 
-/// What a format is called.
+/// The names of a format.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct FormatName {
     /// As it is given on the command line.
     pub name: &'static str,
-    /// What a reader calls it.
+    /// The name for people.
     pub title: &'static str,
 }
 

@@ -17,7 +17,7 @@ use crate::source::{Source, Spec};
 use crate::xml::Document;
 use crate::{languages, script, un_reference};
 
-/// The list, as records of it and references to them name it.
+/// The id of the list in source records.
 pub(crate) const LIST: &str = "eu-fsf";
 
 pub(crate) const SPEC: Spec = Spec {
@@ -142,7 +142,7 @@ fn names(record: &Element, subject: &mut Subject) {
         let remarks: Vec<&str> = alias.child_texts("remark").collect();
         let is_weak = alias.attribute("strong") == Some("false") || remarks.iter().any(|remark| is_low_quality(remark));
         let said = remarks.into_iter().filter(|remark| !is_quality_alone(remark));
-        // Of a name that is too long for its field, the beginning says which it is.
+        // The remark names the alias. If that is too long, its beginning is enough.
         let short: String = full.chars().take(Name::MAX_CHARS).collect();
         subject.notes.extend(said.map(|remark| format!("{short}: {remark}")));
         subject
@@ -159,7 +159,7 @@ fn names(record: &Element, subject: &mut Subject) {
             language: alias.attribute("nameLanguage").and_then(languages::code),
         });
     }
-    // The first is as often one in Arabic or French: readers of this list look for the English one.
+    // The first name is often Arabic or French, but readers of this list look for the English one.
     let rank = |name: &Name| {
         let is_latin = name.script.as_ref().is_some_and(|script| script.to_string() == "Latn");
         let is_english = name.language.as_ref().is_none_or(|language| language.as_str() == "en");

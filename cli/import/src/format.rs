@@ -19,7 +19,7 @@ use crate::{
     uk_xml, un_xml, us_csl,
 };
 
-/// Every format. Where one file looks like several, the first counts.
+/// All formats. If a file looks like several, the first is used.
 const FORMATS: &[Spec] = &[
     un_xml::SPEC,
     ofac_csv::SPEC,
@@ -41,7 +41,7 @@ const FORMATS: &[Spec] = &[
 #[derive(Clone, Copy)]
 pub struct Format(pub(crate) &'static Spec);
 
-/// A text names no format.
+/// A text is not the name of a format.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("expected one of {}", Format::all().map(|f| f.to_string()).collect::<Vec<_>>().join(", "))]
 pub struct UnknownFormat;
@@ -57,18 +57,18 @@ impl Format {
         self.0.name
     }
 
-    /// What a reader calls it.
+    /// The name for people.
     pub fn title(self) -> &'static str {
         self.0.title
     }
 
-    /// The list that comes in it, unless told otherwise, as a [`SourceRecord`](comity_core::subject::SourceRecord) names it.
+    /// The default list of this format, as a [`SourceRecord`](comity_core::subject::SourceRecord) names it.
     pub fn list(self) -> &'static str {
         self.0.list
     }
 
-    /// The list that comes in those files, unless told otherwise: [`Self::list`], but where an authority publishes several lists in one
-    /// format, the names of its files tell which it is.
+    /// The default list of these files. This is [`Self::list`], unless the authority publishes several lists in one format: then the names
+    /// of the files decide.
     pub fn list_in(self, files: &[PathBuf]) -> &'static str {
         match files {
             [first, ..] if self.0.list == ofac::SDN => ofac::list_in(first),
@@ -76,32 +76,32 @@ impl Format {
         }
     }
 
-    /// Whose measures the list is; nothing where it is no state's, such as the UN's.
+    /// The member whose measures the list contains. `None` for a list that is not a state's, such as the UN's.
     pub fn member(self) -> Option<MemberId> {
         self.0.member.and_then(|member| member.parse().ok())
     }
 
-    /// Whether whole lists were read with it, and not only the samples that were to be had.
+    /// Whether the importer was tested with whole lists, and not only with samples.
     pub fn is_proven_on_whole_lists(self) -> bool {
         self.0.is_proven_on_whole_lists
     }
 
-    /// Where the authority closed the list: when, and which one goes on.
+    /// If the authority closed the list: when, and which list replaces it.
     pub fn ended(self) -> Option<&'static str> {
         self.0.ended
     }
 
-    /// The format of a file that begins so.
+    /// The format of a file, by its first bytes.
     pub fn of(start: &[u8]) -> Option<Self> {
         recognise(start).map(Self)
     }
 
-    /// What being on a list means by itself.
+    /// The measure that this list imposes on everybody on it.
     pub(crate) fn imposes(self, list: &Slug) -> Option<Slug> {
         if self.0.freezes_assets && list.as_str() == self.0.list { "asset_freeze".parse().ok() } else { None }
     }
 
-    /// What its reader is given.
+    /// The input for the format's importer.
     pub(crate) fn source<'a>(
         self,
         files: &'a [PathBuf],
@@ -121,7 +121,7 @@ fn recognise(start: &[u8]) -> Option<&'static Spec> {
     FORMATS.iter().find(|spec| (spec.looks_like)(start))
 }
 
-/// Every workbook begins alike: what is in it tells whose list it is.
+/// All workbooks begin with the same bytes, so the format is recognised by their contents.
 fn recognise_workbook(file: &Path) -> Option<&'static Spec> {
     FORMATS.iter().find(|spec| match spec.columns {
         [] => spec.name == au_xlsx::SPEC.name && au_xlsx::is_list(file),

@@ -33,10 +33,10 @@ pub(crate) const SPEC: Spec = Spec {
     read,
 };
 
-/// The name of the document's one field stands within so many bytes.
+/// The name of the document's one field is within so many bytes.
 const START_BYTES: usize = 1024;
 
-/// Records stand in `{"Publications": {"PublicationDetail": [`.
+/// Records are in `{"Publications": {"PublicationDetail": [`.
 const DEPTH: usize = 3;
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
@@ -83,7 +83,7 @@ fn designation(source: &Source<'_>, record: &Element, id: &str) -> (Designation,
     for detail in details() {
         let kind = detail.child_text("TypeChamp").unwrap_or("RegistreDetail");
         for value in detail.children("Valeur") {
-            // What is left over is told with its type, which says what it is.
+            // Unread values are noted with their type, which explains them.
             read_detail(&mut designation, kind, value);
             unread.extend(value.unread().into_iter().map(|(place, text)| (format!("{kind}/{place}"), text)));
             value.skip();
@@ -94,7 +94,7 @@ fn designation(source: &Source<'_>, record: &Element, id: &str) -> (Designation,
 }
 
 fn add_name(subject: &mut Subject, full: &str, kind: NameKind) {
-    // The register does not say what an alias is worth.
+    // The register does not give the quality of an alias.
     let name =
         Name { full: full.to_owned(), kind, quality: NameQuality::Strong, script: script::of(full), language: None };
     subject.names.push(name);
@@ -135,7 +135,7 @@ fn read_detail(designation: &mut Designation, kind: &str, value: &Element) {
     }
 }
 
-/// The scheme of a paper whose comment calls it false. The comment itself goes into the notes.
+/// The scheme for a document whose comment calls it false. The comment itself goes into the notes.
 fn false_mark(paper: &Element) -> Option<String> {
     paper.child("Commentaire")?.peek().filter(|comment| calls_false(comment)).map(|_| FALSE_SCHEME.to_owned())
 }
@@ -156,7 +156,7 @@ fn address(value: &Element) -> Option<Address> {
     (address != Address::default()).then_some(address)
 }
 
-/// A comment says what the value is, which can be anything: only what has digits is a number.
+/// The value can be anything, and a comment describes it. Only a value with digits is an identifier.
 fn identification(subject: &mut Subject, value: &Element) {
     let (comment, content) = (value.child_text("Commentaire"), value.child_text("Identification"));
     let label = comment.unwrap_or_default().to_lowercase();

@@ -38,7 +38,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     let input = source.open_only()?;
     let file = input.path().to_owned();
     let mut index = Index::of(input, sink)?;
-    for (line, id, schema) in index.targets_apart()? {
+    for (line, id, schema) in index.unattached_targets()? {
         let problem =
             format!("`{schema}` of nobody in the file: expected a person, an organisation, a ship or an aircraft");
         sink.leave_out(line, Some(&id), problem);
@@ -85,7 +85,7 @@ fn designation(
     for name in &mut subject.names {
         name.script = name.script.take().or_else(|| script::of(&name.full));
     }
-    // A hub such as a state's holding has more ties than a subject can hold.
+    // An entity such as a state holding company can have more links than a subject may have.
     let links = subject.links.split_off(subject.links.len().min(Subject::MAX_ITEMS));
     unread.extend(links.into_iter().take(1).map(|first| ("links".to_owned(), format!("{} and others", first.name))));
     unread.extend(incidents.into_iter().map(|incident| {
@@ -97,7 +97,7 @@ fn designation(
     designation.amended_on = amended_on;
     designation.delisted_on = ended(&sanctions, source.hints.today());
     for sanction in sanctions {
-        unread.extend(whose(&sanction).map(|told| ("Sanction".to_owned(), told)));
+        unread.extend(authority_note(&sanction).map(|told| ("Sanction".to_owned(), told)));
         for text in sanction.imposes {
             match slug(&text) {
                 Some(imposed) => designation.imposes.push(imposed),
@@ -110,7 +110,7 @@ fn designation(
     (designation, unread)
 }
 
-/// Notes on a paper whose remarks call it false, with its number: by these it is marked later.
+/// Notes with the number of a document whose remarks call it false. The document is marked later, by these notes.
 fn false_papers(paper: &Entity) -> Vec<String> {
     if !matches!(&*paper.schema, "Passport" | "Identification") {
         return Vec::new();
@@ -121,7 +121,7 @@ fn false_papers(paper: &Entity) -> Vec<String> {
     numbers.map(|number| format!("{number}: {remark}")).collect()
 }
 
-/// The day on which the last sanction ended, where none is left.
+/// The day on which the last sanction ended, if all have ended.
 fn ended(sanctions: &[Sanction], today: Date) -> Option<PartialDate> {
     let ends: Option<Vec<PartialDate>> = sanctions.iter().map(|sanction| past_end(sanction, today)).collect();
     ends?.into_iter().max()
@@ -137,8 +137,9 @@ fn is_inactive(sanction: &Sanction) -> bool {
     sanction.status.as_ref().is_some_and(|status| over.iter().any(|word| status.trim().eq_ignore_ascii_case(word)))
 }
 
-/// What a designation has no field for, since a list is one authority's: who else has the subject on theirs, since when, under which number.
-fn whose(sanction: &Sanction) -> Option<String> {
+/// A note with the authority, date and number of a sanction. A designation has no fields for these, because it belongs to one authority's
+/// list.
+fn authority_note(sanction: &Sanction) -> Option<String> {
     let authority = sanction.authority.clone().or_else(|| sanction.country.map(|country| country.to_string()));
     let from = sanction.from.or(sanction.listed_on).map(|day| format!("from {day}"));
     let until = sanction.until.map(|day| format!("until {day}"));

@@ -5,14 +5,14 @@ use jiff::civil::Date;
 use crate::dates::DayOrder;
 use crate::text::CodePage;
 
-/// What a person says of files that do not show it.
+/// Options for what cannot be detected from the files.
 #[derive(Debug, Clone, Default)]
 pub struct Hints {
-    /// In which code page a table is that is not UTF-8.
+    /// The code page of a table that is not UTF-8.
     pub code_page: Option<CodePage>,
     /// Which number of its dates is the day.
     pub day_order: Option<DayOrder>,
-    /// The day by which to tell what has ended, such as that of the list.
+    /// The day that decides which measures have ended, such as the date of the list.
     pub as_of: Option<Date>,
 }
 

@@ -25,16 +25,13 @@ pub(crate) const COMPOUND_FILE: &[u8] = b"\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1";
 pub(crate) struct Input {
     path: PathBuf,
     reader: Box<dyn BufRead>,
-    /// Whether the file itself shows that it is in Unicode: then what it says of its encoding does not count.
     is_unicode: bool,
-    /// Where its text begins in the file, if it stands there as it is read: neither packed nor in UTF-16.
     text_begins: Option<u64>,
-    /// Whether the numbers of days in it are counted from 1904, as old Macintosh versions of Excel did.
     is_from_1904: bool,
 }
 
 impl Input {
-    /// Opens a file, and what is packed in it. An archive of several files is left as it is: [`Archive`] reads those.
+    /// Opens a file, and unpacks it if needed. An archive of several files is not unpacked: [`Archive`] reads those.
     pub(crate) fn open(path: &Path, progress: &Progress) -> Result<Self, ImportError> {
         let failed = |source| ImportError::Read { file: path.to_owned(), source };
         let mut file = File::open(path).map_err(failed)?;
@@ -61,7 +58,7 @@ impl Input {
         Ok(Self { text_begins: input.text_begins.filter(|_| !is_packed), ..input })
     }
 
-    /// The part of an archive that has that name; nothing where there is none.
+    /// The part of an archive with this name, if it exists.
     pub(crate) fn part(archive: &Archive, name: &str) -> Result<Option<Self>, ImportError> {
         archive.part(name)?.map(|part| Self::unpacked(archive.path(), part)).transpose()
     }
@@ -70,13 +67,13 @@ impl Input {
         Ok(Self { text_begins: None, ..Self::in_unicode(path.to_owned(), part)? })
     }
 
-    /// The table that was taken out of a workbook, to be read in its place.
-    pub(crate) fn taken_out(path: &Path, table: File, is_from_1904: bool) -> Result<Self, ImportError> {
+    /// A table that was extracted from a workbook, to be read instead of it.
+    pub(crate) fn from_workbook(path: &Path, table: File, is_from_1904: bool) -> Result<Self, ImportError> {
         let reader = Box::new(BufReader::with_capacity(CHUNK_BYTES, table));
         Ok(Self { text_begins: None, is_from_1904, ..Self::in_unicode(path.to_owned(), reader)? })
     }
 
-    /// What is read is UTF-8 without a mark where the file is in any form of Unicode; in another encoding it stays as it is.
+    /// Converts any form of Unicode to UTF-8 without a byte order mark. Other encodings are not changed.
     fn in_unicode(path: PathBuf, mut reader: Box<dyn BufRead>) -> Result<Self, ImportError> {
         let start = reader.fill_buf().map_err(|source| ImportError::Read { file: path.clone(), source })?;
         if start.starts_with(archive::START) || start.starts_with(COMPOUND_FILE) {
@@ -107,39 +104,38 @@ impl Input {
         }
     }
 
-    /// Whether the file itself shows that it is in Unicode.
+    /// Whether the file's bytes show that it is Unicode. Then its declared encoding is ignored.
     pub(crate) fn is_unicode(&self) -> bool {
         self.is_unicode
     }
 
-    /// Where its text begins in the file, if it stands there as it is read.
+    /// The offset of the text in the file. `None` if the file is compressed or in UTF-16.
     pub(crate) fn text_begins(&self) -> Option<u64> {
         self.text_begins
     }
 
-    /// Whether the numbers of days in it are counted from 1904.
+    /// Whether serial numbers of days count from 1904, as in old Macintosh versions of Excel.
     pub(crate) fn is_from_1904(&self) -> bool {
         self.is_from_1904
     }
 
-    /// The file's path.
     pub(crate) fn path(&self) -> &Path {
         &self.path
     }
 
-    /// What is read next, without taking it: enough to tell the format.
+    /// The next bytes, without consuming them. They are enough to recognise the format.
     pub(crate) fn peek(&mut self) -> Result<&[u8], ImportError> {
         let path = &self.path;
         self.reader.fill_buf().map_err(|source| ImportError::Read { file: path.clone(), source })
     }
 
-    /// What is in it, unpacked.
+    /// A reader of the unpacked contents.
     pub(crate) fn into_reader(self) -> Box<dyn BufRead> {
         self.reader
     }
 }
 
-/// Reads as much as there is room for: a decoder hands out its first letters alone, and a format is told by the first that is read.
+/// Fills the whole buffer on each read. A decoder returns only a few bytes at first, but the format is recognised from the first read.
 struct Filled<R>(R);
 
 impl<R: Read> Read for Filled<R> {
@@ -169,7 +165,7 @@ impl Read for OldLineEnds {
     }
 }
 
-/// Counts lines, and lets so many bytes through until it is allowed more: bounds what one record can make a parser hold.
+/// Counts lines, and limits how many bytes can be read. This bounds the memory that a parser needs for one record.
 pub(crate) struct Metered<R> {
     inner: R,
     line: u64,
@@ -186,7 +182,7 @@ impl<R: BufRead> Metered<R> {
         self.line
     }
 
-    /// Lets so many bytes through from here on; then reading fails with [`io::ErrorKind::FileTooLarge`].
+    /// Allows this many more bytes. After them, reading fails with [`io::ErrorKind::FileTooLarge`].
     pub(crate) fn allow(&mut self, bytes: u64) {
         self.left = bytes;
     }
@@ -212,7 +208,7 @@ impl<R: BufRead> BufRead for Metered<R> {
     }
 
     fn consume(&mut self, amount: usize) {
-        // What is consumed lies in the buffer still, so that this reads nothing.
+        // The consumed bytes are still in the buffer, so this reads nothing.
         if let Ok(taken) = self.inner.fill_buf() {
             let taken = taken.get(..amount).unwrap_or(taken);
             self.line += memchr::memchr_iter(b'\n', taken).count() as u64;

@@ -11,9 +11,9 @@ use crate::input::{Input, UNPACKED_MAX_BYTES};
 
 /// The largest record: real ones stay below 1 MiB.
 const RECORD_MAX_BYTES: usize = 8 * 1024 * 1024;
-/// The most values of a record, or around all records: small ones take far more memory than they are long.
+/// The most values in a record, or outside all records. Small values need far more memory than their text.
 const VALUES_MAX: usize = 300_000;
-/// The most memory that the places of a record's fields may take.
+/// The memory limit for the paths of a record's fields.
 const PLACES_MAX_BYTES: usize = 64 * 1024 * 1024;
 
 /// The records of a document.
@@ -34,18 +34,17 @@ pub(crate) struct Records {
 }
 
 impl Records {
-    /// The objects that stand in a list within so many brackets: 1 for `[{}, {}]`, 2 for `{"all": [{}, {}]}`.
+    /// Reads the objects of an array at this depth: 1 for `[{}, {}]`, 2 for `{"all": [{}, {}]}`.
     pub(crate) fn open(input: Input, depth: usize) -> Self {
         let (file, reader) = (input.path().to_owned(), input.into_reader());
         Self { file, reader, depth, open: Vec::new(), frame: Vec::new(), line: 1, read: 0, records: 0, values: 0 }
     }
 
-    /// The file.
     pub(crate) fn file(&self) -> &Path {
         &self.file
     }
 
-    /// The next record; nothing at the end.
+    /// The next record. `None` at the end.
     pub(crate) fn next_record(&mut self) -> Result<Option<Element>, ImportError> {
         let mut record = Vec::new();
         // The brackets that are open in the record; none where it has not begun.
@@ -118,7 +117,7 @@ impl Records {
         }
     }
 
-    /// What stands around the records, each of which is `null`. To be asked for once all were read.
+    /// The document without its records, each of which is `null`. Call this after all records were read.
     pub(crate) fn frame(&self) -> Result<Element, ImportError> {
         match parse(&self.frame) {
             Ok(value) => Ok(element("", 1, &value)),
@@ -127,16 +126,16 @@ impl Records {
         }
     }
 
-    /// Something in a record that was read is not as it must be.
+    /// An error for an invalid record.
     pub(crate) fn malformed(&self, line: u64, problem: &str) -> ImportError {
         ImportError::Malformed { file: self.file.clone(), line, record: None, problem: problem.to_owned() }
     }
 }
 
-/// What programs write for a number that they lack, though JSON has none of these: no value.
+/// What some programs write for a missing number. JSON does not allow these; they are read as `null`.
 const NO_NUMBERS: [&[u8]; 3] = [b"NaN", b"-Infinity", b"Infinity"];
 
-/// The error is that of the text as it stands.
+/// An error refers to the original text.
 fn parse(text: &[u8]) -> Result<Value, serde_json::Error> {
     serde_json::from_slice(text).or_else(|error| serde_json::from_slice(&with_null(text)).map_err(|_| error))
 }

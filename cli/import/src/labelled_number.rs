@@ -13,7 +13,7 @@ const DIGITS_BESIDE_BLANK: usize = 7;
 /// The longest number with its label and country.
 const PART_MAX_BYTES: usize = 200;
 
-/// The numbers in a text, each with what stands before it, which says of which register it is.
+/// The numbers in a text, each with the label before it, which names its register.
 pub(crate) fn identifiers(kind: &Slug, text: &str) -> Vec<Identifier> {
     let values = numbered::split(text).into_iter().flat_map(parts);
     let read = values.map(|value| {

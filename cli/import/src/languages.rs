@@ -2,7 +2,7 @@
 
 use comity_core::subject::Slug;
 
-/// What a list writes, and the code of BCP 47: English names, and the three letters of ISO 639-2.
+/// The names of languages in lists (English, or the three letters of ISO 639-2), with their BCP 47 codes.
 #[rustfmt::skip]
 const NAMES: &[(&str, &str)] = &[
     ("Arabic", "ar"), ("ara", "ar"), ("Armenian", "hy"), ("hye", "hy"), ("Azerbaijani", "az"), ("aze", "az"),
@@ -15,7 +15,7 @@ const NAMES: &[(&str, &str)] = &[
     ("spa", "es"), ("Turkish", "tr"), ("tur", "tr"), ("Ukrainian", "uk"), ("ukr", "uk"), ("Urdu", "ur"), ("urd", "ur"),
 ];
 
-/// The language of that name or code, or nothing.
+/// The language of that name or code, if there is one.
 pub(crate) fn code(text: &str) -> Option<Slug> {
     let text = text.trim();
     let named = NAMES.iter().find(|(known, _)| known.eq_ignore_ascii_case(text)).map(|(_, code)| *code);

@@ -13,30 +13,31 @@ use crate::input::Input;
 use crate::rows::Rows;
 use crate::text::{CodePage, Recognition};
 
-/// The header stands within so many rows: people put titles above it.
+/// The header is within so many rows: people put titles above it.
 const HEADER_MAX_ROWS: usize = 20;
-/// The header stands within so many bytes.
+/// The header is within so many bytes.
 const START_BYTES: usize = 32 * 1024;
-/// What tables are parted by: commas, semicolons where commas are decimal points, tabs, bars.
+/// The separators of cells. Semicolons are usual where commas are decimal points.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 
-/// What stands alone behind the last row: DOS's mark, and the fence that web pages and chats put around a table.
+/// Lines that may follow the last row: the end-of-file mark of DOS, and the end of a Markdown code block.
 pub(crate) const ENDS: [&str; 2] = ["\u{1A}", "```"];
 
-/// No date is longer, with the time that a program wrote behind it.
+/// The longest date, including a time after it.
 const DATE_MAX_BYTES: usize = 40;
 
 /// The columns of a format, by the names that importers ask for.
 pub(crate) struct Columns {
-    /// What each edition has, and no other list.
+    /// The columns that every edition has, and that identify the list.
     pub(crate) needed: &'static [&'static str],
     /// The others that are read.
     pub(crate) known: &'static [&'static str],
-    /// Those of both that hold dates.
+    /// The columns that contain dates.
     pub(crate) dates: &'static [&'static str],
-    /// Those of them that say when somebody was born.
+    /// The columns that contain dates of birth.
     pub(crate) births: &'static [&'static str],
-    /// How the authority itself writes `07/02/1961`; nothing where it writes `1961-02-07`, so that whoever saved the list again wrote the other.
+    /// The order in which the authority writes `07/02/1961`. `None` if it writes `1961-02-07`: then another form comes from saving the list
+    /// again.
     pub(crate) order: Option<DayOrder>,
 }
 
@@ -45,32 +46,32 @@ pub(crate) struct Columns {
 pub(crate) struct Layout {
     pub(crate) separator: u8,
     pub(crate) code_page: CodePage,
-    /// The same, if the letters alone show it and it can be another.
+    /// The code page, if it was only guessed from the letters.
     pub(crate) guessed: Option<CodePage>,
-    /// How many rows stand before those of the list, the header among them.
+    /// How many rows come before the data, including the header.
     pub(crate) rows_above: usize,
-    /// The names of the columns, as the format has them where it knows them.
+    /// The names of the columns. Known columns have the format's spelling.
     pub(crate) columns: Vec<String>,
-    /// Which number of a date is the day, by column, where it holds dates.
+    /// The order of day and month, for each column of dates.
     pub(crate) dates: HashMap<usize, DayOrder>,
-    /// The columns that say when somebody was born.
+    /// The columns that contain dates of birth.
     pub(crate) births: &'static [&'static str],
     /// Whether the numbers of days are counted from 1904.
     pub(crate) is_from_1904: bool,
-    /// That of dates above the header, where anything shows it.
+    /// The order of dates above the header, if it is known.
     order: Option<DayOrder>,
-    /// The line of the last row, where it alone has fewer cells than the header: the file was cut there.
+    /// The line of the last row, if only that row has fewer cells than the header. Then the file is truncated.
     pub(crate) cut_at: Option<u64>,
 }
 
 impl Layout {
-    /// Reads a table once for how it was saved.
+    /// Reads a table once to find its layout.
     pub(crate) fn of(input: Input, expected: &Columns, hints: &Hints) -> Result<Self, ImportError> {
-        Self::and_cells(input, expected, hints, &[], &mut |_| {})
+        Self::with_cells(input, expected, hints, &[], &mut |_| {})
     }
 
-    /// The same, and hands on the cells of these columns, row by row and as they stand: in which code page they are is known at the end.
-    pub(crate) fn and_cells(
+    /// Like [`Self::of`], and passes on the raw cells of these columns, row by row. Their code page is known only at the end.
+    pub(crate) fn with_cells(
         mut input: Input,
         expected: &Columns,
         hints: &Hints,
@@ -92,7 +93,7 @@ impl Layout {
             found.map_or_else(|| cell.clone(), |(_, name)| (*name).to_owned())
         };
         let columns: Vec<String> = header.iter().map(named).collect();
-        // Where a column is not there, no row has a cell.
+        // A missing column has no cell in any row.
         let place = |name: &&str| columns.iter().position(|column| column == name).unwrap_or(usize::MAX);
         let wanted: Vec<usize> = wanted.iter().map(place).collect();
         let holds_dates: Vec<bool> = columns.iter().map(|column| expected.dates.contains(&column.as_str())).collect();
@@ -145,10 +146,10 @@ impl Layout {
                 evidence.order(&whole, expected.order).map_err(|problem| rows.unclear_at(1, problem, DayOrder::OPTIONS))
             }
         };
-        if let Some(problem) = by_column.values().find_map(Evidence::is_mixed_up) {
+        if let Some(problem) = by_column.values().find_map(Evidence::swapped_order_problem) {
             return Err(rows.malformed_at(1, problem));
         }
-        // A column of other forms alone, such as spreadsheets' numbers, has an order too: it does not matter which.
+        // A column with only other forms, such as serial numbers, also gets an order. It does not matter which.
         let dated = columns.iter().enumerate().filter(|(_, name)| expected.dates.contains(&name.as_str()));
         let dates = dated.map(|(at, _)| Ok((at, by_column.get(&at).map_or(Ok(DayOrder::default()), order)?)));
         let dates = dates.collect::<Result<_, ImportError>>()?;
@@ -168,7 +169,7 @@ impl Layout {
         })
     }
 
-    /// The day that a cell above the header names, where it can be one alone.
+    /// The date in a cell above the header, if it is unambiguous.
     pub(crate) fn day_above(&self, text: &str) -> Option<PartialDate> {
         match self.order {
             Some(order) => dates::saved_of_list(text, order),
@@ -177,26 +178,26 @@ impl Layout {
     }
 }
 
-/// Whether a file that begins so is a table with these columns.
+/// Whether these first bytes are those of a table with these columns.
 pub(crate) fn has_columns(start: &[u8], columns: &[&str]) -> bool {
     header(start, columns).is_some()
 }
 
-/// The columns of whatever table begins so, to be told to whoever gave another one; nothing where it is none.
+/// The columns of any table with these first bytes, for an error message. `None` if it is not a table.
 pub(crate) fn columns_in(start: &[u8]) -> Option<Vec<String>> {
     let start = start.get(..START_BYTES).unwrap_or(start);
     if std::str::from_utf8(start).is_err_and(|error| error.error_len().is_some()) || start.contains(&0) {
         return None;
     }
     let rows = SEPARATORS.into_iter().flat_map(|separator| first_rows(start, separator));
-    // Of titles and headers, the header has the most.
+    // The header has more cells than the titles above it.
     let filled = |row: &Vec<String>| row.iter().filter(|cell| !cell.is_empty()).count();
     let widest = rows.reduce(|widest, row| if filled(&row) > filled(&widest) { row } else { widest })?;
     (filled(&widest) > 1).then(|| widest.into_iter().filter(|cell| !cell.is_empty()).collect())
 }
 
-/// What parts the cells of a table that begins so, how many rows there are to the end of its header, and the header: the first row with
-/// these columns.
+/// Finds the header, which is the first row with these columns. Returns the separator, the number of rows up to and including the header,
+/// and the header.
 fn header(start: &[u8], needed: &[&str]) -> Option<(u8, usize, Vec<String>)> {
     let start = start.get(..START_BYTES).unwrap_or(start);
     let needed: Vec<String> = needed.iter().map(|name| folded(name)).collect();
@@ -222,7 +223,7 @@ pub(crate) fn is_column(known: &str, stated: &str) -> bool {
     known == stated || folded(known) == folded(stated)
 }
 
-/// A column's name as databases and spreadsheets leave it: `Name 6`, `NAME_6`. What `_id` begins with belongs to it: many tables have an `id`.
+/// Normalises a column's name, so that `Name 6` equals `NAME_6`. A leading underscore is kept, because `_id` is not the common `id`.
 fn folded(name: &str) -> String {
     let name = name.trim();
     let plain = name.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_lowercase);

@@ -63,14 +63,14 @@ pub use self::input::Progress;
 pub use self::record_id::record_id;
 pub use self::sink::{LeftOut, Stopped, Tally};
 
-/// Reads a list, and hands each designation to `take` in the order of the files. `list` is what the records' ids are of:
+/// Reads a list, and passes each designation to `take` in the order of the files. `list` is the list that the records' ids belong to:
 /// [`Format::list_in`], unless the same format carries another list.
 ///
-/// Nobody may rely on what was taken unless the whole call succeeds: an error can come after any number of records.
+/// Do not use the designations unless the whole call succeeds: an error can come after any number of records.
 ///
 /// # Errors
-/// A file cannot be read, is of another format, or cut short; or `take` said to stop. A single record that cannot be read is none: it is left
-/// out and counted.
+/// A file cannot be read, is of another format, or is truncated; or `take` stopped the import. A single unreadable record is not an error:
+/// it is left out and counted.
 pub fn read(
     format: Format,
     list: Slug,
@@ -81,7 +81,7 @@ pub fn read(
     read_with(&Hints::default(), format, list, files, progress, take)
 }
 
-/// As [`read`], with what a person says of files that do not show it.
+/// Like [`read`], with options for what cannot be detected from the files.
 ///
 /// # Errors
 /// Those of [`read`].
@@ -97,7 +97,7 @@ pub fn read_with(
     let source = format.source(files, list, hints, progress);
     let published = format.read(&source, &mut sink)?;
     let tally = sink.finish(published);
-    // Taken for a list, an empty one would seem to take everybody off.
+    // An empty list would look as if everybody had been delisted.
     if tally.records == 0 {
         let found = match tally.left_out_first.first() {
             Some(first) => format!("none that can be read: {first}"),

@@ -2,13 +2,13 @@
 
 use crate::element::filled;
 
-/// The values of a cell by their numbers; the whole text where it has none. `(1)-(3) Algeria (4) Morocco` stands for four values.
+/// Splits a cell with numbered values. Returns the whole text if it has no numbers. `(1)-(3) Algeria (4) Morocco` has four values.
 pub(crate) fn split(text: &str) -> Vec<&str> {
     let Some((mut number, mut rest)) = marker(text.trim_start(), 1) else { return value(text).into_iter().collect() };
     let mut values = Vec::new();
     loop {
         let first = number;
-        // `(1)-(3)`, `(1) to (3)`: what follows is said of all of them.
+        // `(1)-(3)`, `(1) to (3)`: the next value applies to all these numbers.
         while let Some((last, after)) = range(rest, number + 1) {
             (number, rest) = (last, after);
         }
@@ -28,7 +28,7 @@ pub(crate) fn split(text: &str) -> Vec<&str> {
     }
 }
 
-/// Reads `(2)`, `2)` or `b)`, where that number is due.
+/// Reads `(2)`, `2)` or `b)`, if it is the expected number.
 fn marker(text: &str, due: u32) -> Option<(u32, &str)> {
     let inner = text.strip_prefix('(').unwrap_or(text);
     let (label, rest) = [1, 2].into_iter().find_map(|digits| {

@@ -28,10 +28,10 @@ pub(crate) const SDN: &str = "us-ofac-sdn";
 pub(crate) const CONSOLIDATED: &str = "us-ofac-consolidated";
 /// The authority, as [`Programme`]s name it.
 pub(crate) const AUTHORITY: &str = "US-OFAC";
-/// Whose measures they are.
+/// The member whose measures the lists contain.
 pub(crate) const MEMBER: Option<&str> = Some("US");
 
-/// Which of the two lists a file holds, or a folder: OFAC publishes both in the same formats, and only the names of the files tell
+/// Which of the two lists is in a file or folder. OFAC publishes both in the same formats, and only the names of the files differ
 /// (`cons_prim.csv`, `CONSOLIDATED.XML`, `CONS_ADVANCED.ZIP`).
 pub(crate) fn list_in(file: &Path) -> &'static str {
     let is_of_rest = |name: &OsStr| name.to_string_lossy().to_ascii_lowercase().starts_with("cons");
@@ -45,7 +45,7 @@ pub(crate) fn list_in(file: &Path) -> &'static str {
     if holds_rest { CONSOLIDATED } else { SDN }
 }
 
-/// What a word for the type stands for.
+/// The kind of subject for OFAC's name of a type.
 pub(crate) fn kind(stated: &str) -> Option<SubjectKind> {
     let stated = word(stated);
     let kinds = [
@@ -61,7 +61,7 @@ pub(crate) fn programme(code: &str) -> Programme {
     Programme { authority: AUTHORITY.to_owned(), code: code.to_owned() }
 }
 
-/// A word of OFAC's as a term: `Acting for or on behalf of` is `acting_for_or_on_behalf_of`. Nothing where it begins with no letter.
+/// `Acting for or on behalf of` becomes `acting_for_or_on_behalf_of`. `None` if the text does not begin with a letter.
 pub(crate) fn slug(words: &str) -> Option<Slug> {
     let words: Vec<String> = words
         .split(|c: char| !c.is_ascii_alphanumeric())
@@ -71,12 +71,12 @@ pub(crate) fn slug(words: &str) -> Option<Slug> {
     words.join("_").parse().ok()
 }
 
-/// What is imposed, by OFAC's name for the type of the sanctions.
+/// The measure for OFAC's name of a type of sanctions.
 pub(crate) fn measure(kind: &str) -> Option<Slug> {
     if kind == "Block" { "asset_freeze".parse().ok() } else { slug(kind) }
 }
 
-/// An address of parts, each with its type as OFAC's newer formats name it; nothing where there are none, and no country.
+/// Makes an address from parts with their types, as OFAC's newer formats name them. `None` without parts and country.
 pub(crate) fn address<'a>(parts: impl Iterator<Item = (&'a str, &'a str)>, country: Option<&str>) -> Option<Address> {
     let mut address = Address::default();
     let (mut street, mut remarks) = (Vec::new(), Vec::new());
@@ -107,7 +107,7 @@ pub(crate) fn address<'a>(parts: impl Iterator<Item = (&'a str, &'a str)>, count
     (address != Address::default()).then_some(address)
 }
 
-/// Puts a country into an address. Regions that are no country, such as `Region: Crimea`, are kept as what they are.
+/// Sets the country of an address. A region that is not a country, such as `Region: Crimea`, is kept as a region.
 pub(crate) fn locate(address: &mut Address, country: &str) {
     match (countries::code(country), country.strip_prefix("Region: ")) {
         (Some(code), _) => address.country = Some(code),

@@ -61,7 +61,7 @@ const OWN: &[&str] = &[
 ];
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
-    let references = References::read(Document::open(source.look_first()?)?)?;
+    let references = References::read(Document::open(source.open_first_pass()?)?)?;
     let mut document = Document::open(source.open_only()?)?;
     let mut published = None;
     while let Some(record) = document.next_element(PARTS)? {

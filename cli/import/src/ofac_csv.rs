@@ -36,7 +36,7 @@ const ALIASES_COLUMNS: usize = 5;
 const ADDRESSES_COLUMNS: usize = 6;
 const COMMENTS_COLUMNS: usize = 2;
 
-/// Where the remarks of the main file stop; the rest stands in the comments.
+/// The remarks in the main file are cut at this length. The rest is in the file of comments.
 const REMARKS_MAX_CHARS: usize = 1_000;
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
@@ -47,11 +47,11 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         sink.put(set.main.rows().file(), record.line, record.designation, Vec::new())?;
     }
     set.count_left_out(sink);
-    // No file says of which day it is.
+    // The files have no date.
     Ok(None)
 }
 
-/// The files of a list, read side by side.
+/// The files of a list, which are read in step.
 struct Set {
     main: Table,
     aliases: Table,
@@ -61,7 +61,7 @@ struct Set {
     listed: Listed,
 }
 
-/// A subject with all that the files say of it.
+/// A subject with its data from all files.
 struct Record {
     line: u64,
     designation: Designation,
@@ -74,8 +74,8 @@ struct Record {
 impl Set {
     fn open(source: &Source<'_>) -> Result<Self, ImportError> {
         let files = Files::find(source)?;
-        // Links lead forward too, so the names are read first.
-        let mut names = Table::open(files.first_look(source)?, MAIN_COLUMNS)?;
+        // Links can refer to later records, so the names are read first.
+        let mut names = Table::open(files.open_first_pass(source)?, MAIN_COLUMNS)?;
         let mut listed = Listed::default();
         while let Some(uid) = names.advance()? {
             if let Some(name) = names.text(1) {
@@ -113,7 +113,7 @@ impl Set {
             self.aliases.finish()?;
             self.addresses.finish()?;
             self.comments.as_mut().map_or(Ok(()), Table::finish)?;
-            // OFAC closes these three alike.
+            // OFAC ends these three files in the same way.
             let tables = [&self.main, &self.aliases, &self.addresses];
             let cut = tables.iter().find(|table| !table.is_closed());
             return match cut.filter(|_| tables.iter().any(|table| table.is_closed())) {
@@ -126,7 +126,7 @@ impl Set {
         let mut profile = described(&self.main);
         let mut remarks = self.main.text(11).map_or_else(String::new, |_| self.main.raw(11).into_owned());
         match &mut self.comments {
-            // The cut falls anywhere, so nothing comes between.
+            // The cut can be inside a word, so join without a separator.
             Some(comments) => {
                 while comments.advance_within(uid)? {
                     remarks.push_str(&comments.raw(1));
@@ -160,7 +160,7 @@ impl Set {
     }
 }
 
-/// What a row of the main file says, all but its remarks.
+/// Reads a row of the main file, except its remarks.
 fn described(row: &Table) -> Profile {
     let stated = row.text(2);
     let kind = stated.as_deref().map_or(Some(SubjectKind::Organization), ofac::kind);
@@ -201,7 +201,7 @@ fn add_name(profile: &mut Profile, row: &Table) {
     profile.subject.names.push(ofac::name(full, kind, NameQuality::Strong));
 }
 
-/// A row of addresses, or nothing where it has only nulls, as every subject without an address has one.
+/// A row of addresses. `None` if it has only nulls, as every subject without an address has one.
 fn address(row: &Table) -> Option<Address> {
     let mut address = Address { street: row.owned(2), city: row.owned(3), remark: row.owned(5), ..Address::default() };
     if let Some(country) = row.text(4) {

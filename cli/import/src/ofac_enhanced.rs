@@ -37,7 +37,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
                 published = record.child_text("dataAsOf").and_then(day);
                 check_list(source, &document, &record)?;
             }
-            // Codes whose texts stand in the records too.
+            // Codes whose texts are in the records too.
             "referenceValues" | "featureTypes" => {}
             "entity" => match uid(&record) {
                 Some(uid) => put(source, &document, &record, uid, &listed, sink)?,
@@ -49,9 +49,9 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     Ok(published)
 }
 
-/// Who is in the file: links lead to subjects of OFAC's other list too.
+/// The subjects in the file. Links can also refer to subjects of OFAC's other list.
 fn listed(source: &Source<'_>) -> Result<HashSet<u64>, ImportError> {
-    let mut document = Document::open(source.look_first()?)?;
+    let mut document = Document::open(source.open_first_pass()?)?;
     let mut listed = HashSet::new();
     while let Some(record) = document.next_part(&["entities"], |_, _| false)? {
         if record.name == "entity" {
@@ -65,7 +65,7 @@ fn uid(record: &Element) -> Option<u64> {
     record.attribute("id")?.parse().ok()
 }
 
-/// Makes sure that one of OFAC's lists is not taken for the other, which would delist everybody on it.
+/// Checks that the file is the expected one of OFAC's two lists. Importing the other would delist everybody.
 fn check_list(source: &Source<'_>, document: &Document, info: &Element) -> Result<(), ImportError> {
     let lists = info.child("filters").and_then(|filters| filters.child("sanctionsLists"));
     let lists: Vec<&str> = lists.into_iter().flat_map(|lists| lists.child_texts("sanctionsList")).collect();
@@ -148,7 +148,7 @@ fn profile(record: &Element) -> Profile {
         self::feature(&mut profile, feature);
     }
     for document in items(record, "identityDocuments", "identityDocument") {
-        // Under which of the names it was issued is not said of other lists' identifiers either.
+        // Skip the name on the document, as for the identifiers of other lists.
         document.children("name").for_each(Element::skip);
         document.children("isValid").filter(|valid| valid.text() == Some("true")).for_each(Element::skip);
         let text = |name: &str| document.child_text(name);
@@ -182,7 +182,7 @@ fn names(name: &Element) -> impl Iterator<Item = Name> {
         translation.children("nameParts").for_each(Element::skip);
         let kind = if is_primary && is_first { NameKind::Primary } else { alias };
         let mut name = ofac::name(full.or_else(|| ofac::full_name(last, first))?, kind, quality);
-        // The letters tell the script, but not which of the two that Chinese is written in.
+        // The letters show the script, but not which of the two Chinese scripts it is.
         match translation.child_text("script") {
             Some("Chinese Simplified") => name.script = "Hans".parse().ok(),
             Some("Chinese Traditional") => name.script = "Hant".parse().ok(),
@@ -215,7 +215,7 @@ fn feature(profile: &mut Profile, feature: &Element) {
     let value = feature.child_text("value");
     match (value, period.and_then(self::period)) {
         (Some(value), _) => profile.feature(kind, value),
-        // Every other format has the text alone, so that it comes first.
+        // The text is preferred, because all other formats have only the text.
         (None, Some(period)) => profile.dated_feature(kind, period),
         (None, None) => return,
     }

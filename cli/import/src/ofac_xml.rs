@@ -55,9 +55,9 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     }
 }
 
-/// Links are written as names and lead forward too, so the names are read first.
+/// Links are names and can refer to later records, so the names are read first.
 fn listed(source: &Source<'_>) -> Result<Listed, ImportError> {
-    let mut document = Document::open(source.look_first()?)?;
+    let mut document = Document::open(source.open_first_pass()?)?;
     let mut listed = Listed::default();
     while let Some(record) = document.next_part(&[], |_, part| matches!(part, "uid" | "lastName" | "firstName"))? {
         if record.name == "sdnEntry"
@@ -95,7 +95,7 @@ fn profile(record: &Element) -> Profile {
     subject.positions.extend(record.child_text("title").into_iter().flat_map(ofac::split).map(str::to_owned));
     subject.addresses.extend(items(record, "addressList", "address").filter_map(address));
     subject.craft = record.child("vesselInfo").and_then(craft);
-    // Each of these stands in the CSV's remarks in the same words.
+    // Each of these is in the CSV's remarks in the same words.
     for (list, item, text, words) in [
         ("dateOfBirthList", "dateOfBirthItem", "dateOfBirth", "DOB"),
         ("placeOfBirthList", "placeOfBirthItem", "placeOfBirth", "POB"),
@@ -121,14 +121,14 @@ fn profile(record: &Element) -> Profile {
     profile
 }
 
-/// The items of a list, the numbers that they have in OFAC's own database taken as read.
+/// The items of a list. Their numbers in OFAC's own database are marked as read.
 fn items<'a>(record: &'a Element, list: &'a str, item: &'a str) -> impl Iterator<Item = &'a Element> {
     record.children(list).flat_map(move |list| list.children(item)).inspect(|item| {
         item.children("uid").for_each(Element::skip);
     })
 }
 
-/// An identifier, or whatever else OFAC puts among them.
+/// An identifier, or another item that OFAC lists with them.
 fn identifier(id: &Element) -> Option<String> {
     let text = |name: &str| id.child_text(name);
     let said = Said {

@@ -8,12 +8,12 @@ use crate::error::ImportError;
 use crate::input::{Input, Metered};
 use crate::text::{CodePage, unguarded};
 
-/// More than this in one row is no list: a stray quote has swallowed the file. The longest real row is below 64 KiB.
+/// A longer row means that an unclosed quote has joined the rest of the file. The longest real row is below 64 KiB.
 const ROW_MAX_BYTES: u64 = 1024 * 1024;
 
 const BUFFER_BYTES: usize = 64 * 1024;
 
-/// The most rows with an open quote that are passed over: what each has swallowed is read twice.
+/// The most rows with an unclosed quote that are skipped. The text after each is read twice.
 const UNCLOSED_MAX: usize = 100;
 
 /// Why a row with a stray quote is left out.
@@ -29,13 +29,13 @@ pub(crate) struct Rows {
     separator: u8,
     /// How many columns the header has, if there is one.
     header_columns: Option<usize>,
-    /// The lines that were passed over for an open quote, and how many of them were reported.
+    /// The lines that were skipped for an unclosed quote, and how many of them were reported.
     unclosed: Vec<u64>,
     reported: usize,
 }
 
 impl Rows {
-    /// The rows of a file, the header too where it has one. What in it is not UTF-8 is in that code page.
+    /// Opens a file, including its header. Bytes that are not UTF-8 are read in this code page.
     pub(crate) fn open(input: Input, separator: u8, code_page: CodePage) -> Self {
         let file = input.path().to_owned();
         let reader = csv::ReaderBuilder::new()
@@ -60,12 +60,12 @@ impl Rows {
         }
     }
 
-    /// Says how many columns the header has. Then a line whose open quote swallows the rows below is passed over.
+    /// Sets the number of columns. From now on, a line with an unclosed quote is skipped instead of joined with the rows below.
     pub(crate) fn with_columns(self, columns: usize) -> Self {
         Self { header_columns: Some(columns), ..self }
     }
 
-    /// The lines that were passed over since this was last asked.
+    /// The lines that were skipped since the last call.
     pub(crate) fn take_unclosed(&mut self) -> Vec<u64> {
         let from = std::mem::replace(&mut self.reported, self.unclosed.len());
         self.unclosed.get(from..).unwrap_or_default().to_vec()
@@ -78,7 +78,6 @@ impl Rows {
             .is_none()
     }
 
-    /// The file's path.
     pub(crate) fn file(&self) -> &Path {
         &self.file
     }
@@ -88,7 +87,7 @@ impl Rows {
         self.line
     }
 
-    /// Reads the next row; whether there was one.
+    /// Reads the next row, and returns whether there was one.
     pub(crate) fn advance(&mut self) -> Result<bool, ImportError> {
         loop {
             let begin = self.reader.position().clone();
@@ -96,7 +95,7 @@ impl Rows {
             self.reader.get_mut().begin_row(begin.byte());
             let found = self.reader.read_byte_record(&mut self.record);
             let has_lines = found.is_err() || memchr::memchr(b'\n', self.record.as_slice()).is_some();
-            let Some(next) = has_lines.then(|| self.swallowed_row(&begin)).flatten() else {
+            let Some(next) = has_lines.then(|| self.joined_row_start(&begin)).flatten() else {
                 return found.map_err(|error| self.failure(error));
             };
             self.unclosed.push(next.line() - 1);
@@ -104,8 +103,8 @@ impl Rows {
         }
     }
 
-    /// Where the second line of the row begins, if that is a whole row by itself and the row is none.
-    fn swallowed_row(&self, begin: &csv::Position) -> Option<csv::Position> {
+    /// The position of the row's second line, if that line is a valid row and the whole row is not.
+    fn joined_row_start(&self, begin: &csv::Position) -> Option<csv::Position> {
         let columns = self.header_columns.filter(|_| self.unclosed.len() < UNCLOSED_MAX)?;
         let is_whole = |row: &[u8]| well_quoted_columns(row, self.separator) == Some(columns);
         let row = self.reader.get_ref().between(begin.byte(), self.reader.position().byte());
@@ -125,43 +124,42 @@ impl Rows {
         self.record.as_slice().len() + self.record.len()
     }
 
-    /// How many columns the row has.
     pub(crate) fn columns(&self) -> usize {
         self.record.len()
     }
 
-    /// A column as it stands.
+    /// A column's raw bytes.
     pub(crate) fn raw(&self, column: usize) -> &[u8] {
         self.record.get(column).unwrap_or_default()
     }
 
-    /// A column's text as it stands, whichever encoding the file is in.
+    /// A column's decoded text, not trimmed.
     pub(crate) fn text(&self, column: usize) -> Cow<'_, str> {
         unguarded(self.code_page.read(self.raw(column)))
     }
 
-    /// The texts of the columns that have one, each with its place from 0: of a wide table, most cells are empty.
+    /// The columns that are not empty, each with its position from 0. Most cells of a wide table are empty.
     pub(crate) fn texts(&self) -> impl Iterator<Item = (usize, Cow<'_, str>)> {
         let cells = self.record.iter().enumerate().filter(|(_, cell)| !cell.is_empty());
         cells.map(|(at, cell)| (at, unguarded(self.code_page.read(cell))))
     }
 
-    /// All columns as they stand.
+    /// The raw bytes of all columns.
     pub(crate) fn cells(&self) -> impl Iterator<Item = &[u8]> {
         self.record.iter()
     }
 
-    /// Something in the row is not as it must be.
+    /// An error for the present row.
     pub(crate) fn malformed(&self, problem: String) -> ImportError {
         self.malformed_at(self.line, problem)
     }
 
-    /// Something is not as it must be at that line.
+    /// An error for this line.
     pub(crate) fn malformed_at(&self, line: u64, problem: String) -> ImportError {
         ImportError::Malformed { file: self.file.clone(), line, record: None, problem }
     }
 
-    /// The file does not say what one of these options does.
+    /// An error for an ambiguous file, which one of these options resolves.
     pub(crate) fn unclear_at(&self, line: u64, problem: String, options: &'static str) -> ImportError {
         ImportError::Unclear { file: self.file.clone(), line, problem, options }
     }
@@ -177,7 +175,7 @@ impl Rows {
     }
 }
 
-/// How many cells a row has; nothing if a quoted cell does not end with its quote.
+/// How many cells a row has. `None` if a quoted cell does not end with its quote.
 fn well_quoted_columns(row: &[u8], separator: u8) -> Option<usize> {
     #[derive(PartialEq)]
     enum Place {
@@ -206,7 +204,7 @@ fn well_quoted_columns(row: &[u8], separator: u8) -> Option<usize> {
 struct Rereadable {
     inner: Metered<Box<dyn BufRead>>,
     kept: Vec<u8>,
-    /// Where the first kept byte stands in the file.
+    /// Where the first kept byte is in the file.
     first: u64,
     /// How many of the kept bytes were read.
     at: usize,
@@ -217,7 +215,7 @@ impl Rereadable {
         usize::try_from(in_file.checked_sub(self.first)?).ok().filter(|place| *place <= self.kept.len())
     }
 
-    /// Bounds the row that begins there, and forgets what stands before it.
+    /// Starts the size limit for the row at this offset, and drops the bytes before it.
     fn begin_row(&mut self, in_file: u64) {
         self.inner.allow(ROW_MAX_BYTES);
         if let Some(done) = self.place(in_file).filter(|done| *done >= BUFFER_BYTES && *done <= self.at) {

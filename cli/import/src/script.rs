@@ -3,7 +3,7 @@
 use comity_core::subject::Script;
 use unicode_script::{Script as Written, UnicodeScript as _};
 
-/// The script that most letters of a text are of, as ISO 15924 names it; nothing where it has no letters.
+/// The script of most letters of a text (ISO 15924). `None` if it has no letters.
 pub(crate) fn of(text: &str) -> Option<Script> {
     let mut counts: Vec<(Written, usize)> = Vec::new();
     // Most letters are found without a look at the table.
@@ -21,7 +21,7 @@ pub(crate) fn of(text: &str) -> Option<Script> {
             None => counts.push((script, 1)),
         }
     }
-    // Of two with as many letters, the first.
+    // If two scripts have equally many letters, take the first.
     let (script, _) = counts.into_iter().rev().max_by_key(|(_, count)| *count)?;
     script.short_name().parse().ok()
 }

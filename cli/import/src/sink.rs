@@ -16,14 +16,14 @@ use crate::tidy::{mark_false_papers, prose, tidy};
 /// Values of a record that fit into no field: for each its place in the source, and its text.
 pub(crate) type Unread = Vec<(String, String)>;
 
-/// Whoever takes the designations wants no more of them.
+/// The receiver of the designations has stopped the import.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Stopped;
 
-/// What a list held, to be compared with what the authority says of it.
+/// The counts of an import, to compare with the authority's own numbers.
 #[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Tally {
-    /// The day of which the list is, as the file says; nothing where it does not.
+    /// The date of the list, if the file has one.
     pub published: Option<PartialDate>,
     /// Designations.
     pub records: u64,
@@ -33,7 +33,7 @@ pub struct Tally {
     pub addresses: u64,
     /// Passports, registrations, …
     pub identifiers: u64,
-    /// What no field holds and the notes keep: where the source has it, and how often.
+    /// Values that fit into no field and went into the notes: their places in the source, and how often.
     pub noted: BTreeMap<String, u64>,
     /// Records and rows that could not be read and are not among the designations.
     pub left_out: u64,
@@ -49,7 +49,7 @@ pub struct Tally {
 pub struct LeftOut {
     /// Where it begins, from 1.
     pub line: u64,
-    /// Its id, where it is known.
+    /// Its id, if it is known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
     /// What is wrong with it.
@@ -66,26 +66,26 @@ impl fmt::Display for LeftOut {
     }
 }
 
-/// How many of what was left out are named.
+/// How many left-out records are named.
 const LEFT_OUT_NAMED: usize = 20;
 
-/// The most that the ids of a list may take, with what it costs to keep each: room for a million records.
+/// The memory limit for the ids of a list. It is enough for a million records.
 const IDS_MAX_BYTES: usize = 100 * 1024 * 1024;
-/// What an id costs beside its text.
+/// The memory of an id without its text.
 const ID_BYTES: usize = 64;
-/// The most places that are counted apart: a file that is no list can name one after the other without end.
+/// The most places that are counted separately. An invalid file can have any number of them.
 const PLACES_MAX: usize = 1_000;
-/// The longest place that is counted apart.
+/// The longest place that is counted separately.
 const PLACE_MAX_BYTES: usize = 200;
 /// Where all others are counted.
 const OTHER_PLACES: &str = "other places";
 
-/// Takes what an importer has read.
+/// Receives the records from an importer.
 pub(crate) struct Sink<'a> {
     take: &'a mut dyn FnMut(Designation) -> Result<(), Stopped>,
-    /// What the list imposes on those of whom it says nothing else.
+    /// The measure for records that name none.
     imposes: Option<Slug>,
-    /// Ids that were there, and the line of each.
+    /// The ids so far, each with its line.
     seen: HashMap<String, u64>,
     seen_bytes: usize,
     tally: Tally,
@@ -96,8 +96,7 @@ impl<'a> Sink<'a> {
         Self { take, imposes, seen: HashMap::new(), seen_bytes: 0, tally: Tally::default() }
     }
 
-    /// Takes a designation that begins at that line. `unread` is what the importer did not look at, with its place in the source:
-    /// each goes into the notes and is counted.
+    /// Adds a designation that begins at this line. Each value in `unread` goes into the notes and is counted.
     pub(crate) fn put(
         &mut self,
         file: &Path,
@@ -143,12 +142,12 @@ impl<'a> Sink<'a> {
         (self.take)(designation).map_err(|Stopped| ImportError::Stopped)
     }
 
-    /// Each record says itself what is imposed: one that names nothing imposes nothing.
-    pub(crate) fn measures_are_said(&mut self) {
+    /// Removes the default measure, for a list whose records name their own.
+    pub(crate) fn clear_default_measure(&mut self) {
         self.imposes = None;
     }
 
-    /// Counts a record or row that cannot be read: one of them never loses a list, and is never lost silently.
+    /// Counts an unreadable record or row. It does not fail the import, but is always reported.
     pub(crate) fn leave_out(&mut self, line: u64, record: Option<&str>, problem: String) {
         const PROBLEM_MAX_CHARS: usize = 400;
         self.tally.left_out += 1;

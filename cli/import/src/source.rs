@@ -11,41 +11,40 @@ use crate::input::{Input, Progress};
 use crate::sink::Sink;
 use crate::{layout, workbook, xml};
 
-/// What is known of a format.
+/// The description of a format.
 pub(crate) struct Spec {
     /// As it is given on the command line: `un-xml`.
     pub(crate) name: &'static str,
-    /// What a reader calls it: `the UN Security Council's consolidated list (XML)`.
+    /// The name for people: `the UN Security Council's consolidated list (XML)`.
     pub(crate) title: &'static str,
-    /// The list that comes in it, unless told otherwise.
+    /// The default list of this format.
     pub(crate) list: &'static str,
-    /// Whose measures the list is; nothing where it is no member's.
+    /// The member whose measures the list contains, if any.
     pub(crate) member: Option<&'static str>,
-    /// Whether being on that list by itself means that assets are frozen. Of a list of several measures, each record must say it.
+    /// Whether the list freezes the assets of everybody on it. If not, each record must name its measures.
     pub(crate) freezes_assets: bool,
-    /// Whether whole lists were read with it. Where only published samples were to be had, this is false, and said to users.
+    /// Whether the importer was tested with whole lists, and not only with samples. Users are told if it was not.
     pub(crate) is_proven_on_whole_lists: bool,
-    /// Where the authority closed the list: when, and which one goes on.
+    /// If the authority closed the list: when, and which list replaces it.
     pub(crate) ended: Option<&'static str>,
-    /// Of a table, the columns by which its sheet is found where somebody saved it as a workbook; nothing where it is none.
+    /// For a table, the columns by which its sheet is found in a workbook. Empty for other formats.
     pub(crate) columns: &'static [&'static str],
-    /// Whether a file that begins so can be one.
+    /// Whether a file with these first bytes can be in this format.
     pub(crate) looks_like: fn(&[u8]) -> bool,
-    /// Reads the files, and gives the day of which the list is.
+    /// Reads the files, and returns the date of the list.
     pub(crate) read: fn(&Source<'_>, &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError>,
 }
 
 impl Spec {
-    /// What it is called.
-    pub(crate) fn called(&self) -> FormatName {
+    pub(crate) fn format_name(&self) -> FormatName {
         FormatName { name: self.name, title: self.title }
     }
 }
 
-/// What is to be read.
+/// The input of an importer.
 pub(crate) struct Source<'a> {
     pub(crate) spec: &'static Spec,
-    /// Which format a file is in that begins so. The table of formats stands above the readers, so it is handed to them.
+    /// Recognises a format by the first bytes of a file. It is passed in because the table of formats depends on the importers.
     pub(crate) recognise: fn(&[u8]) -> Option<&'static Spec>,
     /// The same for a workbook, by the columns of its sheets.
     pub(crate) recognise_workbook: fn(&Path) -> Option<&'static Spec>,
@@ -61,13 +60,13 @@ impl Source<'_> {
         SourceRecord { list: self.list.clone(), id: id.to_owned() }
     }
 
-    /// Opens the one file that the list comes in, and makes sure that it is of the format.
+    /// Opens the list's only file, and checks its format.
     pub(crate) fn open_only(&self) -> Result<Input, ImportError> {
         self.open(self.progress)
     }
 
-    /// Opens the same file for a first look, which is not counted as progress: records may refer to later ones.
-    pub(crate) fn look_first(&self) -> Result<Input, ImportError> {
+    /// Opens the same file for a first pass, which is not counted as progress. Records may refer to later ones.
+    pub(crate) fn open_first_pass(&self) -> Result<Input, ImportError> {
         self.open(&Progress::default())
     }
 
@@ -89,12 +88,12 @@ impl Source<'_> {
         Ok(input)
     }
 
-    /// The other format that a file is in that begins so.
+    /// Another format that these first bytes belong to.
     pub(crate) fn other(&self, start: &[u8]) -> Option<&'static Spec> {
         (self.recognise)(start).filter(|found| found.name != self.spec.name)
     }
 
-    /// Says what a file is that begins so.
+    /// The error for a file in another format.
     pub(crate) fn other_format(&self, file: &Path, start: &[u8]) -> ImportError {
         if workbook::looks_like(start) {
             return self.other_workbook(file).unwrap_or_else(|| self.refusal(file, None, described(start)));
@@ -102,14 +101,14 @@ impl Source<'_> {
         self.refusal(file, self.other(start), described(start))
     }
 
-    /// Says whose list a workbook is, if it is that of another format.
+    /// The error for a workbook, if it is the list of another format.
     pub(crate) fn other_workbook(&self, file: &Path) -> Option<ImportError> {
         let found = (self.recognise_workbook)(file).filter(|found| found.name != self.spec.name)?;
         Some(self.refusal(file, Some(found), String::new()))
     }
 
     fn refusal(&self, file: &Path, found: Option<&Spec>, what: String) -> ImportError {
-        let (format, found) = (self.spec.called(), found.map(Spec::called));
+        let (format, found) = (self.spec.format_name(), found.map(Spec::format_name));
         ImportError::OtherFormat { file: file.to_owned(), format, found, what }
     }
 }
@@ -119,7 +118,7 @@ pub(crate) fn record_of(list: &str, id: &str) -> Option<SourceRecord> {
     Some(SourceRecord { list: list.parse().ok()?, id: id.to_owned() })
 }
 
-/// What a file is that is no list: who gave it sees which one it was.
+/// Describes a file that is not a list, so that the user recognises it.
 fn described(start: &[u8]) -> String {
     const SHOWN: usize = 8;
     let text = start.trim_ascii_start();

@@ -36,12 +36,11 @@ impl<'a> Table<'a> {
         Ok(table)
     }
 
-    /// The file.
     pub(crate) fn file(&self) -> &Path {
         self.rows.file()
     }
 
-    /// The rows above the header, which say of which day the list is.
+    /// The rows above the header. They contain the date of the list.
     pub(crate) fn above(&self) -> &[Vec<String>] {
         &self.above
     }
@@ -52,8 +51,8 @@ impl<'a> Table<'a> {
         dates::of_serial(text.parse().ok().filter(|_| is_day)?, true)
     }
 
-    /// The next row that is not blank, or nothing at the end. Rows that have more cells than the header, or a quote that is not closed, are left
-    /// out: nobody can tell which cell is which.
+    /// The next row that is not blank, or `None` at the end. Rows with more cells than the header or with an unclosed quote are left out,
+    /// because their cells cannot be assigned to columns.
     pub(crate) fn next_row(&mut self, sink: &mut Sink<'_>) -> Result<Option<Element>, ImportError> {
         sink.read_as(self.layout.guessed);
         while self.rows.advance()? {
@@ -113,7 +112,7 @@ impl<'a> Table<'a> {
     }
 }
 
-/// Rows of one record that stand apart in a file, brought together. Held in memory, and bounded therefore.
+/// Groups the rows of each record, which may be anywhere in a file. They are kept in memory, up to a limit.
 #[derive(Default)]
 pub(crate) struct Groups {
     groups: Vec<(String, Vec<Element>)>,
@@ -122,13 +121,13 @@ pub(crate) struct Groups {
 }
 
 impl Groups {
-    /// The most that is held: several times the largest list that comes so.
+    /// Several times the size of the largest such list.
     const MAX_BYTES: usize = 192 * 1024 * 1024;
 
-    /// Puts a row to the others of that id.
+    /// Adds a row to the group with this id.
     ///
     /// # Errors
-    /// What is wrong: there is too much of it.
+    /// The rows need too much memory.
     pub(crate) fn push(&mut self, id: &str, row: Element) -> Result<(), String> {
         self.held_bytes += row.held_bytes();
         if self.held_bytes > Self::MAX_BYTES {

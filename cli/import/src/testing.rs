@@ -6,7 +6,7 @@ use comity_core::designation::Designation;
 
 use crate::{Format, Progress, Tally, read};
 
-/// Reads a file of that content whole; what was left out, or the error, as it is shown, without the file's name.
+/// Imports a file with this content. The error is the message for a failure or a left-out record, without the file's name.
 pub(crate) fn import(format: &str, content: impl AsRef<[u8]>) -> Result<(Vec<Designation>, Tally), String> {
     let (all, tally) = import_in_part(format, content)?;
     match tally.left_out_first.first() {
@@ -15,7 +15,7 @@ pub(crate) fn import(format: &str, content: impl AsRef<[u8]>) -> Result<(Vec<Des
     }
 }
 
-/// Reads a file of that content as far as it goes.
+/// Imports a file with this content. Records may be left out.
 pub(crate) fn import_in_part(format: &str, content: impl AsRef<[u8]>) -> Result<(Vec<Designation>, Tally), String> {
     let mut file = tempfile::NamedTempFile::new().unwrap();
     file.write_all(content.as_ref()).unwrap();
@@ -53,7 +53,6 @@ pub(crate) fn records(designation: &Designation) -> Vec<String> {
     designation.subject.source_records.iter().map(|record| format!("{}:{}", record.list, record.id)).collect()
 }
 
-/// Texts of anything that is shown as one.
 pub(crate) fn shown<T: ToString>(items: &[T]) -> Vec<String> {
     items.iter().map(ToString::to_string).collect()
 }
@@ -66,13 +65,13 @@ pub(crate) fn identifiers(designation: &Designation) -> Vec<String> {
         .collect()
 }
 
-/// Holds a format to what each must refuse, given a good list with one record, and that record.
+/// Checks that a format refuses invalid files. Needs a valid list with one record, and that record.
 pub(crate) fn refuses_what_is_no_xml_list(format: &str, good: &str, record: &str) {
     assert_eq!(import(format, good).unwrap().1.records, 1);
     let utf_16: Vec<u8> = [0xFF, 0xFE].into_iter().chain(good.encode_utf16().flat_map(u16::to_le_bytes)).collect();
     assert_eq!(import(format, utf_16).unwrap().1.records, 1, "UTF-16 says of itself what it is");
 
-    // Damaged anywhere, a file is read or refused.
+    // No damage may cause a panic.
     for at in (0..good.len()).step_by(3).filter(|at| good.is_char_boundary(*at)) {
         let (before, after) = good.split_at(at);
         let rest = after.get(5..).unwrap_or_default();

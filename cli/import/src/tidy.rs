@@ -12,13 +12,13 @@ use comity_core::subject::{
 use crate::checked_number;
 use crate::text::{make_clean, number_as_issued, title};
 
-/// Puts a designation in order. Gives what was too long for its field, with its place: it belongs into the notes.
+/// Cleans a designation. Returns the values that were too long for their fields, with their places, for the notes.
 pub(crate) fn tidy(designation: &mut Designation) -> Vec<(String, String)> {
     let mut lines = Lines::default();
     lines.subject(&mut designation.subject);
     designation.legal_basis.retain_mut(|act| lines.fits("legal_basis", act));
     // Rules look for these words, and people type them with the apostrophe of their keyboard.
-    designation.legal_basis.iter_mut().for_each(straighten);
+    designation.legal_basis.iter_mut().for_each(straighten_apostrophes);
     once(&mut designation.legal_basis);
     once(&mut designation.imposes);
     prose(&mut designation.reasons, Designation::REASONS_MAX_CHARS);
@@ -26,7 +26,7 @@ pub(crate) fn tidy(designation: &mut Designation) -> Vec<(String, String)> {
 }
 
 /// [`title`], in place: most have no apostrophe.
-fn straighten(text: &mut String) {
+fn straighten_apostrophes(text: &mut String) {
     if !text.is_ascii() || text.contains('`') {
         *text = title(text);
     }
@@ -58,7 +58,7 @@ impl Lines {
                 identifier.value = number.into_owned();
             }
             checked_number::name(identifier, kind);
-            self.fits(identifier.kind.as_str(), &mut identifier.value) && self.tells_apart(identifier, kind)
+            self.fits(identifier.kind.as_str(), &mut identifier.value) && self.can_identify(identifier, kind)
         });
         subject.addresses.retain_mut(|address| {
             let Address { street, city, region, postal_code, country: _, remark } = address;
@@ -69,7 +69,7 @@ impl Lines {
         });
         subject.contacts.retain_mut(|contact| self.fits(contact.kind.as_str(), &mut contact.value));
         subject.programmes.retain_mut(|programme| self.fits("programmes", &mut programme.code));
-        subject.programmes.iter_mut().for_each(|programme| straighten(&mut programme.code));
+        subject.programmes.iter_mut().for_each(|programme| straighten_apostrophes(&mut programme.code));
         subject.links.retain_mut(|link| self.fits(link.relation.as_str(), &mut link.name));
         if let Some(craft) = &mut subject.craft {
             for part in [
@@ -95,7 +95,7 @@ impl Lines {
         once(&mut subject.source_records);
     }
 
-    /// A name that stands there twice keeps the better of what is said of it.
+    /// Cleans the names. A repeated name keeps its better kind and quality.
     fn names(&mut self, names: &mut Vec<Name>) {
         let mut kept: Vec<Name> = Vec::new();
         let mut places: HashMap<String, usize> = HashMap::new();
@@ -106,7 +106,7 @@ impl Lines {
                 if name.kind != NameKind::Primary {
                     continue;
                 }
-                // Without its primary name the record could not be taken at all.
+                // Cut the primary name, because a record without one is refused.
                 name.full = name.full.chars().take(Name::MAX_CHARS).collect();
             }
             if name.full.is_empty() {
@@ -128,7 +128,7 @@ impl Lines {
                 }
             }
         }
-        // Of several primary names the first is that under which the subject is listed.
+        // If several names are primary, only the first stays so.
         let mut has_primary = false;
         for name in &mut kept {
             if name.kind == NameKind::Primary && mem::replace(&mut has_primary, true) {
@@ -136,7 +136,7 @@ impl Lines {
                 self.for_notes.push(("names".to_owned(), format!("{}: primary, too", name.full)));
             }
         }
-        // Where none is marked it is the first, and rather one that is no mere hint.
+        // If no name is primary, take the first, preferring a strong one.
         if !has_primary {
             let strong = kept.iter().position(|name| name.quality == NameQuality::Strong);
             if let Some(name) = kept.get_mut(strong.unwrap_or_default()) {
@@ -154,9 +154,8 @@ impl Lines {
         }
     }
 
-    /// Whether a number can tell one subject from another. What a spreadsheet rounded, or somebody typed to fill a field, would make two
-    /// persons one.
-    fn tells_apart(&mut self, identifier: &Identifier, subject: SubjectKind) -> bool {
+    /// Whether a number can identify a subject. A rounded number or a filler would make two persons match.
+    fn can_identify(&mut self, identifier: &Identifier, subject: SubjectKind) -> bool {
         let value = &identifier.value;
         let why = if is_rounded(value) {
             "rounded by a spreadsheet, its digits are lost"
@@ -169,7 +168,7 @@ impl Lines {
         false
     }
 
-    /// Cleans a text; whether it is one that its field can hold.
+    /// Cleans a text, and returns whether it fits into its field.
     fn fits(&mut self, place: &str, text: &mut String) -> bool {
         make_clean(text, false);
         let fits = text.len() <= Subject::TEXT_MAX_CHARS || text.chars().count() <= Subject::TEXT_MAX_CHARS;
@@ -201,8 +200,8 @@ const FALSE_WORDS: [&str; 17] = [
     "contrefait",
 ];
 
-/// Marks papers as false that the list calls so, `false Indonesian passport number S335026`: whoever else shows that number is not the same
-/// person. The mark replaces the scheme, which goes into the notes.
+/// Marks documents that the list calls false (`false Indonesian passport number S335026`), because somebody else with that number is not
+/// the same person. The mark replaces the scheme, which goes into the notes.
 pub(crate) fn mark_false_papers(designation: &mut Designation) {
     let Designation { subject, reasons, .. } = designation;
     let can_be_marked = |paper: &Identifier| match paper.scheme.as_deref() {
@@ -225,12 +224,12 @@ pub(crate) fn mark_false_papers(designation: &mut Designation) {
     subject.notes.extend(schemes);
 }
 
-/// Whether a remark that is about one paper calls it false.
+/// Whether a remark on one document calls it false.
 pub(crate) fn calls_false(remark: &str) -> bool {
     remark.split(is_between).any(is_false)
 }
 
-/// Whether one of the words stands in a text, or begins one: asked of each text of a list.
+/// A quick check whether a text contains one of the words. It runs for every text of a list.
 fn may_say_false(text: &str) -> bool {
     let bytes = text.as_bytes();
     let begins = |at: usize| {
@@ -270,7 +269,7 @@ fn says_false(text: &str, number: &str) -> bool {
     })
 }
 
-/// Leaves each item once, in the order in which they came.
+/// Removes duplicates, and keeps the order.
 fn once<T: PartialEq>(items: &mut Vec<T>) {
     let mut kept: Vec<T> = Vec::with_capacity(items.len());
     mem::take(items).into_iter().for_each(|item| push_once(&mut kept, item));
@@ -279,21 +278,21 @@ fn once<T: PartialEq>(items: &mut Vec<T>) {
 
 /// Adds an item that is not there yet.
 pub(crate) fn push_once<T: PartialEq>(items: &mut Vec<T>, item: T) {
-    // More than that is refused anyway, and comparing each with all would take for ever.
+    // A subject with more is refused anyway, and comparing all pairs would be too slow.
     if items.len() > Subject::MAX_ITEMS || !items.contains(&item) {
         items.push(item);
     }
 }
 
-/// Adds what is made for it, unless there is more already than a subject can have: that is refused, and small references to one long text
-/// would take all memory before it is.
+/// Adds an item, unless there are already more than a subject may have. Such a subject is refused later; until then, many references to one
+/// long text could use all memory.
 pub(crate) fn push_within<T>(items: &mut Vec<T>, make: impl FnOnce() -> T) {
     if items.len() <= Subject::MAX_ITEMS {
         items.push(make());
     }
 }
 
-/// A text that many records may refer to: no longer than shows that it does not fit a field.
+/// Copies a text that many records may refer to. A long one is cut, but stays too long for its field.
 pub(crate) fn shared(text: &str) -> String {
     text.chars().take(Subject::TEXT_MAX_CHARS + 1).collect()
 }

@@ -87,7 +87,7 @@ const COLUMNS: Columns = Columns {
 };
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
-    let layout = Layout::of(source.look_first()?, &COLUMNS, source.hints)?;
+    let layout = Layout::of(source.open_first_pass()?, &COLUMNS, source.hints)?;
     let mut table = Table::open(source.open_only()?, &layout)?;
     let published = table.above().iter().flatten().find_map(|cell| layout.day_above(cell));
     let mut groups = Groups::default();
@@ -145,7 +145,7 @@ fn designation(record: SourceRecord, rows: &[Element]) -> (Designation, Unread) 
         subject.programmes.extend(regime.map(|code| Programme { authority: "GB-OFSI".to_owned(), code }));
     }
     let mut reasons = Vec::new();
-    // The remarks are those of the subject, and stand in each of its rows.
+    // Each row of a subject repeats its remarks.
     let mut seen: HashSet<&str> = HashSet::new();
     for text in rows.iter().filter_map(|row| row.child_text("Other Information")) {
         if seen.insert(text) {
@@ -185,7 +185,7 @@ fn kind(rows: &[Element], unread: &mut Unread) -> SubjectKind {
     SubjectKind::Organization
 }
 
-/// Of several primary names, which are spellings of one, the first is that under which the subject is listed.
+/// Several primary names are spellings of one name. Only the first stays primary.
 fn names(rows: &[Element], names: &mut Vec<Name>, unread: &mut Unread) {
     for row in rows {
         // Name 6 is the surname, or the whole name of an organisation, and the others come before it.
@@ -207,7 +207,7 @@ fn names(rows: &[Element], names: &mut Vec<Name>, unread: &mut Unread) {
         names.push(Name { script: script::of(&full), full, kind, quality, language: None });
         if let Some(original) = row.child_text("Name Non-Latin Script") {
             let language = row.child_text("Non-Latin Script Language").and_then(languages::code);
-            // The letters themselves say of which script they are.
+            // The script is detected from the letters.
             row.children("Non-Latin Script Type").for_each(Element::skip);
             names.push(Name {
                 full: original.to_owned(),

@@ -1,6 +1,6 @@
 //! How the two British lists name each other's records.
 
-/// The UK Sanctions List, as records of it and references to them name it.
+/// The id of the UK Sanctions List in source records.
 pub(crate) const SANCTIONS_LIST: &str = "uk-sanctions-list";
 /// OFSI's consolidated list.
 pub(crate) const OFSI_LIST: &str = "uk-ofsi-conlist";

@@ -16,7 +16,7 @@ use crate::source::{Source, Spec};
 use crate::xml::Document;
 use crate::{dates, uk_reference};
 
-/// The list, as records of it and references to them name it.
+/// The id of the list in source records.
 pub(crate) const LIST: &str = uk_reference::SANCTIONS_LIST;
 
 pub(crate) const SPEC: Spec = Spec {

@@ -5,7 +5,7 @@ use comity_core::subject::SourceRecord;
 use crate::source::record_of;
 use crate::un_xml;
 
-/// The record of the UN's list that a field names, or nothing where the text begins with no reference number.
+/// The record of the UN's list that a field names. `None` if the text begins with no reference number.
 pub(crate) fn record(text: &str) -> Option<SourceRecord> {
     let text = text.trim_start();
     record_of(un_xml::LIST, &current(text).or_else(|| former(text))?)

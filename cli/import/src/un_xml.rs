@@ -14,7 +14,7 @@ use crate::source::{Source, Spec};
 use crate::xml::Document;
 use crate::{countries, dates, document_number, script};
 
-/// The list, as records of it and references to them name it.
+/// The id of the list in source records.
 pub(crate) const LIST: &str = "un-sc";
 
 pub(crate) const SPEC: Spec = Spec {
@@ -181,7 +181,7 @@ fn documents(element: &Element, notes: &mut Vec<String>) -> Vec<Identifier> {
     let said = element.child_text("NOTE").into_iter().chain(unknown).chain(Some(text).filter(|text| found != [*text]));
     notes.extend(said.map(|said| format!("{about}: {said}")));
     let scheme = element.child_text("TYPE_OF_DOCUMENT2").or(stated.filter(|_| kind == "other_id")).map(str::to_owned);
-    // A consulate issues in another country than its own: what the text says counts more.
+    // A consulate issues documents abroad, so the country in the text has priority.
     let country = countries::issuer(text).or(code);
     let identifier = |value: &str| {
         Some(Identifier { kind: kind.parse().ok()?, value: value.to_owned(), country, scheme: scheme.clone() })

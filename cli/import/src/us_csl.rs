@@ -74,12 +74,12 @@ const COLUMNS: Columns = Columns {
     order: None,
 };
 
-/// Databases take no name that begins with `_`, and leave `id`, which many tables have: so another column of this list is asked for, too.
+/// Databases do not allow a leading `_`, so `_id` becomes `id`. Many tables have that column, so another one is required, too.
 const PLAIN: Columns = Columns { needed: &["id", "source", "name", "alt_names"], ..COLUMNS };
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
-    let mut first = source.look_first()?;
-    // Links are written as names and lead forward too, so the names are read first.
+    let mut first = source.open_first_pass()?;
+    // Links are names and can refer to later records, so the names are read first.
     let mut names = Names::default();
     if json::looks_like(first.peek()?) {
         let mut records = json::open(first);
@@ -93,14 +93,14 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         while let Some(record) = records.next_record()? {
             subjects.add(&json::row(&record), sink)?;
         }
-        // A file that was cut ends in the middle of what is around the records.
+        // This fails if the file is truncated.
         records.frame()?;
         subjects.finish(sink)?;
         return Ok(None);
     }
     let columns = if has_columns(first.peek()?, COLUMNS.needed) { &COLUMNS } else { &PLAIN };
     let id_column = columns.needed.first().copied().unwrap_or_default();
-    let layout = Layout::and_cells(first, columns, source.hints, &["entity_number", "name"], &mut |cells| {
+    let layout = Layout::with_cells(first, columns, source.hints, &["entity_number", "name"], &mut |cells| {
         if let [number, name] = cells {
             names.add(number, name);
         }
@@ -111,11 +111,11 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
         subjects.add(&row, sink)?;
     }
     subjects.finish(sink)?;
-    // The file does not say of which day it is.
+    // The file has no date.
     Ok(None)
 }
 
-/// Brings the rows of a subject together, which stand one after the other.
+/// Groups the consecutive rows of each subject.
 struct Subjects<'a> {
     source: &'a Source<'a>,
     file: PathBuf,
@@ -174,24 +174,24 @@ impl<'a> Subjects<'a> {
 /// The most memory that the rows of one subject may take.
 const ENTRY_MAX_BYTES: usize = 16 * 1024 * 1024;
 
-/// Who is called what, by OFAC's own numbers.
+/// The names of the subjects, by OFAC's numbers.
 #[derive(Default)]
 struct Names {
     listed: Listed,
     before: Option<u64>,
-    /// Those that wait until the code page of the file is known.
+    /// Names that cannot be decoded until the code page of the file is known.
     waiting: Vec<(u64, Vec<u8>)>,
     waiting_bytes: usize,
 }
 
 impl Names {
-    /// The most that waits: many times the names of the largest list.
+    /// Many times the size of the names of the largest list.
     const WAITING_MAX_BYTES: usize = 16 * 1024 * 1024;
 
     fn add(&mut self, number: &[u8], name: &[u8]) {
         let number = CodePage::default().read(number);
         let uid = filled(&unguarded(number)).and_then(|uid| record_number(uid).parse().ok());
-        // The rows of a subject stand one after the other.
+        // The rows of a subject are consecutive.
         if let Some(uid) = uid.filter(|uid| self.before != Some(*uid)) {
             if std::str::from_utf8(name).is_ok() {
                 self.take(uid, name, CodePage::default());

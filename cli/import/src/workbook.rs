@@ -27,18 +27,18 @@ use crate::error::ImportError;
 use crate::input::{Archive, Input, Progress};
 use crate::layout::{Layout, is_column};
 
-/// Whether a file that begins so can be a workbook.
+/// Whether a file with these first bytes can be a workbook.
 pub(crate) fn looks_like(start: &[u8]) -> bool {
     xlsx::looks_like(start) || ods::looks_like(start) || compound::looks_like(start)
 }
 
-/// The header stands within so many rows: people put titles above it.
+/// The header is within so many rows: people put titles above it.
 const HEADER_MAX_ROWS: usize = 20;
 
-/// The most that a sheet may be as a table: all that its cells share is written out, as often as they do.
+/// The limit for a sheet that is converted to a table. Shared texts are written out for each cell.
 const TABLE_MAX_BYTES: usize = 512 * 1024 * 1024;
 
-/// A table that somebody saved as a workbook, as the text that it was; nothing where no sheet has these columns.
+/// Converts the sheet with these columns to a table. `None` if there is no such sheet.
 pub(crate) fn as_table(path: &Path, progress: &Progress, columns: &[&str]) -> Result<Option<Input>, ImportError> {
     let failed = |source| ImportError::Read { file: path.to_owned(), source };
     let Ok((mut sheet, header)) = Sheet::find(path, progress, columns)? else { return Ok(None) };
@@ -65,7 +65,7 @@ pub(crate) fn as_table(path: &Path, progress: &Progress, columns: &[&str]) -> Re
     table.flush().map_err(failed)?;
     let mut file = table.into_inner().map_err(|error| failed(io::Error::other(error.to_string())))?;
     file.rewind().map_err(failed)?;
-    Input::taken_out(path, file, sheet.rows.is_from_1904()).map(Some)
+    Input::from_workbook(path, file, sheet.rows.is_from_1904()).map(Some)
 }
 
 /// No list has as many columns.
@@ -74,17 +74,18 @@ const COLUMNS_MAX: usize = 1_000;
 /// A sheet of a workbook.
 pub(crate) struct Sheet {
     rows: Box<dyn Rows>,
-    /// What stands above the row with the columns.
+    /// The rows above the header.
     above: Vec<Row>,
 }
 
 impl Sheet {
-    /// Opens the first sheet that has a row with these columns, and gives that row: people put notes on sheets before it, and titles above it.
+    /// Opens the first sheet that has a header with these columns, and returns the header. People put notes on earlier sheets, and titles
+    /// above it.
     pub(crate) fn open(path: &Path, progress: &Progress, columns: &[&str]) -> Result<(Self, Row), ImportError> {
         Self::find(path, progress, columns)?.map_err(|problem| malformed(path, 1, &problem))
     }
 
-    /// The same, or what is there instead.
+    /// Like [`Self::open`], but returns what the file has instead if there is no such sheet.
     fn find(path: &Path, progress: &Progress, columns: &[&str]) -> Result<Result<(Self, Row), String>, ImportError> {
         let Some(mut rows) = rows(path, progress)? else {
             return Ok(Err("no workbook in it: expected a workbook (.xlsx, .xls or .ods)".to_owned()));
@@ -114,7 +115,7 @@ impl Sheet {
         }))
     }
 
-    /// The same of a sheet that somebody saved as a table.
+    /// Like [`Self::open`], for a sheet that was saved as a table.
     pub(crate) fn of_table(input: Input, layout: &Layout) -> Result<(Self, Row), ImportError> {
         let path = input.path().to_owned();
         let mut table = Table::open(input, layout)?;
@@ -122,29 +123,29 @@ impl Sheet {
         Ok((Self { rows: Box::new(table), above: Vec::new() }, header))
     }
 
-    /// The day on which the workbook was last saved, where it says so.
+    /// The day on which the workbook was last saved, if it records that.
     pub(crate) fn saved_on(&self) -> Option<PartialDate> {
         self.rows.saved_on()
     }
 
-    /// The next row that holds something; nothing at the end.
+    /// The next row that is not empty. `None` at the end.
     pub(crate) fn next_row(&mut self) -> Result<Option<Row>, ImportError> {
         self.rows.next_row()
     }
 
-    /// Of a table, the lines that were passed over because a quote in them is not closed.
+    /// For a table, the lines that were skipped because of an unclosed quote.
     pub(crate) fn take_unclosed(&mut self) -> Vec<u64> {
         self.rows.take_unclosed()
     }
 
-    /// The day that a number stands for, where it can be one.
+    /// The day for a serial number, if it is one.
     pub(crate) fn day(&self, number: &str) -> Option<PartialDate> {
         let days = number.parse::<f64>().ok().filter(|days| (1.0..3_000_000.0).contains(days))? as i32;
         dates::of_serial(days, self.rows.is_from_1904())
     }
 }
 
-/// The rows of a workbook; nothing where the file is none.
+/// The rows of a workbook. `None` if the file is not a workbook.
 fn rows(path: &Path, progress: &Progress) -> Result<Option<Box<dyn Rows>>, ImportError> {
     if compound::looks_like(Input::open(path, &Progress::default())?.peek()?) {
         return Ok(Some(Box::new(Xls::open(path, progress)?)));

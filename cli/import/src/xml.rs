@@ -25,7 +25,7 @@ const MAX_ATTRIBUTES: usize = 200;
 /// The deepest record.
 const MAX_DEPTH: usize = 64;
 
-/// The root element stands within so many bytes.
+/// The root element is within so many bytes.
 const START_BYTES: usize = 4096;
 
 const CUT_SHORT: &str = "the file ends in the middle of a record: it is cut short; download it again";
@@ -35,11 +35,11 @@ pub(crate) struct Document {
     file: PathBuf,
     reader: Reader<Metered<DecodingReader<Box<dyn BufRead>>>>,
     buffer: Vec<u8>,
-    /// The root, without what is in it.
+    /// The root, without its contents.
     root: Element,
-    /// The elements around the next record, without what is in them: nothing once the root has ended.
+    /// The elements around the next record, without their contents. `None` after the root has ended.
     around: Option<Vec<Element>>,
-    /// Elements that are only marks in a text, `a <span>long</span> word`, and what each stands for where nothing is in it.
+    /// Inline elements, as in `a <span>long</span> word`, each with the text that it means when it is empty.
     marks: &'static [(&'static str, &'static str)],
 }
 
@@ -63,7 +63,7 @@ impl Document {
         Ok(document)
     }
 
-    /// The same document, in which these elements are only marks in a text.
+    /// Treats these elements as inline elements of a text.
     pub(crate) fn with_marks(self, marks: &'static [(&'static str, &'static str)]) -> Self {
         Self { marks, ..self }
     }
@@ -77,23 +77,22 @@ impl Document {
         self.around.as_ref()?.iter().rfind(|element| element.name == name)
     }
 
-    /// The root with its attributes, and nothing in it.
+    /// The root with its attributes, without its contents.
     pub(crate) fn root(&self) -> &Element {
         &self.root
     }
 
-    /// The file.
     pub(crate) fn file(&self) -> &std::path::Path {
         &self.file
     }
 
-    /// The next element, whole, that stands in the root or, where an element's name is among `within`, in that. Nothing at the end.
+    /// The next whole child of the root, or of an element whose name is in `within`. `None` at the end.
     pub(crate) fn next_element(&mut self, within: &[&str]) -> Result<Option<Element>, ImportError> {
         self.next_part(within, |_, _| true)
     }
 
-    /// As [`Self::next_element`], but of what stands directly in it only what `wants` says, which is given the names of both. The rest is
-    /// passed over: several times as quick, for a first look at a file.
+    /// Like [`Self::next_element`], but keeps only the children that `wants` accepts, by the names of element and child. This is several
+    /// times faster, for a first pass over a file.
     pub(crate) fn next_part(
         &mut self,
         within: &[&str],
@@ -130,7 +129,7 @@ impl Document {
             }
             match self.next_of_record()? {
                 Piece::Start(element) if matches!(&*open, [root] if !wants(&root.name, &element.name)) => {
-                    self.pass_over()?;
+                    self.skip_element()?;
                 }
                 Piece::Start(element) if open.len() < MAX_DEPTH => {
                     held += element.held_bytes();
@@ -161,7 +160,7 @@ impl Document {
     }
 
     /// Reads to the end of the element that has just begun, and keeps nothing.
-    fn pass_over(&mut self) -> Result<(), ImportError> {
+    fn skip_element(&mut self) -> Result<(), ImportError> {
         let mut open = 1;
         while open > 0 {
             self.buffer.clear();
@@ -224,7 +223,7 @@ impl Document {
         }
     }
 
-    /// Something in a record that was read is not as it must be.
+    /// An error for an invalid record.
     pub(crate) fn malformed_at(&self, record: &Element, problem: String) -> ImportError {
         ImportError::Malformed { file: self.file.clone(), line: record.line, record: None, problem }
     }
@@ -235,12 +234,12 @@ impl Document {
     }
 }
 
-/// Whether a file that begins so has a root element of that local name.
+/// Whether a file with these first bytes has a root element with this local name.
 pub(crate) fn has_root(start: &[u8], name: &str) -> bool {
     root(start).is_some_and(|root| root == name)
 }
 
-/// The local name of the root element of a file that begins so.
+/// The local name of the root element, from the first bytes of a file.
 pub(crate) fn root(start: &[u8]) -> Option<String> {
     let start = start.get(..START_BYTES).unwrap_or(start);
     let start = String::from_utf8_lossy(start);

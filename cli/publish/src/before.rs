@@ -12,16 +12,15 @@ use crate::index::Index;
 use crate::known::{KnownFolder, Time, modified};
 use crate::measured::Measured;
 use crate::pages::{PAGES, PAGES_MAX_BYTES, SitePages};
+use crate::parallel::map_in_parallel;
 use crate::proven::Proven;
-use crate::side_by_side::side_by_side;
 use crate::site::Site;
 
-/// The largest index that is read, in bytes.
 pub(crate) const INDEX_MAX_BYTES: u64 = 64 * 1024 * 1024;
 
 /// The contents of a folder before it is replaced.
 #[derive(Debug)]
-pub(crate) struct Before {
+pub(crate) struct OldFolder {
     pub(crate) index: Index,
     /// `None` if it has no site.
     pub(crate) pages: Option<SitePages>,
@@ -31,12 +30,12 @@ pub(crate) struct Before {
     pub(crate) is_known: bool,
 }
 
-impl Before {
+impl OldFolder {
     /// Reads the folder. `None` if it is empty or missing. With `replaces_edited`, a damaged index or list of pages is accepted. If the
     /// folder is unchanged, `published` is used instead of reading it again.
     ///
     /// # Errors
-    /// It holds anything that no published list has.
+    /// The folder has a file that does not belong to a published list.
     pub(crate) fn read(
         dir: &Path,
         proven: &Proven,
@@ -47,7 +46,7 @@ impl Before {
         let failed = |source| PublishError::Io { path: dir.to_owned(), source };
         let written = || fs::symlink_metadata(dir.join(INDEX)).map(|index| modified(&index)).map_err(failed);
         if let Some((index, pages)) = published
-            && known.is_some_and(|known| known.is_still(dir, &index, pages.as_ref()))
+            && known.is_some_and(|known| known.is_unchanged(dir, &index, pages.as_ref()))
         {
             return Ok(Some(Self { index, pages, written: written()?, is_known: true }));
         }
@@ -75,15 +74,15 @@ impl Before {
         let pages = pages(dir, proven, replaces_edited)?;
         let is_page = |name: &str| pages.as_ref().is_some_and(|pages| name == PAGES || pages.has_at_top(name));
         let is_ours = |name: &str| index.names(name) || is_page(name);
-        if let Some(stranger) = files.iter().find(|file| !file.file_name().to_str().is_some_and(is_ours)) {
-            return Err(PublishError::Stranger(stranger.path()));
+        if let Some(unknown_file) = files.iter().find(|file| !file.file_name().to_str().is_some_and(is_ours)) {
+            return Err(PublishError::Stranger(unknown_file.path()));
         }
-        let is_known = known.is_some_and(|known| known.is_still(dir, &index, pages.as_ref()));
+        let is_known = known.is_some_and(|known| known.is_unchanged(dir, &index, pages.as_ref()));
         // Adding a file changes the times of its folder.
         if let Some(pages) = pages.as_ref().filter(|_| !is_known)
-            && let Some(stranger) = pages.stranger(dir).map_err(failed)?
+            && let Some(unknown_file) = pages.unknown_file(dir).map_err(failed)?
         {
-            return Err(PublishError::Stranger(dir.join(stranger)));
+            return Err(PublishError::Stranger(dir.join(unknown_file)));
         }
         Ok(Some(Self { index, pages, written, is_known }))
     }
@@ -109,7 +108,7 @@ impl Before {
                 _ => Err(PublishError::Edited(path)),
             }
         };
-        side_by_side(&said, check)?;
+        map_in_parallel(&said, check)?;
         let path = dir.join(INDEX);
         match read(&path, INDEX_MAX_BYTES) {
             Ok(bytes) if bytes == self.index.to_bytes() => Ok(()),

@@ -47,7 +47,7 @@ pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
     writeln!(out, "{}", line(COLUMNS.map(str::to_owned)))?;
     let now = proven.list().list.list_time();
     let last_seen = second(now);
-    let renew = |rows: &mut Vec<u8>| see_last(rows, &last_seen);
+    let renew = |rows: &mut Vec<u8>| set_last_seen(rows, &last_seen);
     let add = |entry, rows: &mut Vec<u8>| match proven.now(entry) {
         Some(standing) => writeln!(rows, "{}", line(cells(proven, &standing, now))),
         None => Ok(()),
@@ -56,7 +56,7 @@ pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
 }
 
 /// Puts another time of the same length into the column `last_seen`.
-fn see_last(rows: &mut [u8], now: &str) {
+fn set_last_seen(rows: &mut [u8], now: &str) {
     let last_seen = COLUMNS.iter().position(|column| *column == "last_seen").unwrap_or_default();
     let (mut column, mut is_quoted, mut bytes) = (0, false, rows.iter_mut());
     while let Some(byte) = bytes.next() {
@@ -65,7 +65,7 @@ fn see_last(rows: &mut [u8], now: &str) {
                 now.bytes().zip(&mut bytes).for_each(|(digit, byte)| *byte = digit);
                 is_quoted = true;
             }
-            // Within a cell they are doubled.
+            // Quotes within a cell are doubled.
             b'"' => is_quoted = !is_quoted,
             b',' if !is_quoted => column += 1,
             b'\n' if !is_quoted => column = 0,
@@ -109,7 +109,7 @@ fn cells(proven: &Proven, standing: &Standing<'_>, now: Timestamp) -> [String; C
     ]
 }
 
-/// Several values in one cell: CSV again, with semicolons, quoted where a value would be taken for several.
+/// Joins several values for one cell with semicolons. A value that would be read as several is quoted, as in CSV.
 fn joined(values: impl Iterator<Item = String>) -> String {
     joined_as(values, guarded)
 }
@@ -154,7 +154,7 @@ mod tests {
             format!("{}\n", row(cells, ',')).repeat(2).into_bytes()
         };
         let mut renewed = rows("2026");
-        see_last(&mut renewed, "2027");
+        set_last_seen(&mut renewed, "2027");
         assert_eq!(renewed, rows("2027"));
     }
 }

@@ -17,19 +17,18 @@ struct Line {
     adjacent: Vec<Entity>,
 }
 
-/// A deleted entry.
 #[derive(Debug, Serialize)]
-struct Gone {
+struct Deleted {
     op: &'static str,
-    entity: GoneEntity,
+    entity: DeletedEntity,
 }
 
 #[derive(Debug, Serialize)]
-struct GoneEntity {
+struct DeletedEntity {
     id: String,
 }
 
-/// How many entries a delta adds, changes and takes away.
+/// How many entries a delta adds, changes and deletes.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Tally {
     /// Entries that joined the list.
@@ -42,17 +41,17 @@ pub struct Tally {
 
 /// Writes the changes between two positions. Reads only the publications between them, and the entries that these concern.
 ///
-/// What was annulled since is in no line but the one that deletes it, however old the delta.
+/// An entry that was annulled later appears only in the line that deletes it, even in old deltas.
 ///
 /// # Errors
-/// What is written to fails.
+/// Writing to `out` fails.
 pub fn write_delta(proven: &Proven, from: u64, to: u64, out: &mut dyn Write) -> io::Result<Tally> {
     let mut tally = Tally::default();
     for id in proven.touched(from, to) {
         let (was, is) = (proven.was_listed(&id, from), proven.was_listed(&id, to));
         if was && !is {
             tally.deleted += 1;
-            serde_json::to_writer(&mut *out, &Gone { op: "DEL", entity: GoneEntity { id: id.to_string() } })?;
+            serde_json::to_writer(&mut *out, &Deleted { op: "DEL", entity: DeletedEntity { id: id.to_string() } })?;
             out.write_all(b"\n")?;
             continue;
         }

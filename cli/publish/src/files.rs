@@ -7,7 +7,7 @@ use crate::pieces::{Out, Pieces};
 use crate::proven::Proven;
 use crate::{contacts, csv, feed, ftm, names, xlsx, xml};
 
-/// The file that names the others.
+/// The file that lists all other files.
 pub const INDEX: &str = "index.json";
 /// The list's proof: the export itself.
 pub(crate) const PROOF: &str = "proof.json";
@@ -15,7 +15,7 @@ pub(crate) const PROOF: &str = "proof.json";
 /// The members' addresses for the public. The file exists only if a member has given one, so that older folders stay the same.
 pub(crate) const CONTACTS: &str = "contacts.json";
 
-/// A file that follows from the proof alone.
+/// A file that is derived from the proof alone.
 pub(crate) struct Rendered {
     pub(crate) name: &'static str,
     pub(crate) title: &'static str,

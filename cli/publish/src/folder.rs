@@ -8,16 +8,16 @@ use std::thread;
 
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 
-use crate::before::Before;
+use crate::before::OldFolder;
 use crate::error::{PublishError, at};
 use crate::files::INDEX;
 use crate::index::Index;
 use crate::known::KnownFolder;
 use crate::pages::SitePages;
 use crate::part::Part;
-use crate::pieces::{Earlier, Pieces};
+use crate::pieces::{Pieces, ReusableFolder};
 use crate::proven::Proven;
-use crate::replaced::{Ready, Replaced};
+use crate::replaced::{Prepared, Replaced};
 use crate::site::Since;
 use crate::writer::{Writer, write_file};
 
@@ -36,9 +36,9 @@ pub enum Pages {
     /// A new folder gets the site. An existing folder gets it if it had it.
     #[default]
     AsBefore,
-    /// It has them.
+    /// With the site.
     With,
-    /// It has none.
+    /// Without the site.
     Without,
 }
 
@@ -68,7 +68,7 @@ pub struct Made {
 /// # Errors
 /// Nothing was published.
 pub fn publish(dir: &Path, proven: &Proven, how: How) -> Result<Published, PublishError> {
-    replace(dir, proven, how, &mut Ready::default()).map(|(published, _)| published)
+    replace(dir, proven, how, &mut Prepared::default()).map(|(published, _)| published)
 }
 
 /// Like [`publish`]. If nobody changed the folder since this machine published it, unchanged parts are neither made nor read again. Also
@@ -82,7 +82,7 @@ pub fn publish_after(
     how: How,
     known: Option<KnownFolder>,
 ) -> Result<(Published, Option<KnownFolder>), PublishError> {
-    let (published, replaced) = replace(dir, proven, how, &mut Ready { known, ..Ready::default() })?;
+    let (published, replaced) = replace(dir, proven, how, &mut Prepared { known, ..Prepared::default() })?;
     Ok((published, replaced.into_known()))
 }
 
@@ -91,7 +91,7 @@ pub(crate) fn replace(
     dir: &Path,
     proven: &Proven,
     how: How,
-    ready: &mut Ready,
+    ready: &mut Prepared,
 ) -> Result<(Published, Replaced), PublishError> {
     // The folder itself is exchanged, not a link to it.
     let dir = if dir.exists() {
@@ -104,7 +104,7 @@ pub(crate) fn replace(
     };
     let locked = File::open(parent).map_err(at(parent))?;
     locked.lock().map_err(at(parent))?;
-    let before = Before::read(&dir, proven, how.replaces_edited, ready.known.as_ref(), ready.published.take())?;
+    let before = OldFolder::read(&dir, proven, how.replaces_edited, ready.known.as_ref(), ready.published.take())?;
     let positions = positions(&dir, before.as_ref().map(|before| &before.index), proven)?;
     let has_pages = match how.pages {
         Pages::AsBefore => before.as_ref().is_none_or(|before| before.pages.is_some()),
@@ -120,15 +120,17 @@ pub(crate) fn replace(
     let since = known.and(before.as_ref()).and_then(|before| Since::new(proven, before.index.size));
     let earlier = since.as_ref().zip(known).zip(before.as_ref()).map(|((since, known), before)| {
         let entries = proven.list().list.entries();
-        Earlier::new(&dir, &known.pieces, before.index.updated, entries, |entry| since.concerns(entry))
+        ReusableFolder::new(&dir, &known.pieces, before.index.updated, entries, |entry| since.concerns(entry))
     });
 
     let hidden = parent.join([".".as_ref(), name, ".part".as_ref()].into_iter().collect::<OsString>());
     let pages_before = before.as_ref().and_then(|before| before.pages.as_ref()).filter(|_| has_pages);
-    let twin = ready.twin.take();
-    let twin = twin.filter(|twin| since.is_some() && pages_before.is_some_and(|pages| twin.is_of(&hidden, pages)));
-    let has_same_pages = twin.is_some();
-    let part = twin.map_or_else(|| Part::create(hidden), |twin| Ok(twin.into_part()))?;
+    let second_folder = ready.second_folder.take();
+    let second_folder = second_folder.filter(|second_folder| {
+        since.is_some() && pages_before.is_some_and(|pages| second_folder.is_of(&hidden, pages))
+    });
+    let has_same_pages = second_folder.is_some();
+    let part = second_folder.map_or_else(|| Part::create(hidden), |second_folder| Ok(second_folder.into_part()))?;
     let writer =
         Writer::new(&dir, part.path(), proven, before.as_ref(), since.as_ref(), Pieces::after(earlier), has_same_pages);
     let (pages, index) = thread::scope(|scope| {
@@ -139,7 +141,7 @@ pub(crate) fn replace(
     let (pages, index) = (pages?, index?);
     write_file(&part.path().join(INDEX), |out| out.write_all(&index.to_bytes()))?;
     let (pieces, changed, [pages_made, pieces_made]) = writer.finish();
-    // One call for all of them: there are thousands.
+    // Sync the whole file system with one call, because there are thousands of files.
     let synced = File::open(part.path()).and_then(|folder| Ok(rustix::fs::syncfs(folder)?));
     synced.map_err(at(part.path()))?;
     if let Ok(before) = fs::metadata(&dir) {

@@ -11,14 +11,14 @@ use crate::error::PublishError;
 use crate::folder::{How, Published, replace};
 use crate::known::KnownFolder;
 use crate::proven::Proven;
-use crate::replaced::Ready;
+use crate::replaced::Prepared;
 
 /// A growing list that is verified repeatedly. It stays in memory, so that only new publications are read.
 #[derive(Debug)]
 pub struct FollowedList {
     genesis: Arc<Genesis>,
     proven: Option<Proven>,
-    /// What was checked, where that is known.
+    /// What was verified so far, if known.
     checked: Option<CheckedBefore>,
 }
 
@@ -31,7 +31,7 @@ impl FollowedList {
     /// Verifies an export. Signatures that were checked before are skipped.
     ///
     /// # Errors
-    /// It does not prove itself.
+    /// The export is not valid.
     pub fn prove(&mut self, export: Vec<u8>) -> Result<&Proven, UnprovenExport> {
         let checked = self.checked().cloned();
         let from_its_beginning = |export: &[u8]| Proven::after(export, &self.genesis, checked.as_ref());
@@ -58,19 +58,19 @@ impl FollowedList {
     }
 }
 
-/// A folder into which one list is published again and again.
+/// A folder into which one list is published repeatedly.
 #[derive(Debug)]
 pub struct FollowedFolder {
     dir: PathBuf,
-    ready: Ready,
+    ready: Prepared,
     /// Prepares the next publication in the background.
-    preparing: Option<JoinHandle<Ready>>,
+    preparing: Option<JoinHandle<Prepared>>,
 }
 
 impl FollowedFolder {
     /// `known`: what this machine published into it before.
     pub fn new(dir: &Path, known: Option<KnownFolder>) -> Self {
-        Self { dir: dir.to_owned(), ready: Ready { known, ..Ready::default() }, preparing: None }
+        Self { dir: dir.to_owned(), ready: Prepared { known, ..Prepared::default() }, preparing: None }
     }
 
     /// As [`crate::publish_after`].
@@ -80,7 +80,7 @@ impl FollowedFolder {
     pub fn publish(&mut self, proven: &Proven, how: How) -> Result<Published, PublishError> {
         self.prepare();
         let (published, replaced) = replace(&self.dir, proven, how, &mut self.ready)?;
-        self.preparing = Some(thread::spawn(move || replaced.into_ready()));
+        self.preparing = Some(thread::spawn(move || replaced.into_prepared()));
         Ok(published)
     }
 
@@ -93,7 +93,7 @@ impl FollowedFolder {
     /// Removes the second folder, and returns what was published, to be saved for the next run.
     pub fn end(mut self) -> Option<KnownFolder> {
         self.prepare();
-        std::mem::take(&mut self.ready).without_twin(&self.dir)
+        std::mem::take(&mut self.ready).remove_second_folder(&self.dir)
     }
 
     fn prepare(&mut self) {

@@ -44,7 +44,7 @@ pub(crate) fn day(time: Timestamp) -> String {
     second(time).chars().take("2026-02-07".len()).collect()
 }
 
-/// A time as these tools write it: in UTC without saying so, to the second.
+/// A time in the format of FollowTheMoney: UTC without a zone, to the second.
 pub(crate) fn second(time: Timestamp) -> String {
     time.to_string().chars().take("2026-02-07T10:00:00".len()).collect()
 }

@@ -11,13 +11,13 @@ use serde::{Deserialize, Serialize};
 use crate::delta::Tally;
 use crate::files::{INDEX, Part};
 use crate::measured::Written;
+use crate::parallel::on_threads;
 use crate::proven::Proven;
-use crate::side_by_side::on_threads;
 
-/// How many files are written at a time: while the disk takes one, another is made.
+/// How many files are written in parallel, so that one is made while another waits for the disk.
 const FILES_AT_A_TIME: usize = 6;
 
-/// The index. Each position that was ever published is the end of a delta; all else follows from those and the proof.
+/// The contents of `index.json`. Each published position is the end of a delta. Everything else is derived from these and the proof.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Index {
@@ -32,7 +32,7 @@ pub struct Index {
     pub name: String,
     /// How many publications the list has had.
     pub size: u64,
-    /// Their log's root: what the members' nodes cosigned.
+    /// The root of the public log, which the members' nodes cosigned.
     pub root: Hex32,
     /// When the list last changed, in list time.
     pub updated: Timestamp,
@@ -76,7 +76,7 @@ pub struct IndexedFile {
     pub media_type: String,
     /// In bytes.
     pub size: u64,
-    /// Of its bytes.
+    /// The hash of the file.
     pub sha256: Hex32,
 }
 
@@ -98,7 +98,7 @@ pub struct Delta {
     pub deleted: u64,
     /// In bytes.
     pub size: u64,
-    /// Of its bytes.
+    /// The hash of the file.
     pub sha256: Hex32,
 }
 
@@ -163,9 +163,9 @@ impl Index {
         index.positions().map(|_| index)
     }
 
-    /// The file, a field to a line.
+    /// The contents of the file, with one field on each line.
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
-        // INVARIANT: it holds no map and no fallible serializer, the only ways to fail.
+        // INVARIANT: this cannot fail, because the index has no map and no fallible serializer.
         let mut bytes = serde_json::to_vec_pretty(self).unwrap_or_default();
         bytes.push(b'\n');
         bytes
@@ -176,7 +176,7 @@ impl Index {
         name == INDEX || self.files.iter().any(|file| file.name == name) || self.deltas.iter().any(|d| d.name == name)
     }
 
-    /// The positions that were published, the oldest first; nothing where they are not in order.
+    /// The published positions, oldest first. `None` if they are not in order.
     pub(crate) fn positions(&self) -> Option<Vec<u64>> {
         let positions: Vec<u64> = self.deltas.iter().map(|delta| delta.to).collect();
         let in_order = positions.is_sorted_by(|a, b| a < b) && positions.last() == Some(&self.size);
@@ -193,7 +193,7 @@ impl Counts {
             counts.names += standing.part.subject.names.len() as u64;
             counts.identifiers += standing.part.subject.identifiers.len() as u64;
             counts.addresses += standing.part.subject.addresses.len() as u64;
-            // Those whose last day has passed never counted.
+            // Measures whose last day has passed are not counted in any edition.
             let is_over = |until: Option<PartialDate>| until.is_some_and(|until| until.is_before(now));
             counts.measures += standing.in_force(now).filter(|(_, measure, _)| !is_over(measure.until)).count() as u64;
         }

@@ -12,10 +12,10 @@ use serde::{Deserialize, Serialize};
 use crate::files::INDEX;
 use crate::index::Index;
 use crate::pages::{PAGES, SitePages};
+use crate::parallel::map_in_parallel;
 use crate::pieces::PiecesOfFiles;
-use crate::side_by_side::side_by_side;
 
-/// How many files are looked at in one piece.
+/// How many files one task checks.
 const FILES_IN_PIECE: usize = 2_048;
 
 /// The state of a folder that this machine published. If every file and folder in it has the same inode, size and times, nobody changed
@@ -25,7 +25,7 @@ const FILES_IN_PIECE: usize = 2_048;
 pub struct KnownFolder {
     /// Identifies the program that published it. Another version may make other files from the same list.
     program: Hex32,
-    /// Over the inode, size and times of every file and folder.
+    /// A hash of the inode, size and times of every file and folder.
     sha256: Hex32,
     /// The pieces of the files that contain the whole list.
     pub(crate) pieces: PiecesOfFiles,
@@ -56,7 +56,7 @@ impl KnownFolder {
         let folders = folders_of(paths.iter().map(|(path, _)| *path)).into_iter().map(|folder| (folder, written_last));
         let paths: Vec<(&str, Time)> = paths.iter().copied().chain(folders).collect();
         let chunks: Vec<&[(&str, Time)]> = paths.chunks(FILES_IN_PIECE).collect();
-        let seen = side_by_side(&chunks, |paths| -> io::Result<_> {
+        let seen = map_in_parallel(&chunks, |paths| -> io::Result<_> {
             let mut seen = Vec::with_capacity(paths.len() * STATE_BYTES);
             for (path, written) in *paths {
                 let file = fs::symlink_metadata(dir.join(path))?;
@@ -73,7 +73,7 @@ impl KnownFolder {
     }
 
     /// Whether the folder with these files is unchanged.
-    pub(crate) fn is_still(&self, dir: &Path, index: &Index, pages: Option<&SitePages>) -> bool {
+    pub(crate) fn is_unchanged(&self, dir: &Path, index: &Index, pages: Option<&SitePages>) -> bool {
         let now = Self::now(dir, index, pages, None, PiecesOfFiles::new());
         now.is_ok_and(|now| now.is_some_and(|now| (self.program, self.sha256) == (now.program, now.sha256)))
     }
@@ -84,7 +84,7 @@ pub(crate) fn folders_of<'p>(paths: impl Iterator<Item = &'p str>) -> BTreeSet<&
     let mut folders = BTreeSet::from([""]);
     let mut last = "";
     for (folder, _) in paths.filter_map(|path| path.rsplit_once('/')) {
-        // Most paths lead through the folder of the one before.
+        // Most paths are in the same folder as the previous one.
         let mut folder = folder;
         if folder == last {
             continue;

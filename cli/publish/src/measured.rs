@@ -5,7 +5,7 @@ use std::io::{self, Write};
 use comity_core::canonical::Hex32;
 use sha2::{Digest as _, Sha256};
 
-/// How much of a file is measured, written or compared at a time.
+/// How many bytes of a file are hashed, written or compared at a time.
 pub(crate) const PIECE_BYTES: usize = 64 * 1024;
 
 /// How many bytes were written, and their SHA-256.
@@ -27,7 +27,6 @@ impl<W: Write> Measured<W> {
         Self { inner, hash: Sha256::new(), size: 0 }
     }
 
-    /// What was written.
     pub(crate) fn finish(self) -> Written {
         Written { size: self.size, sha256: Hex32(self.hash.finalize().into()) }
     }

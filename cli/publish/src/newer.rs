@@ -5,32 +5,32 @@ use comity_core::export::{ExportedPublication, ListExport};
 
 /// What comes before the first publication.
 const BEGIN: &[u8] = b"\"publications\":[";
-/// What comes after the last one, where there are no commands.
+/// What follows the last publication in an export without commands.
 const END: &[u8] = b"]}";
-/// The checkpoint stands before the publications, with a signature of each member.
+/// The limit for the part before the publications. It contains the checkpoint, with a signature of each member.
 const HEAD_MAX_BYTES: usize = 1024 * 1024;
 
 /// An export that begins with the publications of an older one, and its new publications.
-pub(crate) struct Newer {
-    /// All of it, as [`ListExport::to_bytes`] writes it.
+pub(crate) struct NewerExport {
+    /// The whole export, as [`ListExport::to_bytes`] writes it.
     pub(crate) bytes: Vec<u8>,
     pub(crate) checkpoint: String,
     pub(crate) publications: Vec<ExportedPublication>,
 }
 
-impl Newer {
+impl NewerExport {
     /// Returns the export as an error if it must be parsed from its beginning: earlier publications differ (after an annulment), it is of
     /// another federation, or it is formatted differently.
     pub(crate) fn than(older: &[u8], federation: Hex32, newer: Vec<u8>) -> Result<Self, Vec<u8>> {
-        match beyond(older, &newer).filter(|export| export.federation == federation) {
+        match added_publications(older, &newer).filter(|export| export.federation == federation) {
             Some(ListExport { checkpoint, publications, .. }) => Ok(Self { bytes: newer, checkpoint, publications }),
             None => Err(newer),
         }
     }
 }
 
-/// An export of the publications alone that only the newer one has.
-fn beyond(older: &[u8], newer: &[u8]) -> Option<ListExport> {
+/// An export with only the publications that `newer` adds.
+fn added_publications(older: &[u8], newer: &[u8]) -> Option<ListExport> {
     let known = older.get(begin(older)?..)?.strip_suffix(END)?;
     let (head, publications) = newer.split_at_checked(begin(newer)?)?;
     let rest = publications.strip_prefix(known)?;
@@ -45,7 +45,7 @@ fn beyond(older: &[u8], newer: &[u8]) -> Option<ListExport> {
     (export.commands.is_none() && export.to_bytes() == document).then_some(export)
 }
 
-/// Where the first publication begins. INVARIANT: no text before that holds these bytes, for quotation marks in a text are escaped.
+/// The offset of the first publication. INVARIANT: no earlier text contains these bytes, because quotation marks in texts are escaped.
 fn begin(export: &[u8]) -> Option<usize> {
     let head = export.get(..HEAD_MAX_BYTES.min(export.len()))?;
     head.windows(BEGIN.len()).position(|bytes| bytes == BEGIN).map(|at| at + BEGIN.len())
@@ -72,8 +72,8 @@ mod tests {
         }
     }
 
-    fn newer(older: &ListExport, newer: &[u8]) -> Result<Newer, Vec<u8>> {
-        Newer::than(&older.to_bytes(), older.federation, newer.to_vec())
+    fn newer(older: &ListExport, newer: &[u8]) -> Result<NewerExport, Vec<u8>> {
+        NewerExport::than(&older.to_bytes(), older.federation, newer.to_vec())
     }
 
     #[test]

@@ -9,23 +9,22 @@ use std::path::Path;
 use comity_core::canonical::Hex32;
 
 use crate::in_force::Edition;
+use crate::parallel::map_in_parallel;
 use crate::pieces::Pieces;
 use crate::proven::Proven;
-use crate::side_by_side::side_by_side;
 use crate::site::{Since, Site};
 
 /// The file that lists the files of the site.
 pub(crate) const PAGES: &str = "pages.sha256";
-/// The largest that is read, in bytes.
 pub(crate) const PAGES_MAX_BYTES: u64 = 256 * 1024 * 1024;
-/// The first edition whose pages can be made, and so be verified.
+/// The oldest edition whose pages can be made and verified.
 const OLDEST_EDITION: u32 = 3;
 const HEADING: &str = "# Pages of a list that comity published, edition ";
 
 /// The site's files.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct SitePages {
-    /// The number of the edition that they were made by; 0 where it is not known.
+    /// The edition of the pages; 0 if it is unknown.
     edition: u32,
     /// By path.
     files: BTreeMap<String, Hex32>,
@@ -42,7 +41,7 @@ pub enum InvalidPages {
         "its pages are of edition {0}, which this version does not make for these files: use the version that published them, or publish them anew"
     )]
     Edition(u32),
-    /// A line is no hash and path.
+    /// A line is not a hash and a path.
     #[error("line {0}: expected a SHA-256, two spaces and the path of a page")]
     Line(usize),
 }
@@ -60,7 +59,7 @@ impl SitePages {
         let edition = proven.edition().number().unwrap_or(1);
         let before = before.filter(|(pages, _)| pages.edition == edition);
         let list = site.files();
-        let made = side_by_side(&list, |file| -> Result<_, E> {
+        let made = map_in_parallel(&list, |file| -> Result<_, E> {
             let same = before.filter(|(_, since)| since.is_same(file));
             if let Some(hash) = same.and_then(|(pages, _)| pages.get(&file.path)) {
                 handle(&file.path, None, hash)?;
@@ -94,8 +93,8 @@ impl SitePages {
     }
 
     /// The pages that `newer` does not have.
-    pub(crate) fn gone_from<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = &'a str> {
-        // Both are in order.
+    pub(crate) fn missing_in<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = &'a str> {
+        // Both are sorted.
         let mut there = newer.files.keys().peekable();
         let gone = self.files.keys().filter(move |path| {
             while there.next_if(|other| other < path).is_some() {}
@@ -150,27 +149,27 @@ impl SitePages {
     }
 
     /// The first file in the site's folders that does not belong to the site.
-    pub(crate) fn stranger(&self, dir: &Path) -> io::Result<Option<String>> {
+    pub(crate) fn unknown_file(&self, dir: &Path) -> io::Result<Option<String>> {
         for file in fs::read_dir(dir)? {
             let file = file?;
             let name = file.file_name();
             if file.file_type()?.is_dir()
                 && name.to_str().is_some_and(|name| self.has_at_top(name))
-                && let Some(stranger) = self.stranger_below(dir, Path::new(&name))?
+                && let Some(unknown_file) = self.unknown_file_below(dir, Path::new(&name))?
             {
-                return Ok(Some(stranger));
+                return Ok(Some(unknown_file));
             }
         }
         Ok(None)
     }
 
-    fn stranger_below(&self, dir: &Path, folder: &Path) -> io::Result<Option<String>> {
+    fn unknown_file_below(&self, dir: &Path, folder: &Path) -> io::Result<Option<String>> {
         for file in fs::read_dir(dir.join(folder))? {
             let file = file?;
             let path = folder.join(file.file_name());
             if file.file_type()?.is_dir() {
-                if let Some(stranger) = self.stranger_below(dir, &path)? {
-                    return Ok(Some(stranger));
+                if let Some(unknown_file) = self.unknown_file_below(dir, &path)? {
+                    return Ok(Some(unknown_file));
                 }
             } else if path.to_str().and_then(|path| self.get(path)).is_none() {
                 return Ok(Some(path.display().to_string()));

@@ -5,7 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use crate::error::PublishError;
-use crate::side_by_side::on_threads;
+use crate::parallel::on_threads;
 
 /// How many files of an old folder are removed at a time.
 const REMOVED_AT_A_TIME: usize = 16;

@@ -18,13 +18,13 @@ const ENTRIES_IN_PIECE: usize = 100;
 /// Updates a value that changes in every piece.
 pub(crate) type Renew<'a> = &'a dyn Fn(&mut Vec<u8>);
 
-/// Where a piece lies in its file.
+/// The position of a piece in its file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Piece {
     at: u64,
     pub(crate) size: u64,
-    /// Of a piece of a workbook's sheet.
+    /// Only for a piece of a workbook's sheet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) sheet: Option<SheetPiece>,
 }
@@ -34,7 +34,7 @@ pub(crate) struct Piece {
 #[serde(deny_unknown_fields)]
 pub(crate) struct SheetPiece {
     pub(crate) rows: usize,
-    /// Before it was compressed.
+    /// The size before compression.
     pub(crate) text_size: u64,
     pub(crate) crc32: u32,
 }
@@ -43,7 +43,7 @@ pub(crate) struct SheetPiece {
 pub(crate) type PiecesOfFiles = BTreeMap<String, Vec<Vec<Piece>>>;
 
 /// A published folder whose pieces can be copied.
-pub(crate) struct Earlier<'a> {
+pub(crate) struct ReusableFolder<'a> {
     dir: &'a Path,
     pieces: &'a PiecesOfFiles,
     /// Its list time.
@@ -52,7 +52,7 @@ pub(crate) struct Earlier<'a> {
     changed: BTreeSet<usize>,
 }
 
-impl<'a> Earlier<'a> {
+impl<'a> ReusableFolder<'a> {
     /// `entries` includes former entries. `is_changed` says which have changed since the folder was published.
     pub(crate) fn new<'e>(
         dir: &'a Path,
@@ -66,16 +66,16 @@ impl<'a> Earlier<'a> {
     }
 }
 
-/// The pieces that can be taken over, and those that the files have now.
+/// The pieces that can be reused, and the pieces of the new files.
 #[derive(Default)]
 pub(crate) struct Pieces<'a> {
-    earlier: Option<Earlier<'a>>,
+    earlier: Option<ReusableFolder<'a>>,
     now: Mutex<PiecesOfFiles>,
     made: AtomicUsize,
 }
 
 impl<'a> Pieces<'a> {
-    pub(crate) fn after(earlier: Option<Earlier<'a>>) -> Self {
+    pub(crate) fn after(earlier: Option<ReusableFolder<'a>>) -> Self {
         Self { earlier, ..Self::default() }
     }
 
@@ -106,12 +106,12 @@ impl<'a> Pieces<'a> {
         }
     }
 
-    /// How many were made, and not copied.
+    /// How many pieces were made instead of copied.
     pub(crate) fn made(&self) -> usize {
         self.made.load(Ordering::Relaxed)
     }
 
-    /// Those of all files that were written or kept.
+    /// The pieces of all files that were written or kept.
     pub(crate) fn into_files(self) -> PiecesOfFiles {
         self.now.into_inner().unwrap_or_else(PoisonError::into_inner)
     }
@@ -129,10 +129,10 @@ pub(crate) struct Out<'a> {
     to: &'a mut dyn Write,
     written: u64,
     earlier: Option<EarlierFile<'a>>,
-    /// The piece that was copied last: its memory serves for the next one.
+    /// A buffer that is reused for each copied piece.
     copied: Vec<u8>,
     now: Vec<Vec<Piece>>,
-    /// How many pieces are no copies.
+    /// How many pieces were made instead of copied.
     made: usize,
 }
 
@@ -173,7 +173,7 @@ impl Write for Out<'_> {
 }
 
 impl Out<'_> {
-    /// The list time of the folder whose pieces are taken over.
+    /// The list time of the folder whose pieces are reused.
     pub(crate) fn earlier_list_time(&self) -> Option<Timestamp> {
         self.earlier.as_ref().map(|earlier| earlier.updated)
     }
@@ -210,19 +210,19 @@ impl Out<'_> {
         Ok(())
     }
 
-    /// Begins another run of pieces, and says which it is.
+    /// Begins another sequence of pieces, and returns its number.
     pub(crate) fn begin_run(&mut self) -> usize {
         self.now.push(Vec::new());
         self.now.len() - 1
     }
 
-    /// A piece that can be taken over.
+    /// A piece that can be reused.
     pub(crate) fn kept(&self, run: usize, number: usize) -> Option<Piece> {
         let earlier = self.earlier.as_ref().filter(|earlier| !earlier.changed.contains(&number))?;
         earlier.pieces.get(run)?.get(number).cloned()
     }
 
-    /// Writes a piece of the last run. One that is not `lasting` is never taken over, nor is any after it.
+    /// Writes a piece of the last sequence. If it is not `lasting`, neither it nor any later piece is ever reused.
     pub(crate) fn put(&mut self, part: Part, lasting: bool, renew: Option<Renew<'_>>) -> io::Result<()> {
         let (at, size) = (self.written, part.size());
         let sheet = match part {

@@ -15,7 +15,7 @@ use comity_core::proposal::PublicPart;
 use comity_core::{MemberId, Timestamp};
 
 use crate::in_force::{Edition, MemberMeasure};
-use crate::newer::Newer;
+use crate::newer::NewerExport;
 
 /// A list export that was verified against the genesis. All published files are made from it.
 #[derive(Debug)]
@@ -34,9 +34,9 @@ pub(crate) struct Standing<'a> {
     pub(crate) id: &'a EntryId,
     /// What the members agreed on.
     pub(crate) part: Cow<'a, PublicPart>,
-    /// Every member's, those that ended too, in the order in which they were attached.
+    /// The measures of all members, including ended ones, in the order in which they were attached.
     pub(crate) measures: Vec<MemberMeasure<'a>>,
-    /// Who laid it before the members.
+    /// The member that tabled it.
     pub(crate) proposer: MemberId,
     /// Who consented by a vote, and who by silence.
     pub(crate) consents: &'a [MemberId],
@@ -57,10 +57,10 @@ impl Standing<'_> {
 }
 
 impl Proven {
-    /// Proves an export.
+    /// Verifies an export.
     ///
     /// # Errors
-    /// It does not prove itself.
+    /// The export is not valid.
     pub fn new(bytes: &[u8], genesis: &Arc<Genesis>) -> Result<Self, UnprovenExport> {
         Self::after(bytes, genesis, None)
     }
@@ -68,7 +68,7 @@ impl Proven {
     /// Verifies an export. Signatures that were checked before are skipped.
     ///
     /// # Errors
-    /// It does not prove itself.
+    /// The export is not valid.
     pub(crate) fn after(
         bytes: &[u8],
         genesis: &Arc<Genesis>,
@@ -90,15 +90,15 @@ impl Proven {
     }
 
     /// Finds the new publications in an export. Returns the export as an error if it must be parsed from its beginning.
-    pub(crate) fn newer(&self, export: Vec<u8>) -> Result<Newer, Vec<u8>> {
-        Newer::than(&self.bytes, self.export.federation, export)
+    pub(crate) fn newer(&self, export: Vec<u8>) -> Result<NewerExport, Vec<u8>> {
+        NewerExport::than(&self.bytes, self.export.federation, export)
     }
 
-    /// Proves a newer export. The publications that both have are not read again.
+    /// Verifies a newer export. The publications that both have are not read again.
     ///
     /// # Errors
-    /// It does not prove itself.
-    pub(crate) fn with(mut self, newer: Newer) -> Result<Self, UnprovenExport> {
+    /// The export is not valid.
+    pub(crate) fn with(mut self, newer: NewerExport) -> Result<Self, UnprovenExport> {
         let known = self.export.publications.len();
         self.export.publications.extend(newer.publications);
         (self.export.checkpoint, self.bytes) = (newer.checkpoint, newer.bytes);
@@ -107,7 +107,7 @@ impl Proven {
         Ok(self)
     }
 
-    /// Adds the publications from one on.
+    /// Adds the publications from this position on.
     fn append_to_log(&mut self, from: usize) {
         let publications = self.export.publications.get(from..).unwrap_or_default().iter();
         publications.for_each(|one| self.log.append(Publication::leaf_hash(one.leaf.as_bytes())));
@@ -119,7 +119,7 @@ impl Proven {
     }
 
     /// The same list, to be written in another edition.
-    pub(crate) fn told_by(self, edition: Edition) -> Self {
+    pub(crate) fn with_edition(self, edition: Edition) -> Self {
         Self { edition, ..self }
     }
 
@@ -133,12 +133,12 @@ impl Proven {
         &self.list
     }
 
-    /// The federation that the list is of.
+    /// The genesis of the list's federation.
     pub fn genesis(&self) -> &Genesis {
         &self.genesis
     }
 
-    /// Where a listed person, a bank or somebody of the same name writes to the members that take part, as far as they say.
+    /// The public addresses of the members that take part and have given one.
     pub fn contacts(&self) -> &BTreeMap<MemberId, Contact> {
         &self.list.contacts
     }
@@ -171,7 +171,7 @@ impl Proven {
         self.list.list.entries().filter_map(|entry| self.now(entry))
     }
 
-    /// What an entry is called: also after it left the list, unless it was annulled. By the first two editions it has no name then.
+    /// The name of an entry. A former entry keeps its name, unless it was annulled or the edition is the first or second.
     pub(crate) fn name_of(&self, id: &EntryId) -> Option<&str> {
         let is_named = |entry: &&PublicEntry| match self.edition {
             Edition::First | Edition::Second => entry.status == PublishedStatus::Listed,
@@ -181,7 +181,7 @@ impl Proven {
         entry.public_part.as_ref().map(|part| part.subject.primary_name())
     }
 
-    /// Every entry that there ever was, by number.
+    /// All entries, including former ones, by number.
     pub(crate) fn entries(&self) -> Vec<&PublicEntry> {
         self.list.list.entries().collect()
     }
@@ -202,7 +202,7 @@ impl Proven {
         })
     }
 
-    /// Whether an entry was on the list when the log was so long.
+    /// Whether an entry was on the list at this size of the log.
     pub(crate) fn was_listed(&self, id: &EntryId, size: u64) -> bool {
         let Some(entry) = self.list.list.get(id) else { return false };
         let left = |event: &PublishedEvent| match event {
@@ -246,7 +246,7 @@ impl Proven {
         })
     }
 
-    /// The texts that an entry had before its present one. None of one that was annulled, for they are erased.
+    /// The earlier texts of an entry. An annulled entry has none, because they are erased.
     pub(crate) fn earlier_texts(&self, entry: &PublicEntry) -> Vec<PublicPart> {
         let has_text =
             |event: &PublishedEvent| matches!(event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. });

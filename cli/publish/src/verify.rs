@@ -19,10 +19,9 @@ use crate::pieces::Pieces;
 use crate::proven::Proven;
 use crate::site::Site;
 
-/// The largest proof that is read, in bytes.
 const PROOF_MAX_BYTES: u64 = 1024 * 1024 * 1024;
 
-/// Why a folder does not prove itself.
+/// Why a folder is not proven.
 #[derive(Debug, thiserror::Error)]
 pub enum UnprovenFolder {
     /// A file cannot be read.
@@ -33,7 +32,7 @@ pub enum UnprovenFolder {
         /// The error of the operating system.
         source: io::Error,
     },
-    /// The list's own proof does not hold.
+    /// The list's proof is not valid.
     #[error("{file}: {0}", file = PROOF)]
     Proof(#[from] UnprovenExport),
     /// The index cannot be read.
@@ -51,7 +50,7 @@ pub enum UnprovenFolder {
     /// A page could not be made.
     #[error("a page could not be made: {0}")]
     Page(#[from] askama::Error),
-    /// A file says something else than the proof.
+    /// A file differs from what the proof gives.
     #[error("{file}, line {line}: not what follows from the proof")]
     Differs {
         /// Its name in the folder.
@@ -69,7 +68,7 @@ pub enum UnprovenFolder {
         /// The hash in the index.
         said: Hex32,
     },
-    /// A file that no published list has.
+    /// A file that does not belong to a published list.
     #[error("{0}: no file of a published list")]
     Stranger(String),
 }
@@ -89,7 +88,7 @@ pub struct VerifiedFolder {
 /// deltas lead from the empty list to the full file, because they are made of the same lines.
 ///
 /// # Errors
-/// The first file that does not hold, and its first line that is another.
+/// The first file that differs, with the first line that differs.
 pub fn verify(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, UnprovenFolder> {
     let read = |file: &str, max_bytes| {
         read(&dir.join(file), max_bytes).map_err(|source| UnprovenFolder::Io { file: file.to_owned(), source })
@@ -98,7 +97,7 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, Unpr
     let found = read(INDEX, INDEX_MAX_BYTES)?;
     let index: Index = canonical::from_slice(&found)?;
     let edition = Edition::of(index.edition).ok_or(UnprovenFolder::Edition(index.edition.unwrap_or_default()))?;
-    let proven = proven.told_by(edition);
+    let proven = proven.with_edition(edition);
     let positions = index.positions().filter(|_| index.size == proven.list().size).ok_or(UnprovenFolder::Deltas)?;
 
     let expected = Index::make(&proven, &positions, |file| {
@@ -111,7 +110,7 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, Unpr
     })?;
     compare(dir, INDEX, |out| out.write_all(&expected.to_bytes()))?;
     let pages = if dir.join(PAGES).exists() { verify_pages(dir, &proven)? } else { 0 };
-    no_stranger(dir, &expected, pages > 0)?;
+    check_no_unknown_file(dir, &expected, pages > 0)?;
     Ok(VerifiedFolder { proven, index: expected, pages })
 }
 
@@ -123,13 +122,13 @@ fn verify_pages(dir: &Path, proven: &Proven) -> Result<usize, UnprovenFolder> {
         compare(dir, name, |out| out.write_all(bytes.unwrap_or_default())).map(drop)
     })?;
     compare(dir, PAGES, |out| out.write_all(&expected.to_bytes()))?;
-    match expected.stranger(dir).map_err(io)? {
-        Some(stranger) => Err(UnprovenFolder::Stranger(stranger)),
+    match expected.unknown_file(dir).map_err(io)? {
+        Some(unknown_file) => Err(UnprovenFolder::Stranger(unknown_file)),
         None => Ok(expected.len()),
     }
 }
 
-fn no_stranger(dir: &Path, index: &Index, has_pages: bool) -> Result<(), UnprovenFolder> {
+fn check_no_unknown_file(dir: &Path, index: &Index, has_pages: bool) -> Result<(), UnprovenFolder> {
     let failed = |source| UnprovenFolder::Io { file: dir.display().to_string(), source };
     for file in std::fs::read_dir(dir).map_err(failed)? {
         let name = file.map_err(failed)?.file_name();
@@ -152,11 +151,11 @@ fn compare<T>(
     let expected = Measured::new(Expected { file, read: Vec::new(), same: 0, differs: false });
     let mut out = BufWriter::with_capacity(PIECE_BYTES, expected);
     let result = write(&mut out).and_then(|value| out.flush().map(|()| value));
-    // What is still in the buffer comes after what differs.
+    // Drop the buffer: its bytes come after the difference.
     let (mut measured, _) = out.into_parts();
     match result {
         Err(source) if !measured.inner.differs => Err(failed(source)),
-        Ok(value) if !measured.inner.goes_on().map_err(failed)? => Ok((value, measured.finish())),
+        Ok(value) if !measured.inner.has_more().map_err(failed)? => Ok((value, measured.finish())),
         _ => Err(UnprovenFolder::Differs { file: name.to_owned(), line: measured.inner.line().map_err(failed)? }),
     }
 }
@@ -174,7 +173,7 @@ impl Expected {
     /// The line of the first byte that was not as expected, from 1.
     fn line(&mut self) -> io::Result<u64> {
         self.file.rewind()?;
-        // With one more line break, the last line counts though it is empty.
+        // Add a line break, so that an empty last line counts.
         let mut same = BufReader::new((&self.file).take(self.same).chain(b"\n".as_slice()));
         let mut line = 0;
         while same.skip_until(b'\n')? > 0 {
@@ -183,7 +182,7 @@ impl Expected {
         Ok(line)
     }
 
-    fn goes_on(&mut self) -> io::Result<bool> {
+    fn has_more(&mut self) -> io::Result<bool> {
         Ok(self.file.read(&mut [0])? > 0)
     }
 }
@@ -223,7 +222,7 @@ mod tests {
             (Edition::Fifth, "8156484b8926ecdb3edc22efbb83daa0e1f350c80e88033234ab4ddbe72b8754"),
         ] {
             let proven = Proven::new(include_bytes!("../tests/editions/proof.json"), &genesis).unwrap();
-            publish(&dir, &proven.told_by(edition), How::default()).unwrap();
+            publish(&dir, &proven.with_edition(edition), How::default()).unwrap();
             assert_eq!(verify(&dir, &genesis).unwrap().index.edition, edition.number());
             let hashes = [INDEX, PAGES].map(|name| std::fs::read(dir.join(name)).unwrap()).concat();
             assert_eq!(Hex32(comity_core::sha256(&hashes)).to_string(), sha256, "{edition:?}");

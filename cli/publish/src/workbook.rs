@@ -10,14 +10,14 @@ use miniz_oxide::deflate::core::{CompressorOxide, TDEFLFlush, TDEFLStatus, compr
 
 use crate::pieces::{Out, Part, SheetPiece, pieces_of};
 use crate::xml::escaped;
-use crate::zip::{About, Archive};
+use crate::zip::{Archive, PartMetadata};
 
-/// What one cell holds at most, in UTF-16 units.
+/// The longest text of a cell, in UTF-16 units.
 const CELL_MAX_UNITS: usize = 32_767;
-/// What one sheet holds at most.
+/// The most rows of a sheet.
 const MAX_ROWS: usize = 1_048_576;
 
-/// How high a line is, in points: Arabic letters reach further up and down.
+/// The height of a line in points. Arabic letters need more.
 const LINE_POINTS: usize = 15;
 const ARABIC_LINE_POINTS: usize = 20;
 /// How many lines a row shows of a long text.
@@ -29,8 +29,8 @@ const RELATIONS: &str = "http://schemas.openxmlformats.org/officeDocument/2006/r
 const PACKAGE: &str = "http://schemas.openxmlformats.org/package/2006/relationships";
 const TYPES: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml";
 
-/// What all sheets of a workbook have in common.
-pub(crate) struct Look {
+/// The styles and options for all sheets of a workbook.
+pub(crate) struct Formatting {
     /// The content of `styleSheet`: style 0 for texts, 1 for headings, 2 for days, 3 for what is said in the workbook's own language.
     pub(crate) styles: String,
     pub(crate) is_right_to_left: bool,
@@ -52,27 +52,26 @@ pub(crate) struct Sheet<'a> {
     pub(crate) rows: Rows<'a>,
 }
 
-/// What stands below the titles of the columns.
+/// The rows below the headings.
 pub(crate) enum Rows<'a> {
     These(Vec<Vec<Cell<'a>>>),
     /// What each entry adds.
     OfEntries(Box<dyn Fn(&'a PublicEntry) -> Vec<Vec<Cell<'a>>> + 'a>),
 }
 
-/// What a sheet does with the titles of its columns.
+/// How a sheet shows the headings of its columns.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Headings {
-    /// It has none.
     None,
-    /// They stay in sight.
+    /// Frozen at the top.
     Stay,
-    /// They stay in sight, and each has a filter.
+    /// Frozen at the top, each with a filter.
     Filter,
 }
 
 pub(crate) enum Cell<'a> {
     Text(Cow<'a, str>),
-    /// In the workbook's own language, which says in which direction it is read, whatever word it begins with.
+    /// A text in the workbook's own language. It has that language's direction, whatever word it begins with.
     Own(Cow<'a, str>),
     /// Days since 30 December 1899, as spreadsheets count them.
     Day(i64),
@@ -88,10 +87,10 @@ impl<'a> Cell<'a> {
     }
 }
 
-/// `entries` are all that there ever were.
+/// `entries` includes former entries.
 pub(crate) fn write<'a>(
     out: &mut Out<'_>,
-    look: &Look,
+    formatting: &Formatting,
     entries: &[&'a PublicEntry],
     sheets: Vec<Sheet<'a>>,
 ) -> io::Result<()> {
@@ -134,9 +133,9 @@ pub(crate) fn write<'a>(
              Target=\"styles.xml\"/></Relationships>"
         ),
     )?;
-    part("xl/styles.xml", format!("<styleSheet xmlns=\"{MAIN}\">{}</styleSheet>", look.styles))?;
+    part("xl/styles.xml", format!("<styleSheet xmlns=\"{MAIN}\">{}</styleSheet>", formatting.styles))?;
     for (sheet, n) in sheets.into_iter().zip(1..) {
-        let Body { about, head, pieces, tail, is_cut } = body(archive.out, &sheet, look, entries, MAX_ROWS)?;
+        let Body { about, head, pieces, tail, is_cut } = body(archive.out, &sheet, formatting, entries, MAX_ROWS)?;
         archive.part_in_pieces(&format!("xl/worksheets/sheet{n}.xml"), &about, [&head, &tail], pieces, is_cut)?;
     }
     archive.finish()
@@ -144,30 +143,30 @@ pub(crate) fn write<'a>(
 
 /// A sheet before it is written: what comes before the entries' rows, those, and what comes after them.
 struct Body {
-    about: About,
+    about: PartMetadata,
     head: Vec<u8>,
     pieces: Vec<Part>,
     tail: Vec<u8>,
-    /// Whether there were more rows than it holds.
+    /// Whether there were more rows than a sheet can have.
     is_cut: bool,
 }
 
 fn body<'a>(
     out: &mut Out<'_>,
     sheet: &Sheet<'a>,
-    look: &Look,
+    formatting: &Formatting,
     entries: &[&'a PublicEntry],
     max_rows: usize,
 ) -> io::Result<Body> {
-    let mut head = beginning(sheet, look);
+    let mut head = beginning(sheet, formatting);
     let widths: Vec<u8> = sheet.columns.iter().map(|(_, width)| *width).collect();
     let mut written = usize::from(sheet.headings != Headings::None);
     // Reserve one row for the note that rows are missing.
     let left = |written: usize| max_rows - written - 1;
     let add = |text: &mut String, rows: &[Vec<Cell<'_>>], left: usize| {
         for cells in rows.iter().take(left) {
-            let lines = if look.is_fitted { lines(cells, &widths) } else { 1 };
-            row(text, look, "", lines, cells);
+            let lines = if formatting.is_fitted { lines(cells, &widths) } else { 1 };
+            row(text, formatting, "", lines, cells);
         }
         (rows.len().min(left), rows.len() > left)
     };
@@ -191,7 +190,7 @@ fn body<'a>(
                         let (rows, is_more) = add(&mut text, &all, left(written));
                         is_cut = is_more;
                         let (text_size, crc32) = (text.len() as u64, crc32fast::hash(text.as_bytes()));
-                        let bytes = stored(text, look, false)?;
+                        let bytes = stored(text, formatting, false)?;
                         Part::New(bytes, Some(SheetPiece { rows, text_size, crc32 }))
                     }
                 };
@@ -205,9 +204,9 @@ fn body<'a>(
     }
     let mut tail = String::new();
     if is_cut {
-        row(&mut tail, look, "", 1, &[Cell::text(look.too_many)]);
+        row(&mut tail, formatting, "", 1, &[Cell::text(formatting.too_many)]);
     }
-    end(&mut tail, sheet, look, written);
+    end(&mut tail, sheet, formatting, written);
 
     let mut crc = crc32fast::Hasher::new();
     crc.update(head.as_bytes());
@@ -215,16 +214,16 @@ fn body<'a>(
     told().for_each(|piece| crc.combine(&crc32fast::Hasher::new_with_initial_len(piece.crc32, piece.text_size)));
     crc.update(tail.as_bytes());
     let text_size = (head.len() + tail.len()) as u64 + told().map(|piece| piece.text_size).sum::<u64>();
-    let (head, tail) = (stored(head, look, false)?, stored(tail, look, true)?);
+    let (head, tail) = (stored(head, formatting, false)?, stored(tail, formatting, true)?);
     let size = (head.len() + tail.len()) as u64 + pieces.iter().map(Part::size).sum::<u64>();
-    let about = About { is_deflated: look.is_compressed, crc32: crc.finalize(), size, text_size };
+    let about = PartMetadata { is_deflated: formatting.is_compressed, crc32: crc.finalize(), size, text_size };
     Ok(Body { about, head, pieces, tail, is_cut })
 }
 
-/// A piece of a sheet as it lies in the archive. Each is compressed by itself and ends with a whole byte, so that one can be put in the place
-/// of another (RFC 1951).
-fn stored(text: String, look: &Look, is_last: bool) -> io::Result<Vec<u8>> {
-    if !look.is_compressed {
+/// The bytes of a sheet's piece in the archive. Each piece is compressed alone and ends at a byte boundary, so that it can be replaced (RFC
+/// 1951).
+fn stored(text: String, formatting: &Formatting, is_last: bool) -> io::Result<Vec<u8>> {
+    if !formatting.is_compressed {
         return Ok(text.into_bytes());
     }
     let mut compressor = CompressorOxide::with_format_and_level(DataFormat::Raw, CompressionLevel::BestSpeed);
@@ -239,13 +238,13 @@ fn stored(text: String, look: &Look, is_last: bool) -> io::Result<Vec<u8>> {
 }
 
 /// The XML of a sheet up to its first row of data.
-fn beginning(sheet: &Sheet<'_>, look: &Look) -> String {
-    let direction = if look.is_right_to_left { " rightToLeft=\"1\"" } else { "" };
+fn beginning(sheet: &Sheet<'_>, formatting: &Formatting) -> String {
+    let direction = if formatting.is_right_to_left { " rightToLeft=\"1\"" } else { "" };
     let frozen = match sheet.headings {
         Headings::None => "",
         _ => "<pane ySplit=\"1\" topLeftCell=\"A2\" activePane=\"bottomLeft\" state=\"frozen\"/>",
     };
-    let fitted = if look.is_fitted { "<sheetPr><pageSetUpPr fitToPage=\"1\"/></sheetPr>" } else { "" };
+    let fitted = if formatting.is_fitted { "<sheetPr><pageSetUpPr fitToPage=\"1\"/></sheetPr>" } else { "" };
     let mut text = format!(
         "{HEAD}<worksheet xmlns=\"{MAIN}\">{fitted}<sheetViews><sheetView{direction} workbookViewId=\"0\">{frozen}</sheetView></sheetViews><cols>"
     );
@@ -255,25 +254,25 @@ fn beginning(sheet: &Sheet<'_>, look: &Look) -> String {
     text.push_str("</cols><sheetData>\n");
     if sheet.headings != Headings::None {
         let titles: Vec<Cell<'_>> = sheet.columns.iter().map(|(title, _)| Cell::text(*title)).collect();
-        row(&mut text, look, " s=\"1\"", 1, &titles);
+        row(&mut text, formatting, " s=\"1\"", 1, &titles);
     }
     text
 }
 
-/// What comes after the last of so many rows.
-fn end(text: &mut String, sheet: &Sheet<'_>, look: &Look, rows: usize) {
+/// Appends the XML that follows the last row.
+fn end(text: &mut String, sheet: &Sheet<'_>, formatting: &Formatting, rows: usize) {
     text.push_str("</sheetData>");
     let last = ('A'..='Z').nth(sheet.columns.len().saturating_sub(1));
     if let Some(last) = last.filter(|_| sheet.headings == Headings::Filter) {
         text.push_str(&format!("<autoFilter ref=\"A1:{last}{rows}\"/>"));
     }
-    if look.is_fitted {
+    if formatting.is_fitted {
         text.push_str("<pageSetup paperSize=\"9\" orientation=\"landscape\" fitToHeight=\"0\"/>");
     }
     text.push_str("</worksheet>");
 }
 
-/// How many lines a row is high.
+/// The height of a row, in lines.
 fn lines(cells: &[Cell<'_>], widths: &[u8]) -> usize {
     let lines_of = |(cell, width): (&Cell<'_>, &u8)| match cell {
         Cell::Text(text) | Cell::Own(text) if text.len() > usize::from(*width) => {
@@ -284,14 +283,14 @@ fn lines(cells: &[Cell<'_>], widths: &[u8]) -> usize {
     cells.iter().zip(widths).map(lines_of).max().unwrap_or(1).min(ROW_MAX_LINES)
 }
 
-fn row(text: &mut String, look: &Look, style: &str, lines: usize, cells: &[Cell<'_>]) {
-    let line_points = if look.is_right_to_left { ARABIC_LINE_POINTS } else { LINE_POINTS };
+fn row(text: &mut String, formatting: &Formatting, style: &str, lines: usize, cells: &[Cell<'_>]) {
+    let line_points = if formatting.is_right_to_left { ARABIC_LINE_POINTS } else { LINE_POINTS };
     match lines {
         1 => text.push_str("<row>"),
         _ => text.push_str(&format!("<row ht=\"{}\" customHeight=\"1\">", lines * line_points)),
     }
     // Without a style of its own some programs do not wrap a text.
-    let style = if look.is_fitted && style.is_empty() { " s=\"0\"" } else { style };
+    let style = if formatting.is_fitted && style.is_empty() { " s=\"0\"" } else { style };
     for cell in cells {
         let (style, cell) = match cell {
             Cell::Text(cell) => (style, cell),
@@ -308,16 +307,16 @@ fn row(text: &mut String, look: &Look, style: &str, lines: usize, cells: &[Cell<
         text.push_str("<c t=\"inlineStr\"");
         text.push_str(style);
         text.push_str("><is><t xml:space=\"preserve\">");
-        push_cell_text(text, &within_bounds(cell, look.too_long));
+        push_cell_text(text, &cut_to_cell(cell, formatting.too_long));
         text.push_str("</t></is></c>");
     }
     text.push_str("</row>\n");
 }
 
-/// A text, cut where a cell holds no more.
-fn within_bounds<'t>(text: &'t str, too_long: &str) -> Cow<'t, str> {
+/// Cuts a text that is too long for a cell.
+fn cut_to_cell<'t>(text: &'t str, too_long: &str) -> Cow<'t, str> {
     let units = |text: &str| text.encode_utf16().count();
-    // A byte is at least a unit, so that short texts need no counting.
+    // A text has at least as many bytes as UTF-16 units, so short texts need no counting.
     if text.len() <= CELL_MAX_UNITS || units(text) <= CELL_MAX_UNITS {
         return Cow::Borrowed(text);
     }
@@ -330,8 +329,8 @@ fn within_bounds<'t>(text: &'t str, too_long: &str) -> Cow<'t, str> {
     Cow::Owned(fitting.collect::<String>() + too_long)
 }
 
-/// Adds a text as a cell has it. Spreadsheets read `_x0041_` as `A` (ECMA-376, 22.9.2.19): the underscore before such a thing is written so
-/// itself.
+/// Appends the escaped text of a cell. Spreadsheets read `_x0041_` as `A` (ECMA-376, 22.9.2.19), so the first underscore of such a sequence
+/// is itself escaped.
 fn push_cell_text(cell: &mut String, text: &str) {
     let escaped = escaped(text);
     let mut pieces = escaped.split("_x");
@@ -351,7 +350,7 @@ mod tests {
 
     #[test]
     fn a_sheet_says_where_it_holds_no_more() {
-        let look = Look {
+        let formatting = Formatting {
             styles: String::new(),
             is_right_to_left: false,
             is_fitted: true,
@@ -362,8 +361,9 @@ mod tests {
         let text = |rows: usize| {
             let rows = Rows::These((0..rows).map(|n| vec![Cell::text(n.to_string())]).collect());
             let sheet = Sheet { name: "Names", columns: vec![("Name", 9)], headings: Headings::Filter, rows };
-            let body =
-                Pieces::default().write("list.xlsx", &mut Vec::new(), |out| body(out, &sheet, &look, &[], 5)).unwrap();
+            let body = Pieces::default()
+                .write("list.xlsx", &mut Vec::new(), |out| body(out, &sheet, &formatting, &[], 5))
+                .unwrap();
             assert_eq!(body.about.crc32, crc32fast::hash(&[body.head.clone(), body.tail.clone()].concat()));
             String::from_utf8([body.head, body.tail].concat()).unwrap()
         };
@@ -372,13 +372,13 @@ mod tests {
         assert!(rows(&whole) == 4 && !whole.contains("more") && whole.contains("A1:A4"), "{whole}");
         let cut = text(4);
         assert!(rows(&cut) == 5 && cut.contains("There are more.</t></is></c></row>\n</sheetData>"), "{cut}");
-        assert!(within_bounds(&"é".repeat(CELL_MAX_UNITS + 1), " (cut)").ends_with("é (cut)"));
+        assert!(cut_to_cell(&"é".repeat(CELL_MAX_UNITS + 1), " (cut)").ends_with("é (cut)"));
     }
 
     /// Another compressor changes the published files, and needs a new edition.
     #[test]
     fn compressed_sheets_have_the_same_bytes_in_every_version() {
-        let look = Look {
+        let formatting = Formatting {
             styles: String::new(),
             is_right_to_left: false,
             is_fitted: true,
@@ -387,7 +387,9 @@ mod tests {
             too_many: "",
         };
         let text: String = (0..2_000).map(|n| format!("{} row of {}\n", n * 7919 % 1009, n % 13)).collect();
-        let pieces = [stored(text.clone(), &look, false).unwrap(), stored(text.clone(), &look, true).unwrap()].concat();
+        let pieces =
+            [stored(text.clone(), &formatting, false).unwrap(), stored(text.clone(), &formatting, true).unwrap()]
+                .concat();
         assert_eq!(miniz_oxide::inflate::decompress_to_vec(&pieces).unwrap(), text.repeat(2).into_bytes());
         assert_eq!(format!("{:08x}", crc32fast::hash(&pieces)), "3e310b3a");
     }

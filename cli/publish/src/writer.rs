@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Mutex, PoisonError};
 
-use crate::before::Before;
+use crate::before::OldFolder;
 use crate::delta::Tally;
 use crate::error::{PublishError, at};
 use crate::files::{self, PROOF};
@@ -21,18 +21,17 @@ use crate::site::Since;
 /// Larger files are sent to the disk at once, so that it works while other files are made.
 const LARGE_FILE_BYTES: u64 = 1024 * 1024;
 
-/// Writes a folder's files beside the one that is there.
+/// Writes the files of the new folder, beside the existing one.
 pub(crate) struct Writer<'a> {
     dir: &'a Path,
     part: &'a Path,
     proven: &'a Proven,
-    before: Option<&'a Before>,
+    before: Option<&'a OldFolder>,
     since: Option<&'a Since>,
     pieces: Pieces<'a>,
     has_same_pages: bool,
-    /// The pages that are other files than in `dir`, or no longer there.
+    /// The pages that differ from those in `dir`, or were removed.
     changed: Mutex<Vec<String>>,
-    /// How many pages were made.
     made: AtomicUsize,
 }
 
@@ -43,7 +42,7 @@ impl<'a> Writer<'a> {
         dir: &'a Path,
         part: &'a Path,
         proven: &'a Proven,
-        before: Option<&'a Before>,
+        before: Option<&'a OldFolder>,
         since: Option<&'a Since>,
         pieces: Pieces<'a>,
         has_same_pages: bool,
@@ -52,7 +51,7 @@ impl<'a> Writer<'a> {
         Self { dir, part, proven, before, since, pieces, has_same_pages, changed, made }
     }
 
-    /// What the whole files are made of, which pages changed, and how many pages and pieces were made.
+    /// Returns the pieces of the files, the changed pages, and how many pages and pieces were made.
     pub(crate) fn finish(self) -> (PiecesOfFiles, Vec<String>, [usize; 2]) {
         let pieces_made = self.pieces.made();
         let changed = self.changed.into_inner().unwrap_or_else(PoisonError::into_inner);
@@ -64,7 +63,7 @@ impl<'a> Writer<'a> {
         Index::make(self.proven, positions, |file| {
             let name = file.name();
             if let Some(same) = self.same_as_before(file)
-                && self.take_over(&name).is_ok()
+                && self.link_old_file(&name).is_ok()
             {
                 self.pieces.keep(&name);
                 return Ok(same);
@@ -77,7 +76,7 @@ impl<'a> Writer<'a> {
     fn same_as_before(&self, file: &files::Part) -> Option<(Tally, Written)> {
         let index = &self.before?.index;
         match file {
-            // The signatures in the proof may be others.
+            // The signatures in the proof may have changed.
             files::Part::File(file) => {
                 self.since.filter(|since| since.is_same_position() && file.name != PROOF)?;
                 let said = index.files.iter().find(|said| said.name == file.name)?;
@@ -92,7 +91,7 @@ impl<'a> Writer<'a> {
         }
     }
 
-    /// Writes the site. A page that is as it was before is not written again: both folders have the same file.
+    /// Writes the site. An unchanged page is linked instead of written again.
     pub(crate) fn write_pages(&self) -> Result<SitePages, PublishError> {
         let before = self.before.and_then(|before| before.pages.as_ref());
         let pages = SitePages::make(
@@ -111,11 +110,11 @@ impl<'a> Writer<'a> {
                 }
                 let path = self.part.join(name);
                 let written = || match bytes {
-                    Some(bytes) if !is_same => write_anew(&path, bytes),
-                    _ => match (self.take_over(name), bytes) {
-                        // Its folder is not there yet: it is taken over once it is.
+                    Some(bytes) if !is_same => write_new_file(&path, bytes),
+                    _ => match (self.link_old_file(name), bytes) {
+                        // Its folder does not exist yet. Create it, then link the page.
                         (Err(error), _) if error.kind() == io::ErrorKind::NotFound => Err(error),
-                        (Err(_), Some(bytes)) => write_anew(&path, bytes),
+                        (Err(_), Some(bytes)) => write_new_file(&path, bytes),
                         (Err(_), None) => fs::copy(self.dir.join(name), &path).map(drop),
                         (Ok(()), _) => Ok(()),
                     },
@@ -134,7 +133,7 @@ impl<'a> Writer<'a> {
             },
         )?;
         if let Some(before) = before.filter(|_| self.has_same_pages) {
-            for gone in before.gone_from(&pages) {
+            for gone in before.missing_in(&pages) {
                 let path = self.part.join(gone);
                 remove_page(&path).map_err(at(&path))?;
                 self.add_changed(gone);
@@ -149,14 +148,14 @@ impl<'a> Writer<'a> {
     }
 
     /// Links a file of the old folder into the new one.
-    fn take_over(&self, name: &str) -> io::Result<()> {
+    fn link_old_file(&self, name: &str) -> io::Result<()> {
         fs::hard_link(self.dir.join(name), self.part.join(name))
     }
 }
 
 /// Writes a new file.
 /// INVARIANT: an existing file is never written to, because it may be linked to the published folder.
-fn write_anew(path: &Path, bytes: &[u8]) -> io::Result<()> {
+fn write_new_file(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut file = match File::create_new(path) {
         Err(error) if error.kind() == io::ErrorKind::AlreadyExists => {
             fs::remove_file(path)?;

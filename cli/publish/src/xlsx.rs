@@ -9,7 +9,7 @@ use comity_core::{MemberId, Timestamp};
 use crate::ftm::day;
 use crate::pieces::Out;
 use crate::proven::{Proven, Standing};
-use crate::workbook::{self, Cell, Headings, Look, Rows};
+use crate::workbook::{self, Cell, Formatting, Headings, Rows};
 
 /// A sheet: its name, its columns with their widths in characters, and the rows of one entry.
 struct Sheet {
@@ -110,21 +110,21 @@ pub(crate) fn write<'p>(proven: &'p Proven, out: &mut Out<'_>) -> io::Result<()>
             rows: Rows::OfEntries(Box::new(rows)),
         }
     });
-    let look = Look {
+    let formatting = Formatting {
         styles: STYLES.to_owned(),
         is_right_to_left: false,
         is_fitted: false,
-        // INVARIANT: docs/proof.md says every byte of it, so that it can be made without this program's compressor.
+        // INVARIANT: docs/proof.md specifies every byte, so that the file can be made without this program's compressor.
         is_compressed: false,
         too_long: CUT,
         too_many: MORE,
     };
-    workbook::write(out, &look, &proven.entries(), sheets.collect())
+    workbook::write(out, &formatting, &proven.entries(), sheets.collect())
 }
 
-/// What stands at the end of a cell that would hold more.
+/// The note at the end of a cell that was cut.
 const CUT: &str = " … (cut: the whole text is in list.xml)";
-/// The last row of a sheet that would hold more.
+/// The last row of a sheet that was cut.
 const MORE: &str = "A sheet holds no more rows: the whole list is in list.xml.";
 
 /// Style 0 is plain, style 1 bold.
@@ -206,7 +206,7 @@ fn measures(standing: &Standing<'_>) -> Vec<Vec<String>> {
     standing.measures.iter().map(row).collect()
 }
 
-/// What has no sheet of its own.
+/// The facts that have no sheet of their own.
 fn details(standing: &Standing<'_>) -> Vec<Vec<String>> {
     let (part, subject) = (&standing.part, &standing.part.subject);
     let mut rows = Vec::new();

@@ -151,7 +151,7 @@ fn address(xml: &mut Elements<'_>, address: &Address) -> io::Result<()> {
     xml.close("address")
 }
 
-/// Writes elements, each on a line of its own. Text stands alone in its element: not a character is added to it.
+/// Writes each element on its own line. No white space is added to the text of an element.
 pub(crate) struct Elements<'a> {
     out: &'a mut dyn Write,
 }
@@ -189,9 +189,9 @@ impl<'a> Elements<'a> {
     }
 }
 
-/// Text as XML has it. What no XML document may hold (XML 1.0, 2.2) becomes U+FFFD.
+/// Escapes a text. Characters that XML does not allow (XML 1.0, 2.2) become U+FFFD.
 pub(crate) fn escaped(text: &str) -> Cow<'_, str> {
-    // Most texts hold none of it. The two last characters below U+10000 begin with EF.
+    // Most texts need no escaping. U+FFFE and U+FFFF begin with the byte EF.
     let may_be_special =
         |b: u8| matches!(b, b'&' | b'<' | b'>' | b'"' | 0xEF) || (b < b' ' && b != b'\n' && b != b'\t');
     if !text.bytes().fold(false, |found, b| found | may_be_special(b)) {
@@ -209,7 +209,7 @@ pub(crate) fn escaped(text: &str) -> Cow<'_, str> {
     let mut plain_from = 0;
     for (at, c) in text.char_indices() {
         let Some(instead) = special(c) else { continue };
-        // The first that is special is where a copy begins.
+        // Start copying at the first special character.
         let copy = match &mut escaped {
             Cow::Owned(copy) => copy,
             Cow::Borrowed(_) => {

@@ -14,13 +14,13 @@ const FLAGS: u16 = 0x0800;
 const STORED: u16 = 0;
 const DEFLATED: u16 = 8;
 
-/// What an archive says of a part.
-pub(crate) struct About {
+/// The metadata of a part.
+pub(crate) struct PartMetadata {
     pub(crate) is_deflated: bool,
     pub(crate) crc32: u32,
-    /// As it lies in the archive.
+    /// The size in the archive.
     pub(crate) size: u64,
-    /// Before it was compressed.
+    /// The size before compression.
     pub(crate) text_size: u64,
 }
 
@@ -39,15 +39,15 @@ impl<'a, 'o> Archive<'a, 'o> {
 
     pub(crate) fn part(&mut self, name: &str, bytes: &[u8]) -> io::Result<()> {
         let (crc32, size) = (crc32fast::hash(bytes), bytes.len() as u64);
-        self.begin(name, &About { is_deflated: false, crc32, size, text_size: size })?;
+        self.begin(name, &PartMetadata { is_deflated: false, crc32, size, text_size: size })?;
         self.write(bytes)
     }
 
-    /// A part that begins with `head` and ends with `tail`. The last piece lasts only if `is_cut` is false.
+    /// A part that begins with `head` and ends with `tail`. The last piece can be reused only if `is_cut` is false.
     pub(crate) fn part_in_pieces(
         &mut self,
         name: &str,
-        about: &About,
+        about: &PartMetadata,
         [head, tail]: [&[u8]; 2],
         pieces: Vec<Part>,
         is_cut: bool,
@@ -62,11 +62,11 @@ impl<'a, 'o> Archive<'a, 'o> {
         self.write(tail)
     }
 
-    fn begin(&mut self, name: &str, about: &About) -> io::Result<()> {
+    fn begin(&mut self, name: &str, about: &PartMetadata) -> io::Result<()> {
         let sizes = [about.size, about.text_size].map(u32::try_from);
         let [Ok(size), Ok(text_size)] = sizes else { return Err(too_large()) };
         let name_size = u16::try_from(name.len()).map_err(|_| too_large())?;
-        // What the local header and the directory say alike: flags, method, time, date, checksum, sizes, lengths of name and extras.
+        // The fields that the local header and the directory share: flags, method, time, date, checksum, sizes, lengths of name and extras.
         let mut common = Vec::with_capacity(26);
         let method = if about.is_deflated { DEFLATED } else { STORED };
         for short in [VERSION, FLAGS, method, 0, DATE] {

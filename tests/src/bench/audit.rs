@@ -16,7 +16,7 @@ use comity_store::{AccessLog, KeyFile, NationalStore, StoreLocation};
 use tokio::task::JoinSet;
 
 use self::sample::{member, record};
-use super::measure::{Taken, Window, micros};
+use super::measure::{Measurement, Window, micros};
 use super::options::Options;
 use super::report::{Row, note, percentile};
 use crate::Problem;
@@ -110,7 +110,7 @@ async fn append(folder: &Path, callers: usize, length: Duration) -> Result<Row, 
     for caller in 0..callers as u64 {
         tasks.spawn(append_on(store.access_log().clone(), caller << 32, window));
     }
-    let taken = Taken::from(tasks, window, &[]).await?;
+    let taken = Measurement::from(tasks, window, &[]).await?;
     store.close().await;
     Ok(taken.row("audit", callers.to_string(), &[]))
 }

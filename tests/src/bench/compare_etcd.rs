@@ -13,7 +13,7 @@ use super::etcd::api::PutRequest;
 use super::etcd::api::kv_client::KvClient;
 use super::etcd::{self, Cluster};
 use super::list_commit::{CONNECTIONS, CommitOptions, TestBed, WARM_UP, cases};
-use super::measure::{Taken, Window};
+use super::measure::{Measurement, Window};
 use super::options::Options;
 use super::reference;
 use super::report::{Row, note};
@@ -69,7 +69,7 @@ async fn pair(comity: &TestBed, clients: usize, length: Duration) -> Result<(Row
     for _ in 0..CONNECTIONS {
         channels.push(KvClient::new(cluster.dial(leader)?));
     }
-    let (mut ours, mut theirs) = (Taken::default(), Taken::default());
+    let (mut ours, mut theirs) = (Measurement::default(), Measurement::default());
     let (mut left, mut warm_up) = (length, WARM_UP);
     while !left.is_zero() {
         let slice = left.min(SLICE);
@@ -89,14 +89,14 @@ async fn take(
     clients: usize,
     warm_up: Duration,
     length: Duration,
-) -> Result<Taken, Problem> {
+) -> Result<Measurement, Problem> {
     let window = Window::after(warm_up, length);
     let value: Arc<[u8]> = vec![b'v'; VALUE_BYTES].into();
     let mut tasks = JoinSet::new();
     for (_, client) in (0..clients).zip(channels.iter().cycle()) {
         tasks.spawn(put_forever(client.clone(), Arc::clone(&value), window));
     }
-    Taken::from(tasks, window, &cluster.nodes()).await
+    Measurement::from(tasks, window, &cluster.nodes()).await
 }
 
 /// One client: writes its own key again and again until the time is over.

@@ -15,12 +15,12 @@ use comity_core::Role;
 use comity_demo::federation::{Federation, Plan};
 
 use self::case::Case;
-use self::visitor::Visitor;
+use self::visitor::SignedInBrowser;
 use super::list_commit::WARM_UP;
 use super::list_grow::grow;
-use super::measure::{Taken, micros};
+use super::measure::{Measurement, micros};
 use super::options::Options;
-use super::process::Watched;
+use super::process::WatchedProcess;
 use super::report::{Row, note};
 use crate::Problem;
 use crate::commands::{Authors, commit};
@@ -84,7 +84,7 @@ async fn measure(
         tokio::time::sleep(POLL).await;
     }
 
-    let visitor = Visitor::start(federation, &id).await?;
+    let visitor = SignedInBrowser::start(federation, &id).await?;
     let before = visitor.memory();
     let (mut rows, mut lines) = (Vec::new(), Vec::new());
     for case in cases {
@@ -109,8 +109,8 @@ async fn measure(
             }
         }
         let name = case.name().to_owned();
-        rows.push(Taken::one_by_one(pages).row("console", name.clone(), &[visitor.process()]));
-        rows.push(Taken::one_by_one(calls).row("grpc", name, &Watched::nodes(federation)));
+        rows.push(Measurement::one_by_one(pages).row("console", name.clone(), &[visitor.process()]));
+        rows.push(Measurement::one_by_one(calls).row("grpc", name, &WatchedProcess::nodes(federation)));
     }
     let after = visitor.memory();
     lines.push(format!("the console's process: {before} before its first page, {after} at the end"));

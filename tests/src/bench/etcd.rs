@@ -16,7 +16,7 @@ use tokio_rustls::TlsConnector;
 use tonic::transport::{Channel, Endpoint};
 
 use self::certificates::Certificates;
-use super::process::Watched;
+use super::process::WatchedProcess;
 use crate::Problem;
 use crate::federation::free_ports;
 
@@ -90,9 +90,8 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// The processes.
-    pub(super) fn nodes(&self) -> Vec<Watched> {
-        let watched = |node: &Node| Watched { pid: node.child.id(), folder: node.folder.clone(), prefix: "" };
+    pub(super) fn nodes(&self) -> Vec<WatchedProcess> {
+        let watched = |node: &Node| WatchedProcess { pid: node.child.id(), folder: node.folder.clone(), prefix: "" };
         self.nodes.iter().map(watched).collect()
     }
 
@@ -114,7 +113,6 @@ impl Cluster {
         Ok(Endpoint::from_shared(format!("http://{address}"))?.connect_with_connector_lazy(connector))
     }
 
-    /// The node that is the leader.
     pub(super) async fn leader(&self) -> Result<usize, Problem> {
         let begin = Instant::now();
         while begin.elapsed() < PATIENCE {

@@ -18,7 +18,7 @@ use tonic::transport::Channel;
 
 use self::nodes::{PATIENCE, pids};
 use super::options::Options;
-use super::process::{Watched, cpu_seconds, peak_rss_mib};
+use super::process::{WatchedProcess, cpu_seconds, peak_rss_mib};
 use super::report::{Row, note};
 use crate::Problem;
 use crate::federation::{certificate, dial_lazily, lay_out, plan};
@@ -124,7 +124,7 @@ async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem
         peak_rss_mib(sender_pid),
         peak_rss_mib(receiver_pid)
     ));
-    let watched = Watched::nodes(federation);
+    let watched = WatchedProcess::nodes(federation);
     Ok(Row {
         bench: "exchange",
         case: records.to_string(),
@@ -133,7 +133,7 @@ async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem
         p99_us: 0,
         cpu_us_op: cpu * 1e6 / moved as f64,
         rss_mb: peak_rss_mib(sender_pid).max(peak_rss_mib(receiver_pid)),
-        disk_mb: watched.iter().map(Watched::disk_mib).fold(0.0, f64::max),
+        disk_mb: watched.iter().map(WatchedProcess::disk_mib).fold(0.0, f64::max),
         operations: moved,
         seconds,
     })

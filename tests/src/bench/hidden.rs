@@ -12,7 +12,7 @@ use comity_demo::federation::Federation;
 use comity_node::config::Config;
 use comity_node::{Opened, open};
 
-use super::measure::{Taken, micros};
+use super::measure::{Measurement, micros};
 use super::options::Options;
 use super::report::{Row, note, percentile};
 use crate::Problem;
@@ -56,8 +56,8 @@ pub(super) async fn run(options: &HiddenOptions) -> Result<(Vec<Row>, Vec<String
                 difference.above,
                 difference.p_value,
             ));
-            rows.push(Taken::one_by_one(of_bare).row("hidden", format!("{sort}, none of {hidden}"), &[]));
-            rows.push(Taken::one_by_one(of_laden).row("hidden", format!("{sort}, {hidden}"), &[]));
+            rows.push(Measurement::one_by_one(of_bare).row("hidden", format!("{sort}, none of {hidden}"), &[]));
+            rows.push(Measurement::one_by_one(of_laden).row("hidden", format!("{sort}, {hidden}"), &[]));
         }
         laden.close().await;
     }

@@ -16,9 +16,9 @@ use comity_demo::federation::{Federation, NodeProgram, Plan};
 use comity_demo::net::Net;
 use tokio::task::JoinSet;
 
-use super::measure::{Taken, Window};
+use super::measure::{Measurement, Window};
 use super::options::Options;
-use super::process::Watched;
+use super::process::WatchedProcess;
 use super::reference;
 use super::report::{Row, note};
 use crate::Problem;
@@ -88,7 +88,7 @@ pub(super) async fn run(commit: &CommitOptions) -> Result<Vec<Row>, Problem> {
     Ok(rows)
 }
 
-/// One case, over lines of that length where there is one. `released` runs the nodes in place of today's program.
+/// Measures one case, with this round trip if there is one. `released` runs the nodes instead of today's program.
 async fn measure(
     commit: &CommitOptions,
     clients: usize,
@@ -124,7 +124,7 @@ pub(super) fn cases(options: &Options) -> Result<Vec<usize>, Problem> {
 /// A running federation, and connections to its leader.
 pub(super) struct TestBed {
     federation: Federation,
-    clerks: Vec<Arc<Clerk>>,
+    clerks: Vec<Arc<Submitter>>,
     _net: Option<Net>,
     _folder: tempfile::TempDir,
 }
@@ -170,36 +170,40 @@ impl TestBed {
         }
         let mut clerks = Vec::new();
         for _ in 0..CONNECTIONS {
-            clerks.push(Arc::new(Clerk { authors: authors.clone(), door: Door::to(&federation, leader)? }));
+            clerks.push(Arc::new(Submitter { authors: authors.clone(), door: Door::to(&federation, leader)? }));
         }
         Ok(Self { federation, clerks, _net: net, _folder: folder })
     }
 
-    /// The node processes.
-    pub(super) fn nodes(&self) -> Vec<Watched> {
-        Watched::nodes(&self.federation)
+    pub(super) fn nodes(&self) -> Vec<WatchedProcess> {
+        WatchedProcess::nodes(&self.federation)
     }
 
     /// One of the connections to the leader.
-    pub(super) fn clerk(&self) -> Result<Arc<Clerk>, Problem> {
+    pub(super) fn submitter(&self) -> Result<Arc<Submitter>, Problem> {
         Ok(Arc::clone(self.clerks.first().ok_or("no clerks")?))
     }
 
     /// A person who reads on a node that is not the leader.
     pub(super) fn follower(&self) -> Result<Reader, Problem> {
-        let leader = self.clerk()?.door.member;
+        let leader = self.submitter()?.door.member;
         let seat = self.federation.seats.iter().find(|seat| seat.member != leader).ok_or("a federation of one")?;
         Reader::at(&self.federation, seat)
     }
 
     /// Runs this many clients and measures them.
-    pub(super) async fn take(&self, clients: usize, warm_up: Duration, length: Duration) -> Result<Taken, Problem> {
+    pub(super) async fn take(
+        &self,
+        clients: usize,
+        warm_up: Duration,
+        length: Duration,
+    ) -> Result<Measurement, Problem> {
         let window = Window::after(warm_up, length);
         let mut tasks = JoinSet::new();
-        for (client, clerk) in (0..clients).zip(self.clerks.iter().cycle()) {
-            tasks.spawn(circle(Arc::clone(clerk), client, window));
+        for (client, submitter) in (0..clients).zip(self.clerks.iter().cycle()) {
+            tasks.spawn(run_ballots(Arc::clone(submitter), client, window));
         }
-        Taken::from(tasks, window, &self.nodes()).await
+        Measurement::from(tasks, window, &self.nodes()).await
     }
 
     pub(super) async fn shut_down(mut self) {
@@ -208,40 +212,40 @@ impl TestBed {
 }
 
 /// Signs commands and sends them over one connection.
-pub(super) struct Clerk {
+pub(super) struct Submitter {
     pub(super) authors: Authors,
     door: Door,
 }
 
 /// One client: tables and votes twice, again and again until the time is over. Returns the latencies that count.
-async fn circle(clerk: Arc<Clerk>, client: usize, window: Window) -> Result<Vec<u64>, Problem> {
+async fn run_ballots(submitter: Arc<Submitter>, client: usize, window: Window) -> Result<Vec<u64>, Problem> {
     let mut dice = Dice::fresh()?;
     // Without this, clients on slow connections would all send at the same moments and wait for each other.
     tokio::time::sleep(STARTS_WITHIN.mul_f64(dice.below(1_000) as f64 / 1_000.0)).await;
     let mut latencies = Vec::new();
     let mut turn = client;
     while window.is_open() {
-        let table = clerk.authors.table(turn, &mut dice).ok_or("no members")?;
+        let table = submitter.authors.table(turn, &mut dice).ok_or("no members")?;
         let ballot = table.ballot;
-        latencies.extend(hand_in(&clerk, table, window).await?);
+        latencies.extend(hand_in(&submitter, table, window).await?);
         for voter in [turn, turn + 1] {
-            let vote = clerk.authors.vote(voter, ballot, Choice::Yes, &mut dice).ok_or("no members")?;
-            latencies.extend(hand_in(&clerk, vote, window).await?);
+            let vote = submitter.authors.vote(voter, ballot, Choice::Yes, &mut dice).ok_or("no members")?;
+            latencies.extend(hand_in(&submitter, vote, window).await?);
         }
         turn += 1;
     }
     Ok(latencies)
 }
 
-async fn hand_in(clerk: &Clerk, command: Signed, window: Window) -> Result<Option<u64>, Problem> {
+async fn hand_in(submitter: &Submitter, command: Signed, window: Window) -> Result<Option<u64>, Problem> {
     let begin = Instant::now();
-    hand_in_now(clerk, &command).await?;
+    commit_now(submitter, &command).await?;
     Ok(window.latency_us(begin))
 }
 
 /// Sends a command and waits until it is committed.
-pub(super) async fn hand_in_now(clerk: &Clerk, command: &Signed) -> Result<(), Problem> {
-    match clerk.door.hand_in(command, PATIENCE).await? {
+pub(super) async fn commit_now(submitter: &Submitter, command: &Signed) -> Result<(), Problem> {
+    match submitter.door.hand_in(command, PATIENCE).await? {
         Answer::Committed => Ok(()),
         Answer::NotLeader(_) => Err("the leader changed during the measurement".into()),
     }

@@ -17,9 +17,9 @@ use comity_core::list::Choice;
 use comity_demo::federation::{Federation, NodeProgram, Plan};
 use tokio::task::JoinSet;
 
-use super::measure::{Taken, micros};
+use super::measure::{Measurement, micros};
 use super::options::Options;
-use super::process::{Watched, peak_rss_mib};
+use super::process::{WatchedProcess, peak_rss_mib};
 use super::report::{Row, note};
 use crate::Problem;
 use crate::commands::Authors;
@@ -105,7 +105,7 @@ async fn listed(federation: &mut Federation, entries: u64, has_earlier: bool) ->
     for part in 1..=PARTS {
         note(&format!("list-grow: {entries} entries, part {part} of {PARTS}"));
         let taken = grow(federation, entries / PARTS).await?;
-        rows.push(taken.row("list-grow", format!("{entries}: {part}/{PARTS}"), &Watched::nodes(federation)));
+        rows.push(taken.row("list-grow", format!("{entries}: {part}/{PARTS}"), &WatchedProcess::nodes(federation)));
     }
     rows.extend(starts(federation, entries, has_earlier).await?);
     Ok(rows)
@@ -118,7 +118,7 @@ async fn loaded(federation: &mut Federation, entries: u64, has_earlier: bool) ->
     note(&format!("list-grow: {entries} entries, the nodes start"));
     start_early(federation).await?;
     let taken = grow(federation, UPON_FIXTURE).await?;
-    let mut rows = vec![taken.row("list-grow", format!("{entries}: upon them"), &Watched::nodes(federation))];
+    let mut rows = vec![taken.row("list-grow", format!("{entries}: upon them"), &WatchedProcess::nodes(federation))];
     rows.extend(starts(federation, entries, has_earlier).await?);
     Ok(rows)
 }
@@ -159,7 +159,7 @@ async fn starts(federation: &mut Federation, entries: u64, has_earlier: bool) ->
 }
 
 /// Lists so many entries.
-pub(super) async fn grow(federation: &Federation, entries: u64) -> Result<Taken, Problem> {
+pub(super) async fn grow(federation: &Federation, entries: u64) -> Result<Measurement, Problem> {
     let leader = leader(federation).await?;
     let authors = Arc::new(Authors::of(federation)?);
     let mut doors = Vec::new();
@@ -181,7 +181,7 @@ pub(super) async fn grow(federation: &Federation, entries: u64) -> Result<Taken,
             Ok(latencies)
         });
     }
-    Taken::of_all(clients, &Watched::nodes(federation)).await
+    Measurement::of_all(clients, &WatchedProcess::nodes(federation)).await
 }
 
 /// One entry: tables and votes twice.
@@ -226,7 +226,7 @@ async fn start(federation: &mut Federation, seat: usize, commands: u64, case: St
         tokio::time::sleep(POLL).await;
     }
     let took = begin.elapsed();
-    let node = Watched::nodes(federation).into_iter().find(|n| Some(n.pid) == federation.process_id(seat));
+    let node = WatchedProcess::nodes(federation).into_iter().find(|n| Some(n.pid) == federation.process_id(seat));
     let node = node.ok_or("the node ended")?;
     Ok(Row {
         bench: "list-grow",

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use tokio::task::JoinSet;
 
-use super::process::{Watched, cpu_seconds, peak_rss_mib};
+use super::process::{WatchedProcess, cpu_seconds, peak_rss_mib};
 use super::report::{Row, percentile};
 use crate::Problem;
 
@@ -41,18 +41,18 @@ pub(super) fn micros(time: Duration) -> u64 {
 
 /// The measured values.
 #[derive(Debug, Default)]
-pub(super) struct Taken {
+pub(super) struct Measurement {
     latencies_us: Vec<u64>,
     cpu_seconds: f64,
     length: Duration,
 }
 
-impl Taken {
+impl Measurement {
     /// Waits until the period is over and every client has returned its latencies.
     pub(super) async fn from(
         mut clients: JoinSet<Result<Vec<u64>, Problem>>,
         window: Window,
-        nodes: &[Watched],
+        nodes: &[WatchedProcess],
     ) -> Result<Self, Problem> {
         tokio::time::sleep_until(window.from.into()).await;
         let before = cpu_seconds_of(nodes);
@@ -68,7 +68,7 @@ impl Taken {
     /// Waits until every client has returned its latencies. All of them count.
     pub(super) async fn of_all(
         mut clients: JoinSet<Result<Vec<u64>, Problem>>,
-        nodes: &[Watched],
+        nodes: &[WatchedProcess],
     ) -> Result<Self, Problem> {
         let (begin, before) = (Instant::now(), cpu_seconds_of(nodes));
         let mut latencies_us = Vec::new();
@@ -92,7 +92,7 @@ impl Taken {
     }
 
     /// The row for the table. The nodes must still be running.
-    pub(super) fn row(mut self, bench: &'static str, case: String, nodes: &[Watched]) -> Row {
+    pub(super) fn row(mut self, bench: &'static str, case: String, nodes: &[WatchedProcess]) -> Row {
         self.latencies_us.sort_unstable();
         let operations = self.latencies_us.len() as u64;
         let seconds = self.length.as_secs_f64();
@@ -104,13 +104,13 @@ impl Taken {
             p99_us: percentile(&self.latencies_us, 0.99),
             cpu_us_op: self.cpu_seconds * 1e6 / (operations.max(1) as f64),
             rss_mb: nodes.iter().map(|node| peak_rss_mib(node.pid)).fold(0.0, f64::max),
-            disk_mb: nodes.iter().map(Watched::disk_mib).fold(0.0, f64::max),
+            disk_mb: nodes.iter().map(WatchedProcess::disk_mib).fold(0.0, f64::max),
             operations,
             seconds,
         }
     }
 }
 
-fn cpu_seconds_of(nodes: &[Watched]) -> f64 {
+fn cpu_seconds_of(nodes: &[WatchedProcess]) -> f64 {
     nodes.iter().map(|node| cpu_seconds(node.pid)).sum()
 }

@@ -38,8 +38,7 @@ fn memory_mib(pid: u32, field: &str) -> f64 {
 
 /// A process, and the files that it replicates.
 #[derive(Debug, Clone)]
-pub(super) struct Watched {
-    /// Its process id.
+pub(super) struct WatchedProcess {
     pub(super) pid: u32,
     /// The folder of those files.
     pub(super) folder: std::path::PathBuf,
@@ -47,7 +46,7 @@ pub(super) struct Watched {
     pub(super) prefix: &'static str,
 }
 
-impl Watched {
+impl WatchedProcess {
     /// The running nodes of a federation.
     pub(super) fn nodes(federation: &Federation) -> Vec<Self> {
         let seats = federation.seats.iter().enumerate();

@@ -12,7 +12,7 @@ use std::time::Instant;
 use clap::Args;
 use comity_publish::{How, Pages, Proven, publish, write_delta};
 
-use self::fixture::Growing;
+use self::fixture::GrowingList;
 use self::row::row;
 use super::measure::micros;
 use super::options::Options;
@@ -44,13 +44,13 @@ pub(super) fn run(options: &PublishOptions) -> Result<Vec<Row>, Problem> {
         return Err("a case is pages, changes or files".into());
     }
     let runs = |name| case.is_none_or(|case| case == name);
-    let (mut rows, mut list) = (Vec::new(), Growing::new(entries));
+    let (mut rows, mut list) = (Vec::new(), GrowingList::new(entries));
     let genesis = list.genesis();
     if runs("pages") {
         rows.extend(site::whole(&Proven::new(&list.export(), &genesis)?, entries, home.path())?);
     }
     if runs("changes") {
-        rows.extend(site::small_changes(&mut Growing::new(SMALL_LIST), SMALL_LIST, home.path())?);
+        rows.extend(site::small_changes(&mut GrowingList::new(SMALL_LIST), SMALL_LIST, home.path())?);
         rows.extend(site::small_changes(&mut list, entries, home.path())?);
     }
     if !runs("files") {

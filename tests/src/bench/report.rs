@@ -9,9 +9,7 @@ use serde::Serialize;
 /// The result of one case.
 #[derive(Debug, Clone, Serialize)]
 pub(super) struct Row {
-    /// Which benchmark.
     pub(super) bench: &'static str,
-    /// Which case.
     pub(super) case: String,
     /// Operations a second.
     pub(super) per_s: f64,

@@ -17,8 +17,8 @@ use super::etcd::api::kv_client::KvClient;
 use super::etcd::api::watch_client::WatchClient;
 use super::etcd::api::{PutRequest, WatchCreateRequest, WatchRequest, WatchResponse, watch_request};
 use super::etcd::{self, Cluster};
-use super::list_commit::{Clerk, TestBed, WARM_UP, hand_in_now};
-use super::measure::{Taken, micros};
+use super::list_commit::{Submitter, TestBed, WARM_UP, commit_now};
+use super::measure::{Measurement, micros};
 use super::options::Options;
 use super::reference;
 use super::report::{Row, note};
@@ -52,7 +52,7 @@ pub(super) async fn run(options: &Options) -> Result<(Vec<Row>, Vec<String>), Pr
 }
 
 async fn measure(comity: &TestBed, with_etcd: bool, length: Duration) -> Result<Vec<Row>, Problem> {
-    let (clerk, mut dice) = (comity.clerk()?, Dice::fresh()?);
+    let (submitter, mut dice) = (comity.submitter()?, Dice::fresh()?);
     let reader = comity.follower()?;
     let mut seen = Listed::on(&reader, false).await?;
     let mut agreed = Listed::on(&reader, true).await?;
@@ -68,7 +68,7 @@ async fn measure(comity: &TestBed, with_etcd: bool, length: Duration) -> Result<
     while Instant::now() < until {
         let counts = Instant::now() >= counts_from;
         // Both watchers see the same decision.
-        let (first, second) = decide(&clerk, turn, &mut dice, &mut seen, &mut agreed).await?;
+        let (first, second) = decide(&submitter, turn, &mut dice, &mut seen, &mut agreed).await?;
         let third = match &mut theirs {
             Some(theirs) => Some(theirs.seen(&mut dice).await?),
             None => None,
@@ -82,11 +82,11 @@ async fn measure(comity: &TestBed, with_etcd: bool, length: Duration) -> Result<
     }
     let nodes = comity.nodes();
     let mut rows = vec![
-        Taken::one_by_one(at_once).row("watch", "seen".to_owned(), &nodes),
-        Taken::one_by_one(when_agreed).row("watch", "agreed".to_owned(), &nodes),
+        Measurement::one_by_one(at_once).row("watch", "seen".to_owned(), &nodes),
+        Measurement::one_by_one(when_agreed).row("watch", "agreed".to_owned(), &nodes),
     ];
     if let Some(cluster) = &cluster {
-        rows.push(Taken::one_by_one(put).row("etcd-watch", "seen".to_owned(), &cluster.nodes()));
+        rows.push(Measurement::one_by_one(put).row("etcd-watch", "seen".to_owned(), &cluster.nodes()));
     }
     Ok(rows)
 }
@@ -94,22 +94,22 @@ async fn measure(comity: &TestBed, with_etcd: bool, length: Duration) -> Result<
 /// Tables a ballot and votes until one vote is missing, then measures that one. Returns the microseconds until it is visible and until it
 /// is agreed.
 async fn decide(
-    clerk: &Clerk,
+    submitter: &Submitter,
     turn: usize,
     dice: &mut Dice,
     seen: &mut Listed,
     agreed: &mut Listed,
 ) -> Result<(u64, u64), Problem> {
-    let table = clerk.authors.table(turn, dice).ok_or("no members")?;
+    let table = submitter.authors.table(turn, dice).ok_or("no members")?;
     let ballot = table.ballot;
-    hand_in_now(clerk, &table).await?;
-    let first = clerk.authors.vote(turn, ballot, Choice::Yes, dice).ok_or("no members")?;
-    hand_in_now(clerk, &first).await?;
-    let last = clerk.authors.vote(turn + 1, ballot, Choice::Yes, dice).ok_or("no members")?;
+    commit_now(submitter, &table).await?;
+    let first = submitter.authors.vote(turn, ballot, Choice::Yes, dice).ok_or("no members")?;
+    commit_now(submitter, &first).await?;
+    let last = submitter.authors.vote(turn + 1, ballot, Choice::Yes, dice).ok_or("no members")?;
     let ballot = ballot.to_string();
     let begin = Instant::now();
     let (handed_in, seen, agreed) =
-        tokio::join!(hand_in_now(clerk, &last), seen.next(&ballot, begin), agreed.next(&ballot, begin));
+        tokio::join!(commit_now(submitter, &last), seen.next(&ballot, begin), agreed.next(&ballot, begin));
     handed_in?;
     Ok((seen?, agreed?))
 }

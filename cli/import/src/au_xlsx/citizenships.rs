@@ -5,12 +5,12 @@ use comity_core::subject::CountryCode;
 use super::places;
 use crate::countries::of_people;
 
-/// The countries that a text names, and whether they are all that it says.
+/// The countries in a text, and whether the text has nothing else.
 pub(super) fn read(text: &str) -> (Vec<CountryCode>, bool) {
     let mut countries = Vec::new();
     let mut is_whole = true;
     for item in places::items(text) {
-        // Some names hold an "and": Trinidad and Tobago.
+        // Some names contain "and": Trinidad and Tobago.
         let found = match of_people(item) {
             Some(country) => vec![Some(country)],
             None => item.split([',', '/']).flat_map(|part| part.split(" and ")).map(of_people).collect(),

@@ -5,7 +5,7 @@ use comity_core::subject::{CountryCode, Identifier, Subject};
 
 use crate::countries::of_people;
 
-/// What may stand between the kind of a number and the number.
+/// Words between the kind of a number and the number.
 const LABELS: [&str; 9] = ["", "no", "nos", "number", "numbers", "ship", "identification", "is", "alt"];
 
 /// The numbers in a text.
@@ -13,7 +13,7 @@ pub(super) fn find(text: &str) -> Vec<Identifier> {
     let words: Vec<&str> = text.split_whitespace().collect();
     let mut found: Vec<Identifier> = Vec::new();
     for (at, word) in words.iter().enumerate() {
-        // More than that is refused anyway.
+        // A subject with more is refused anyway.
         if found.len() > Subject::MAX_ITEMS {
             break;
         }
@@ -67,7 +67,7 @@ fn bare(word: &str) -> &str {
     word.trim_matches(|c: char| !c.is_alphanumeric())
 }
 
-/// A word that may be a number, without the label that it is written together with: `No.5344160`.
+/// Removes a label that is attached to a number: `No.5344160`.
 fn number(word: &str) -> &str {
     let word = bare(word);
     let label = word.get(..3).filter(|start| start.eq_ignore_ascii_case("no.") || start.eq_ignore_ascii_case("no:"));

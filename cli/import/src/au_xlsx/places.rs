@@ -6,7 +6,7 @@ use crate::countries::of_people;
 use crate::element::filled;
 use crate::numbered;
 
-/// What stands before an item and says no more than that there are several.
+/// Prefixes that only mark an item as one of several.
 const LABELS: [&str; 3] = ["alternate address:", "alt POB:", "alt "];
 
 /// The parts of a cell: `a) Homs b) Aleppo`, `Homs; Aleppo`, `Homs; b) Aleppo`.
@@ -22,7 +22,7 @@ fn item(text: &str) -> Option<&str> {
     filled(text.get(label.map_or(0, |label| label.len())..)?)
 }
 
-/// Takes an address apart as far as it is certain: the country at its end, a remark in brackets after it.
+/// Splits off the parts of an address that are certain: the country at the end, and a remark in brackets after it.
 pub(super) fn address(text: &str) -> Option<Address> {
     let (place, remark) = match text.strip_suffix(')').and_then(|text| text.split_once('(')) {
         Some((place, remark)) if !remark.contains('(') => (place.trim(), filled(remark)),
@@ -32,7 +32,7 @@ pub(super) fn address(text: &str) -> Option<Address> {
     let (rest, last) = place.rsplit_once(',').map_or(("", place), |(rest, last)| (rest.trim(), last.trim()));
     let country = of_people(last);
     let rest = if country.is_some() { rest } else { place };
-    // One word or two before the country are a town; more may be anything.
+    // One or two words before the country are a town. A longer text may be anything.
     let is_town = !rest.contains(',') && !rest.contains(|c: char| c.is_ascii_digit());
     let (city, street) = if is_town { (filled(rest), None) } else { (None, filled(rest)) };
     let address = Address {

@@ -9,7 +9,7 @@ use crate::{Tally, workbook};
 const HEADER: &str = "Reference|Name of Individual or Entity|Type|Name Type|Date of Birth|Place of Birth|Citizenship|\
     Address|Additional Information|Listing Information|Committees|Control Date";
 
-/// Reads a sheet with these rows, whose cells stand between bars. What is a number is written as one.
+/// Reads a sheet with these rows, whose cells are between bars. What is a number is written as one.
 fn list(rows: &[&str]) -> Result<(Vec<Designation>, Tally), String> {
     let mut sheet = String::from("<worksheet><sheetData>");
     for (row, cells) in rows.iter().enumerate() {

@@ -4,7 +4,7 @@ use comity_core::edtf::{DateRange, PartialDate};
 
 use crate::dates::{self, FIRST_YEAR, LAST_YEAR};
 
-/// Every date in a text, and whether they are all that it says.
+/// All dates in a text, and whether the text has nothing else.
 pub(super) fn read(text: &str) -> (Vec<DateRange>, bool) {
     let mut reader = Reader { tokens: tokens(text), at: 0 };
     let (mut dates, mut is_whole) = (Vec::new(), true);
@@ -12,11 +12,11 @@ pub(super) fn read(text: &str) -> (Vec<DateRange>, bool) {
         if let Some(date) = reader.range() {
             dates.push(date);
         } else if reader.is_word(&["between", "before", "after", "prior", "earlier", "later"]) {
-            // Who was born before 1960 was not born in 1960.
+            // "Before 1960" is not the date 1960.
             is_whole = false;
             reader.skip_claim();
         } else {
-            // `a)`, `b)`, … sort the claims, and say nothing.
+            // `a)`, `b)`, … only number the dates.
             let sorts =
                 matches!(token, Token::Word(word) if word.len() == 1) && reader.peek(1) == Some(Token::Mark(')'));
             is_whole &= sorts || matches!(token, Token::Mark(_)) || reader.is_word(&["or", "alt", "dob"]);
@@ -26,7 +26,7 @@ pub(super) fn read(text: &str) -> (Vec<DateRange>, bool) {
     (dates, is_whole)
 }
 
-/// The day of the first listing, where a text tells it before it comes to later ones.
+/// The day of the first listing, if the text gives it before later listings.
 pub(super) fn listed_on(text: &str) -> Option<PartialDate> {
     let mut reader = Reader { tokens: tokens(text), at: 0 };
     let mut is_listing = false;
@@ -100,14 +100,14 @@ impl<'a> Reader<'a> {
         is
     }
 
-    /// Goes on where the next claim begins.
+    /// Skips to the next date.
     fn skip_claim(&mut self) {
         while self.peek(0).is_some() && !self.take_mark(&[';', ')']) {
             self.at += 1;
         }
     }
 
-    /// Reads a date or a range, or stays where it is.
+    /// Reads a date or a range. Consumes nothing if there is none.
     fn range(&mut self) -> Option<DateRange> {
         let start = self.at;
         let range = self.range_from_here();
@@ -134,7 +134,7 @@ impl<'a> Reader<'a> {
             }
         }
         self.at = end;
-        // "Between 1960" and nothing that ends it is no date.
+        // "Between 1960" without an end is not a date.
         (!between).then(|| DateRange::single(from))
     }
 
@@ -146,7 +146,7 @@ impl<'a> Reader<'a> {
         circa
     }
 
-    /// Reads a date, or stays where it is.
+    /// Reads a date. Consumes nothing if there is none.
     fn date(&mut self) -> Option<PartialDate> {
         let start = self.at;
         let date = self.year().and_then(|year| PartialDate::new(year, None, None, false).ok());

@@ -5,14 +5,14 @@ use comity_core::subject::{Name, NameKind, NameQuality, Slug};
 use crate::element::filled;
 use crate::{languages, script};
 
-/// What stands before or after a comma in the name of an organisation and is no name itself.
+/// Legal forms, which a comma may separate from the name of an organisation.
 const LEGAL_FORMS: &[&str] = &[
     "ao", "ab", "ag", "bv", "co", "corp", "fsue", "fze", "fzco", "gmbh", "inc", "jsc", "kg", "limited", "llc", "llp",
     "lp", "ltd", "oao", "ooo", "pao", "pjsc", "plc", "pte ltd", "sa", "sao", "sarl", "srl", "zao", "ао", "гуп", "зао",
     "мк", "нао", "оао", "ооо", "пао", "сао", "фгуп",
 ];
 
-/// The names in the text. A person's that is a single word is a part of a name, and a hint only.
+/// The names in a text. A single word for a person is only a part of a name, so it is a weak alias.
 pub(super) fn split(text: &str, is_person: bool) -> Vec<Name> {
     let mut names = Vec::new();
     for (language, text) in by_language(text) {
@@ -32,7 +32,7 @@ pub(super) fn split(text: &str, is_person: bool) -> Vec<Name> {
     names
 }
 
-/// Each stretch of the text with the language that stands before it, `Belarusian: `.
+/// Splits a text at labels such as `Belarusian: `. Returns each part with its language.
 fn by_language(text: &str) -> Vec<(Option<Slug>, &str)> {
     let mut found = Vec::new();
     let (mut language, mut from) = (None, 0);
@@ -40,7 +40,7 @@ fn by_language(text: &str) -> Vec<(Option<Slug>, &str)> {
         let before = text.get(from..colon).unwrap_or_default().trim_end();
         let word = before.rfind(|c: char| !c.is_alphabetic()).map_or(before, |at| before.get(at..).unwrap_or_default());
         let word = word.trim_start_matches(|c: char| !c.is_alphabetic());
-        // Two letters would be a code, and here they are a part of a name.
+        // Two letters would be read as a language code, but here they are part of a name.
         if let Some(code) = languages::code(word).filter(|_| word.len() > 3) {
             found.push((language.replace(code), before.strip_suffix(word).unwrap_or(before)));
             from = colon + 1;
@@ -116,10 +116,9 @@ fn parts(text: &str, is_person: bool) -> Vec<&str> {
         .collect()
 }
 
-/// The longest legal form that is looked for.
 const LEGAL_FORM_MAX_BYTES: usize = 64;
 
-/// What follows a comma, up to the next name, or as much of it as a legal form could be.
+/// The text after a comma, up to the next name or the length of the longest legal form.
 fn next_part(rest: &str) -> &str {
     let rest = rest.get(..rest.floor_char_boundary(LEGAL_FORM_MAX_BYTES)).unwrap_or(rest);
     let next = rest.trim_start_matches([',', ' ']);
@@ -127,7 +126,7 @@ fn next_part(rest: &str) -> &str {
     next.get(..ends.min().unwrap_or(next.len())).unwrap_or(next)
 }
 
-/// Whether a text is a legal form and nothing else, `АО`: on its own it would be a name that thousands have.
+/// Whether a text is only a legal form, such as `АО`. As a name it would match thousands of organisations.
 fn is_legal_form(text: &str) -> bool {
     text.len() <= LEGAL_FORM_MAX_BYTES && LEGAL_FORMS.contains(&text.replace('.', "").to_lowercase().trim())
 }

@@ -17,7 +17,7 @@ pub(super) fn of(regime: &str, schedule: Option<&str>, item: &str, name: &str) -
     format!("{regime}-{part}-{}-{:04x}", item.trim(), check.sum() & 0xFFFF)
 }
 
-/// `Syria / Syrie` is `syria`; a regime that is no country goes by its letters, `jvcfor`.
+/// `Syria / Syrie` is `syria`. A regime that is not a country is named by its abbreviation, `jvcfor`.
 fn regime_of(text: &str) -> String {
     let english = text.split(" / ").next().unwrap_or_default();
     let (name, in_brackets) = english.split_once('(').unwrap_or((english, ""));

@@ -10,7 +10,7 @@ use crate::sink::Unread;
 use crate::tidy::push_within;
 use crate::{countries, dates};
 
-/// Takes the body of a record over.
+/// Adds the body of a record to the subject.
 pub(super) fn add(body: &Element, tables: &Tables, subject: &mut Subject, unread: &mut Unread) {
     body.skip_attributes(&["ssid"]);
     for identity in body.children("identity") {
@@ -72,7 +72,7 @@ fn add_birth(date: &Element, subject: &mut Subject, unread: &mut Unread) {
     }
 }
 
-/// The place that an element refers to, with what stands in the element itself.
+/// The place that an element refers to, merged with the element's own values.
 fn place(element: &Element, tables: &Tables) -> Place {
     element.skip_attributes(&["ssid"]);
     let known = element.attribute("place-id").and_then(|id| tables.place(id)).cloned().unwrap_or_default();

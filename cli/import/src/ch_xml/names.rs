@@ -6,26 +6,25 @@ use crate::element::Element;
 use crate::tidy::push_once;
 use crate::{languages, script};
 
-/// The longest name, in bytes.
 const NAME_MAX_BYTES: usize = 4 * Name::MAX_CHARS;
 
 /// A language and a script, as the source names them.
-type Way<'a> = (Option<&'a str>, Option<&'a str>);
+type LanguageAndScript<'a> = (Option<&'a str>, Option<&'a str>);
 
-/// A part of a name: what it is, and its spellings with language and script.
+/// A part of a name: its kind, and its spellings with language and script.
 struct Part<'a> {
     value: &'a str,
-    spellings: Vec<(Way<'a>, &'a str)>,
+    spellings: Vec<(LanguageAndScript<'a>, &'a str)>,
 }
 
 impl<'a> Part<'a> {
     /// Its spellings in one language and script.
-    fn written_in(&self, way: Way<'_>) -> Vec<&'a str> {
+    fn written_in(&self, way: LanguageAndScript<'_>) -> Vec<&'a str> {
         self.spellings.iter().filter(|(own, _)| *own == way).map(|(_, text)| *text).collect()
     }
 }
 
-/// Takes a name over. Only the main identity's primary name is the one under which the subject is listed.
+/// Adds a name to the subject. Only the primary name of the main identity becomes the primary name.
 pub(super) fn add(name: &Element, is_main: bool, subject: &mut Subject) {
     name.skip_attributes(&["ssid"]);
     let has_primary = subject.names.iter().any(|name| name.kind == NameKind::Primary);
@@ -41,15 +40,15 @@ pub(super) fn add(name: &Element, is_main: bool, subject: &mut Subject) {
     let values: Vec<&str> = parts.iter().map(|part| part.value).collect();
     subject.names.push(written(&values, kind, quality, language));
 
-    // Spelled in each way, a name that is too long for its field would only be longer.
+    // Skip the other spellings of a name that is already too long for its field.
     if values.iter().map(|value| value.len() + 1).sum::<usize>() > NAME_MAX_BYTES {
         return;
     }
-    let mut ways: Vec<Way<'_>> = Vec::new();
+    let mut ways: Vec<LanguageAndScript<'_>> = Vec::new();
     for (way, _) in parts.iter().flat_map(|part| &part.spellings) {
         push_once(&mut ways, *way);
     }
-    // More names than that are refused anyway.
+    // A subject with more names is refused anyway.
     for way in ways.into_iter().take(Subject::MAX_ITEMS + 1) {
         let spellings: Vec<Vec<&str>> = parts.iter().map(|part| part.written_in(way)).collect();
         let most = spellings.iter().map(Vec::len).max().unwrap_or_default();
@@ -57,7 +56,7 @@ pub(super) fn add(name: &Element, is_main: bool, subject: &mut Subject) {
             if subject.names.len() > Subject::MAX_ITEMS {
                 return;
             }
-            // A part without as many spellings keeps its first, or is written as in the name itself.
+            // A part with fewer spellings uses its first one, or its text in the name itself.
             let texts = parts.iter().zip(&spellings);
             let texts: Vec<&str> =
                 texts.map(|(part, own)| own.get(at).or(own.first()).copied().unwrap_or(part.value)).collect();

@@ -19,7 +19,7 @@ const SPELLINGS_MAX: usize = 20;
 /// Measures of one ordinance.
 pub(super) struct Set {
     pub(super) programme: Programme,
-    /// The ordinance, and what of it applies.
+    /// The ordinance, and the parts of it that apply.
     pub(super) title: String,
 }
 
@@ -35,7 +35,7 @@ pub(super) struct Place {
 }
 
 impl Place {
-    /// Reads what stands in a place, or beside the reference to one.
+    /// Reads a place, or the values beside a reference to one.
     pub(super) fn of(element: &Element) -> Self {
         let text = |name| element.child_text(name).map(shared);
         let country = element.child("country");
@@ -45,7 +45,7 @@ impl Place {
         Self { location: text("location"), area: text("area"), country: code, country_name, more: Vec::new() }
     }
 
-    /// The place, with what is said beside the reference to it.
+    /// Merges in the values beside the reference to this place.
     pub(super) fn with(mut self, other: Self) -> Self {
         self.location = other.location.or(self.location);
         self.area = other.area.or(self.area);
@@ -55,7 +55,7 @@ impl Place {
     }
 }
 
-/// All that records refer to.
+/// Everything that records refer to by number.
 #[derive(Default)]
 pub(super) struct Tables {
     sets: HashMap<String, Set>,
@@ -93,7 +93,7 @@ impl Tables {
         self.places.get(id)
     }
 
-    /// The name under which a subject is listed.
+    /// The primary name of a subject.
     pub(super) fn name(&self, id: &str) -> Option<&str> {
         self.names.get(id).map(String::as_str)
     }

@@ -2,9 +2,9 @@
 
 use comity_core::edtf::{DateRange, PartialDate};
 
-use super::parts::{date, digits, in_clear_order, is_of_this_calendar, is_year, plain};
+use super::parts::{date, digits, is_of_this_calendar, is_year, plain, unambiguous_parts};
 
-/// Reads one claim, or nothing where it is no date that this calendar has, or may be another day elsewhere.
+/// Reads one date or range. `None` if it is not a Gregorian date, or is ambiguous.
 pub(crate) fn parse(text: &str) -> Option<DateRange> {
     let text = plain(text);
     let (body, circa) = strip_circa(&text);
@@ -15,13 +15,13 @@ pub(crate) fn parse(text: &str) -> Option<DateRange> {
         .or_else(|| body.split_once(" - "))
         .or_else(|| body.split_once('-').filter(|(a, b)| is_year(a.trim()) && is_year(b.trim())));
     match range {
-        // What is said of the beginning is said of the whole range: "circa 1960 to 1962".
+        // "circa" at the beginning applies to the whole range: "circa 1960 to 1962".
         Some((from, to)) => DateRange::between(partial(from, circa)?, partial(to, circa)?).ok(),
         None => partial(body, circa).map(DateRange::single),
     }
 }
 
-/// Puts a date together from its parts as texts; nothing where they are none that this calendar has.
+/// Makes a date from the texts of its parts. `None` if it is not a Gregorian date.
 pub(crate) fn of_parts(
     year: Option<&str>,
     month: Option<&str>,
@@ -32,8 +32,8 @@ pub(crate) fn of_parts(
     date(year?.parse().ok()?, part(month)?, part(day)?, is_circa)
 }
 
-/// Reads a date whose day comes first, `07/02/1944`. What is not known is `00`, `dd`, `mm` or `--`: `00/02/1944`, `dd/mm/1944`.
-/// A day whose month is not known would be lost, and is no date therefore. `1944-02-07` has one order everywhere.
+/// Reads a date with the day first, `07/02/1944`. Unknown parts are `00`, `dd`, `mm` or `--`: `00/02/1944`, `dd/mm/1944`. A day without a
+/// month is refused, because it would be lost. `1944-02-07` is accepted, too.
 pub(crate) fn day_first(text: &str) -> Option<PartialDate> {
     let text = text.trim();
     if text.len() == 10
@@ -52,7 +52,7 @@ pub(crate) fn day_first(text: &str) -> Option<PartialDate> {
     date(year, month, day, false).filter(|_| !is_empty)
 }
 
-/// A day or a month; nothing in it where the source does not know it.
+/// A day or a month. `Some(None)` if the source does not know it.
 fn part_of_day(text: &str) -> Option<Option<i8>> {
     match text {
         "0" | "00" | "dd" | "mm" | "DD" | "MM" | "--" => Some(None),
@@ -60,7 +60,7 @@ fn part_of_day(text: &str) -> Option<Option<i8>> {
     }
 }
 
-/// A text without `circa`, `c.`, `~` before it or `(approximately)` behind it, and whether it had one.
+/// Removes `circa`, `c.`, `~` or `(approximately)` from a text, and says whether it had one.
 fn strip_circa(text: &str) -> (&str, bool) {
     let text = text.trim();
     if let Some(rest) = text.strip_prefix('~') {
@@ -102,7 +102,7 @@ fn partial(text: &str, circa: bool) -> Option<PartialDate> {
     if let Ok(iso) = body.parse::<PartialDate>() {
         return date(iso.year(), iso.month(), iso.day(), circa || own || iso.is_approximate());
     }
-    let (year, month, day) = in_clear_order(body)?;
+    let (year, month, day) = unambiguous_parts(body)?;
     let year = is_year(year).then(|| year.parse().ok())??;
     date(year, month, day, circa || own)
 }

@@ -19,11 +19,11 @@ pub enum DayOrder {
 }
 
 impl DayOrder {
-    /// How it is said where a file does not show it.
+    /// The options that give the order if a file does not show it.
     pub(crate) const OPTIONS: &str = "--dates day-first, or with --dates month-first";
 }
 
-/// A text names no order of day and month.
+/// A text is not the name of an order of day and month.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("expected day-first or month-first")]
 pub struct UnknownDayOrder;
@@ -49,15 +49,15 @@ impl fmt::Display for DayOrder {
     }
 }
 
-/// What the dates of a column show of their order: no month is a 25.
+/// What the dates of a column show about their order. For example, 25 cannot be a month.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Evidence {
     day_first: u64,
     month_first: u64,
-    /// The first date that may be read either way, and whether a program wrote it that leaves zeros out, as authorities do not.
+    /// The first ambiguous date, and whether it lacks leading zeros. Programs leave them out, authorities do not.
     unclear: Option<String>,
     is_saved_again: bool,
-    /// Days in a form that has one order everywhere, and whether one of them is later than the 12th of its month.
+    /// How many dates have an unambiguous form, and whether one of them is after the 12th of its month.
     settled: u64,
     has_late_day: bool,
 }
@@ -66,7 +66,7 @@ impl Evidence {
     /// Whether a text is a date of three numbers, the year last.
     pub(crate) fn is_any(text: &str) -> bool {
         let text = text.trim();
-        // Asked of every cell of a file.
+        // A quick check first, because this runs for every cell of a file.
         text.starts_with(|c: char| c.is_ascii_digit())
             && three_numbers(without_time(text)).is_some_and(|(.., year)| is_year(year))
     }
@@ -76,7 +76,6 @@ impl Evidence {
         self.month_first > self.day_first
     }
 
-    /// Takes in a date.
     pub(crate) fn add(&mut self, text: &str) {
         let text = without_time(text.trim());
         let Some((first, second, _)) = three_numbers(text) else {
@@ -99,13 +98,13 @@ impl Evidence {
         }
     }
 
-    /// The order of the column; where it does not show it, that of the whole file, and else the list's own, if it writes such dates. A few
-    /// slips do not count.
+    /// The order of the column. If the column does not show it, the order of the whole file, and otherwise the list's own. A few mistakes
+    /// are ignored.
     ///
     /// # Errors
-    /// What cannot be told, and how to say it.
+    /// The order cannot be determined. The message says how to give it.
     pub(crate) fn order(&self, whole: &Self, own: Option<DayOrder>) -> Result<DayOrder, String> {
-        const SLIPS: u64 = 20;
+        const MISTAKES: u64 = 20;
         let shown = if self.day_first + self.month_first > 0 { self } else { whole };
         let Some(unclear) = &self.unclear else { return Ok(DayOrder::default()) };
         match (shown.day_first, shown.month_first, own) {
@@ -113,22 +112,23 @@ impl Evidence {
             (0, 0, _) => Err(format!(
                 "`{unclear}` may have the day first or the month, and no date of the file shows which: say it with --dates day-first or --dates month-first"
             )),
-            (days, months, _) if months * SLIPS <= days => Ok(DayOrder::DayFirst),
-            (days, months, _) if days * SLIPS <= months => Ok(DayOrder::MonthFirst),
+            (days, months, _) if months * MISTAKES <= days => Ok(DayOrder::DayFirst),
+            (days, months, _) if days * MISTAKES <= months => Ok(DayOrder::MonthFirst),
             (days, months, _) => Err(format!(
                 "`{unclear}` may have the day first or the month: {days} dates of the file have the day first and {months} the month; say which this is with --dates day-first or --dates month-first"
             )),
         }
     }
 
-    /// What is wrong where a spreadsheet of another country opened the file: it took `07/02/1961` for 2 July, and left `25/12/1960` as a text. Then
-    /// every date that it understood is on one of the first twelve days of its month, and no other is.
-    pub(crate) fn is_mixed_up(&self) -> Option<String> {
-        /// So many dates are never on one of twelve days by chance.
+    /// Detects a file that a spreadsheet with the other order has opened: it read `07/02/1961` as 2 July, and left `25/12/1960` as a text.
+    /// Then exactly the converted dates are in the first twelve days of their months. Returns the problem.
+    pub(crate) fn swapped_order_problem(&self) -> Option<String> {
+        /// So many dates are not all in the first twelve days by chance.
         const ENOUGH: u64 = 12;
         let texts = self.day_first + self.month_first;
-        let is_mixed_up = self.settled >= ENOUGH && !self.has_late_day && texts >= ENOUGH && self.unclear.is_none();
-        is_mixed_up.then(|| {
+        let swapped_order_problem =
+            self.settled >= ENOUGH && !self.has_late_day && texts >= ENOUGH && self.unclear.is_none();
+        swapped_order_problem.then(|| {
             format!(
                 "a spreadsheet took the day for the month in {} dates, and could not read {texts} others: import the file as it was downloaded",
                 self.settled
@@ -178,10 +178,10 @@ mod tests {
     fn a_file_that_a_spreadsheet_of_another_country_opened_is_told() {
         let texts = ["25/12/1960"; 12];
         let [swapped, whole] = ["1961-07-02", "1961-07-20"].map(|date| [date; 12]);
-        assert!(evidence(&[texts, swapped].concat()).is_mixed_up().is_some());
-        assert!(evidence(&[texts, ["22660"; 12]].concat()).is_mixed_up().is_none());
-        assert!(evidence(&[texts, whole].concat()).is_mixed_up().is_none());
-        assert!(evidence(&[&texts[..], &swapped, &["07/02/1961"]].concat()).is_mixed_up().is_none());
-        assert!(evidence(&swapped).is_mixed_up().is_none());
+        assert!(evidence(&[texts, swapped].concat()).swapped_order_problem().is_some());
+        assert!(evidence(&[texts, ["22660"; 12]].concat()).swapped_order_problem().is_none());
+        assert!(evidence(&[texts, whole].concat()).swapped_order_problem().is_none());
+        assert!(evidence(&[&texts[..], &swapped, &["07/02/1961"]].concat()).swapped_order_problem().is_none());
+        assert!(evidence(&swapped).swapped_order_problem().is_none());
     }
 }

@@ -18,11 +18,11 @@ const ENGLISH: [&str; 12] = [
     "december",
 ];
 
-/// The months in other languages, each row from January on, as [`plain`] writes them. Where a date has another form of the name than a calendar has,
-/// there is a row for each.
+/// The months in other languages, each row from January on, as [`plain`] writes them. If dates use another form of the name than calendars
+/// do, each form has a row.
 ///
-/// Some words are another month across a border: `listopad` is October in Croatia, and November in Poland and Czechia.
-static ELSEWHERE: [&str; 41] = [
+/// Some words are ambiguous: `listopad` is October in Croatia, and November in Poland and Czechia.
+static OTHER_LANGUAGES: [&str; 41] = [
     // French.
     "janvier fevrier mars avril mai juin juillet aout septembre octobre novembre decembre",
     // German.
@@ -107,7 +107,7 @@ pub(crate) fn month(text: &str) -> Option<i8> {
     i8::try_from(at + 1).ok()
 }
 
-/// The number of a month by its name in any of these languages, or by the beginning of one. Nothing where it may be another month elsewhere.
+/// The number of a month, by its name or the beginning of its name in any of these languages. `None` if it is ambiguous.
 pub(super) fn any_month(text: &str) -> Option<i8> {
     const LETTERS_MIN: usize = 3;
     if let Some(month) = month(text) {
@@ -123,7 +123,7 @@ pub(super) fn any_month(text: &str) -> Option<i8> {
     if let Some((_, month)) = SHORT.iter().find(|(short, _)| *short == name) {
         return Some(*month);
     }
-    let names = || ELSEWHERE.iter().flat_map(|row| (1..).zip(row.split(' ')));
+    let names = || OTHER_LANGUAGES.iter().flat_map(|row| (1..).zip(row.split(' ')));
     // `cerven` is June, and the beginning of `cervence`, July.
     let is_whole = names().any(|(_, known)| known == name);
     let fits = |known: &str| if is_whole { known == name } else { known.starts_with(&name) };
@@ -133,7 +133,7 @@ pub(super) fn any_month(text: &str) -> Option<i8> {
     (is_long && months.all(|month| month == first)).then_some(first)
 }
 
-/// A word in small letters, without the marks on them, which some people leave out.
+/// A word in lower case and without accents, which some people leave out.
 fn plain(text: &str) -> String {
     let letters = text.to_lowercase();
     let letters = letters.nfd().filter(|c| !is_combining_mark(*c));
@@ -151,7 +151,7 @@ mod tests {
 
     #[test]
     fn each_row_is_a_year_as_names_are_compared() {
-        for row in &ELSEWHERE {
+        for row in &OTHER_LANGUAGES {
             assert_eq!(row.split(' ').count(), 12, "{row}");
             assert_eq!(plain(row), *row);
         }

@@ -26,8 +26,8 @@ pub(super) fn without_time(text: &str) -> &str {
     if is_midnight && day.bytes().any(|byte| byte.is_ascii_digit()) { day } else { text }
 }
 
-/// Whether digits are a spreadsheet's number of a day. Four digits can be a year: they count only beyond the years of every calendar, which
-/// is from June 1916 on. `9999` is typed to fill a field.
+/// Whether digits are a spreadsheet's serial number of a day. Four digits count only if they are too large for a year of any calendar,
+/// which is from June 1916 on. `9999` is a filler.
 pub(crate) fn is_serial(text: &str) -> bool {
     const BEYOND_YEARS: u16 = 6_000;
     text.len() == 5 || (text.len() == 4 && text.parse::<u16>().is_ok_and(|days| (BEYOND_YEARS..9_999).contains(&days)))
@@ -35,7 +35,7 @@ pub(crate) fn is_serial(text: &str) -> bool {
 
 /// The day of a spreadsheet's number. Old Macintosh versions count from 1904.
 pub(crate) fn of_serial(days: i32, is_from_1904: bool) -> Option<PartialDate> {
-    // Day 60 is 29 February 1900, which never was: it is there for Lotus 1-2-3.
+    // Day 60 is 29 February 1900. That day did not exist, but spreadsheets count it for compatibility with Lotus 1-2-3.
     let epoch = match (is_from_1904, days) {
         (true, _) => Date::constant(1904, 1, 1),
         (false, ..60) => Date::constant(1899, 12, 31),

@@ -8,13 +8,13 @@ use comity_core::edtf::PartialDate;
 use super::months::any_month;
 use crate::text::{hyphened, plain_digits};
 
-/// Nobody on a list was born earlier: smaller numbers are years of other calendars, or no years.
+/// Nobody on a list was born earlier. Smaller numbers are years of other calendars, or not years.
 pub(crate) const FIRST_YEAR: i16 = 1850;
-/// Larger ones are Buddhist years, or no years.
+/// Larger numbers are Buddhist years, or not years.
 pub(crate) const LAST_YEAR: i16 = 2100;
 const YEARS: RangeInclusive<i16> = FIRST_YEAR..=LAST_YEAR;
 
-/// Words that stand between the parts: `4 de marzo de 1961`, `1961 m. kovo 4 d.`, `4 marca 1961 r.`, `4 марта 1961 г.`
+/// Words that are between the parts: `4 de marzo de 1961`, `1961 m. kovo 4 d.`, `4 marca 1961 r.`, `4 марта 1961 г.`
 const BETWEEN: [&str; 18] = [
     "de",
     "del",
@@ -36,13 +36,13 @@ const BETWEEN: [&str; 18] = [
     "року",
 ];
 
-/// A date of this calendar.
+/// A Gregorian date.
 pub(super) fn date(year: i16, month: Option<i8>, day: Option<i8>, is_circa: bool) -> Option<PartialDate> {
     PartialDate::new(year, month, day, is_circa).ok().filter(is_of_this_calendar)
 }
 
 pub(super) fn is_of_this_calendar(date: &PartialDate) -> bool {
-    // Spreadsheets and databases show an empty cell, which is the day 0 to them, as one of these.
+    // Spreadsheets and databases show an empty cell as day 0, which is one of these dates.
     let is_day_zero = matches!((date.year(), date.month(), date.day()), (1899, Some(12), Some(30 | 31)));
     YEARS.contains(&date.year()) && !is_day_zero
 }
@@ -61,9 +61,9 @@ pub(super) fn plain(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// The year, and the month and day where they are said, of a text whose order cannot be mistaken: the year stands first, or the month has a name.
+/// Reads the year, and the month and day if present, of a date whose order is certain because the year is first or the month has a name:
 /// `March 4th, 1961`, `4 de marzo de 1961`, `1961. március 4.`, `1961/03/04`, `03/1961`.
-pub(super) fn in_clear_order(text: &str) -> Option<(&str, Option<i8>, Option<i8>)> {
+pub(super) fn unambiguous_parts(text: &str) -> Option<(&str, Option<i8>, Option<i8>)> {
     let is_between = |c: char| c.is_whitespace() || matches!(c, ',' | '/' | '.' | '-');
     let mut words: Vec<&str> = text.split(is_between).filter(|word| !word.is_empty()).collect();
     if words.iter().all(|word| digits(word, 4).is_some()) {
@@ -101,7 +101,7 @@ fn day_of_month(text: &str) -> Option<i8> {
     digits(number, 2).filter(|_| is_ordinal)?.parse().ok()
 }
 
-/// A year of this calendar, in four digits.
+/// A Gregorian year in four digits.
 pub(super) fn is_year(text: &str) -> bool {
     text.len() == 4 && text.parse().is_ok_and(|year| YEARS.contains(&year))
 }

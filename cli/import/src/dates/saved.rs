@@ -5,9 +5,9 @@ use comity_core::edtf::PartialDate;
 
 use super::day_order::DayOrder;
 use super::numbers::{is_serial, of_serial, three_numbers, without_time};
-use super::parts::{date, digits, in_clear_order, is_of_this_calendar, plain};
+use super::parts::{date, digits, is_of_this_calendar, plain, unambiguous_parts};
 
-/// Somebody's day of birth, or its month where no more is said.
+/// A date of birth. It may have only a month and a year.
 pub(crate) fn saved(text: &str, order: DayOrder) -> Option<PartialDate> {
     read(text, order, false)
 }
@@ -17,7 +17,7 @@ pub(crate) fn saved_of_list(text: &str, order: DayOrder) -> Option<PartialDate> 
     read(text, order, true)
 }
 
-/// A date that a file without others has, whose order nothing shows: nothing where it may be two days.
+/// Reads a date whose order of day and month is unknown. `None` if the two orders give different days.
 pub(crate) fn in_any_order(text: &str, read: fn(&str, DayOrder) -> Option<PartialDate>) -> Option<PartialDate> {
     read(text, DayOrder::DayFirst).filter(|day| read(text, DayOrder::MonthFirst) == Some(*day))
 }
@@ -34,7 +34,7 @@ fn read(text: &str, order: DayOrder, is_of_list: bool) -> Option<PartialDate> {
     if let Some((first, second, year)) = three_numbers(text) {
         let year = year_of(year, is_of_list)?;
         let (first, second) = (first.parse::<i8>().ok()?, second.parse::<i8>().ok()?);
-        // What can be no month is the day, whatever the rest of the column is like.
+        // A number above 12 is the day, whatever the order of the column is.
         let is_day_first = first > 12 || (second <= 12 && order == DayOrder::DayFirst);
         let (day, month) = if is_day_first { (first, second) } else { (second, first) };
         return date(year, Some(month), Some(day), false);
@@ -42,13 +42,13 @@ fn read(text: &str, order: DayOrder, is_of_list: bool) -> Option<PartialDate> {
     if text.bytes().all(|byte| byte.is_ascii_digit()) {
         return match text.len() {
             8 => without_hyphens(text),
-            // No list is as old as days of four digits.
+            // A serial number of four digits is older than any list.
             4 if is_of_list => None,
             _ if is_serial(text) => of_serial(text.parse().ok()?, false),
             _ => None,
         };
     }
-    let (year, month, day) = in_clear_order(text)?;
+    let (year, month, day) = unambiguous_parts(text)?;
     // `Mar-05` may be a day of any year.
     let is_clear = day.is_some() || year.parse::<i16>().is_ok_and(|year| year > 31);
     date(year_of(year, is_of_list)?, Some(month?), day, false).filter(|_| is_clear)
@@ -61,8 +61,8 @@ fn without_hyphens(text: &str) -> Option<PartialDate> {
     date(year.parse().ok()?, Some(month.parse().ok()?), Some(day.parse().ok()?), false)
 }
 
-/// A year of four digits, or of two where it can be of one century alone: spreadsheets show `61`. Lists have no dates to come, and of the few
-/// years of this century nobody can tell whether somebody was born in them or a hundred years before; but nobody was listed then.
+/// Reads a year of four digits, or of two if its century is certain: spreadsheets show `61`. For a birth, the years of this century are
+/// ambiguous. For a date of the list they are not, because nobody was listed a hundred years ago.
 fn year_of(text: &str, is_of_list: bool) -> Option<i16> {
     const FIRST_OF_TWO_DIGITS: i16 = 30;
     let year = digits(text, 4)?.parse().ok()?;

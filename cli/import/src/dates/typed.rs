@@ -6,8 +6,8 @@ use super::claim::parse;
 use super::parts::{FIRST_YEAR, plain};
 use super::saved::{in_any_order, saved};
 
-/// Reads `4 March 1961`, `March 4, 1961`, `25.3.1961` or `1961/03/04`, in the digits of any script. Nothing where it may be another day for
-/// whoever reads it elsewhere, as `4.3.1961` may, or where the century is not said.
+/// Reads `4 March 1961`, `March 4, 1961`, `25.3.1961` or `1961/03/04`, in the digits of any script. `None` if the date is ambiguous, like
+/// `4.3.1961`, or has no century.
 pub fn typed_date(text: &str) -> Option<DateRange> {
     let text = plain(text.trim());
     if let Ok(date) = text.parse::<DateRange>() {
@@ -16,7 +16,7 @@ pub fn typed_date(text: &str) -> Option<DateRange> {
     if let Some(date) = parse(&text) {
         return Some(date);
     }
-    // A number of five digits would be the day of a spreadsheet, which nobody types.
+    // Five digits would be read as a spreadsheet's serial number, which nobody types.
     let is_number = text.len() != 8 && text.bytes().all(|byte| byte.is_ascii_digit());
     let is_typed = !is_number && !has_short_year(&text);
     in_any_order(&text, saved).filter(|_| is_typed).map(DateRange::single)

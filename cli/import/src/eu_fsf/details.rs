@@ -8,7 +8,7 @@ use crate::dates;
 use crate::element::Element;
 use crate::sink::Unread;
 
-/// What a type of document stands for. Others are taken as `other_id`, with what the source calls them.
+/// The kind of identifier for each type of document. Other types become `other_id`, with the source's name for them.
 const DOCUMENTS: &[(&str, &str)] = &[
     ("passport", "passport"),
     ("id", "national_id"),
@@ -27,7 +27,7 @@ const DOCUMENTS: &[(&str, &str)] = &[
     ("swiftbic", "swift_bic"),
 ];
 
-/// Takes all of them over.
+/// Adds all these details to the subject.
 pub(super) fn add(record: &Element, subject: &mut Subject, unread: &mut Unread) {
     for birth in record.children("birthdate") {
         add_birth(birth, subject, unread);
@@ -139,7 +139,7 @@ fn add_document(element: &Element, subject: &mut Subject, unread: &mut Unread) {
     let scheme = title.or(stated).filter(|_| known.is_none()).or(is_diplomatic.then_some("diplomatic"));
     let scheme = if element.attribute("knownFalse") == Some("true") { Some(FALSE_SCHEME) } else { scheme };
 
-    // What is said of the document itself: its dates, whether it is false or lost.
+    // Remarks on the document itself: its dates, and whether it is false or lost.
     let flags = ["knownExpired", "knownFalse", "reportedLost", "revokedByIssuer"];
     let flags = flags.into_iter().filter(|name| element.attribute(name) == Some("true")).map(str::to_owned);
     let texts = ["nameOnDocument", "issuedBy", "region", "issueDate", "validFrom", "validTo"];

@@ -17,16 +17,16 @@ use crate::sink::Sink;
 const LINE_MAX_BYTES: u64 = 8 * 1024 * 1024;
 /// The most entities and references that are held: more than twice those of the largest collection of sanctions lists.
 const ITEMS_MAX: usize = 2_000_000;
-/// The most values that one entity has, and that it has together with what is looked at around it: each identifier is compared with all.
+/// The most values of one entity, and of an entity together with its neighbours. Each identifier is compared with all others.
 const VALUES_MAX: usize = 10_000;
 
 pub(super) struct Index {
     path: PathBuf,
     file: File,
     places: Vec<Place>,
-    /// By the hash of its id, so that ids need not be held: entities that are read back are held against the id itself.
+    /// By the hash of the id, to save memory. When an entity is read back, its real id is compared.
     by_id: HashMap<u64, u32>,
-    /// Whom an entity refers to by the hash of the id, and that entity's place; sorted.
+    /// The hash of each id that is referred to, and the position of the entity that refers to it. Sorted.
     references: Vec<(u64, u32)>,
     hashes: RandomState,
     /// Whether any entity has the field `target`. OpenSanctions writes it, plain FollowTheMoney does not.
@@ -48,7 +48,7 @@ impl Index {
     pub(super) fn of(input: Input, sink: &mut Sink<'_>) -> Result<Self, ImportError> {
         let path = input.path().to_owned();
         let read = |source| ImportError::Read { file: path.clone(), source };
-        // Entities refer to one another and are read in any order, so what is packed or in another encoding is laid out first.
+        // Entities refer to one another and are read in any order, so a compressed or re-encoded file is first written out as plain text.
         let (file, begins, reader) = match input.text_begins() {
             Some(begins) => (File::open(&path).map_err(read)?, begins, input.into_reader()),
             None => {
@@ -122,7 +122,7 @@ impl Index {
         Ok(())
     }
 
-    /// The subjects that the list is about: those that it says so of, and those that a sanction refers to. The others are only mentioned.
+    /// The subjects of the list: entities that are marked as targets, or that a sanction refers to. The others are only mentioned.
     pub(super) fn targets(&self) -> Vec<usize> {
         let is_sanctioned = |place: &Place| {
             self.referrers(place.id).any(|at| self.places.get(at as usize).is_some_and(|other| other.is_sanction))
@@ -131,8 +131,8 @@ impl Index {
         subjects.filter(|(_, place)| place.is_target || is_sanctioned(place)).map(|(at, _)| at).collect()
     }
 
-    /// Targets that are no subjects and belong to none in the file, such as a wallet without a holder: each with its line, its id and its schema.
-    pub(super) fn targets_apart(&mut self) -> Result<Vec<(u64, String, String)>, ImportError> {
+    /// Targets that are not subjects and belong to none, such as a wallet without a holder. Each has its line, id and schema.
+    pub(super) fn unattached_targets(&mut self) -> Result<Vec<(u64, String, String)>, ImportError> {
         let others = self.places.iter().enumerate().filter(|(_, place)| place.is_target && !place.is_subject);
         let others: Vec<usize> = others.map(|(at, _)| at).collect();
         let mut apart = Vec::new();
@@ -141,7 +141,7 @@ impl Index {
             let Ok(entity) = parse(&text) else { continue };
             let is_of_subject = |at: u32| self.places.get(at as usize).is_some_and(|place| place.is_subject);
             if !self.referred(&entity).any(is_of_subject) {
-                // As the file has it, not as it was understood.
+                // The schema as it is written in the file, before it was normalised.
                 let schema = serde_json::from_slice::<Entity>(&text).map_or(entity.schema, |stated| stated.schema);
                 apart.push((line, entity.id, schema.into_owned()));
             }
@@ -166,8 +166,8 @@ impl Index {
         Ok((u64::from(place.line), text))
     }
 
-    /// What refers to a subject, what it refers to, and the other ends of its ties; and how many of them were left out, since a subject can be
-    /// a hub with more of them than any field holds.
+    /// The entities that refer to a subject, that it refers to, and at the other ends of its links. Also returns how many were left out
+    /// because there were too many.
     pub(super) fn around(&mut self, subject: &Entity) -> Result<(Vec<Entity>, usize), ImportError> {
         let id = self.hashes.hash_one(subject.id.as_str());
         let mut wanted: Vec<u32> = self.referrers(id).collect();
@@ -180,7 +180,7 @@ impl Index {
             next += 1;
             let (_, entity) = self.entity(at as usize)?;
             values += self::values(&entity);
-            // Ties lead on to their other end, and no further.
+            // Follow a link to its other end, and no further.
             if ftm::kind_of(&entity.schema).is_none() && entity.references().any(|other| other == subject.id) {
                 wanted.extend(self.referred(&entity).filter(|end| seen.insert(*end)));
             }
@@ -217,9 +217,9 @@ fn malformed(file: &Path, line: u64, record: &str, problem: &dyn std::fmt::Displ
     ImportError::Malformed { file: file.to_owned(), line, record, problem: problem.to_string() }
 }
 
-/// Why a line is no entity.
+/// Why a line is not an entity.
 enum Unreadable {
-    /// It ends in the middle, as the last one of a file does that was cut.
+    /// The line ends too early, like the last line of a truncated file.
     CutShort,
     Other(String),
 }
@@ -234,11 +234,11 @@ fn parse(text: &[u8]) -> Result<Entity, Unreadable> {
     if values(&entity) > VALUES_MAX {
         return Err(Unreadable::Other(format!("{}: more values than any entity has", entity.id)));
     }
-    Ok(in_known_words(entity))
+    Ok(normalised(entity))
 }
 
-/// Securities are papers of their issuer, as passports are of their holder; programmes by id are programmes.
-fn in_known_words(mut entity: Entity) -> Entity {
+/// Treats securities as documents of their issuer, like passports, and programme ids as programmes.
+fn normalised(mut entity: Entity) -> Entity {
     let properties = &mut entity.properties;
     match &*entity.schema {
         "Security" => {

@@ -7,12 +7,12 @@ use std::path::{Path, PathBuf};
 use super::counted::{CHUNK_BYTES, Counted, Progress, UNPACKED_MAX_BYTES, read_start};
 use crate::error::ImportError;
 
-/// How every archive begins that holds something.
+/// The first bytes of an archive that is not empty.
 pub(crate) const START: &[u8] = b"PK\x03\x04";
 
 const END: &[u8] = b"PK\x05\x06";
 const END_BYTES: usize = 22;
-/// The end stands before a comment of at most so many bytes.
+/// The longest comment after the end record.
 const COMMENT_MAX_BYTES: usize = u16::MAX as usize;
 const ENTRY: &[u8] = b"PK\x01\x02";
 const ENTRY_BYTES: usize = 46;
@@ -43,7 +43,7 @@ impl Archive {
         Ok(Self { path: path.to_owned(), progress: progress.clone(), parts })
     }
 
-    /// The one file that is in it; nothing where there are several, or none.
+    /// The only file in the archive. `None` if it has several, or none.
     pub(super) fn only(&self) -> Result<Option<Box<dyn BufRead>>, ImportError> {
         let mut files = self.parts.iter().filter(|part| !part.name.ends_with('/'));
         match (files.next(), files.next()) {
@@ -52,7 +52,7 @@ impl Archive {
         }
     }
 
-    /// The part of that name, unpacked; nothing where there is none.
+    /// The unpacked part with this name, if it exists.
     pub(super) fn part(&self, name: &str) -> Result<Option<Box<dyn BufRead>>, ImportError> {
         self.parts.iter().find(|part| part.name == name).map(|part| self.unpack(part)).transpose()
     }
@@ -73,7 +73,7 @@ impl Archive {
         file.seek(SeekFrom::Start(part.offset))?;
         let mut local = [0; LOCAL_BYTES];
         let read = read_start(&mut file, &mut local)?;
-        // Name and extra field stand here once more, and may be longer than in the table of contents.
+        // The local header repeats the name and the extra field. They may be longer than in the table of contents.
         let (Some(name), Some(extra), LOCAL_BYTES) = (u16_at(&local, 26), u16_at(&local, 28), read) else {
             return Err(damaged());
         };
@@ -152,7 +152,7 @@ fn unfit(problem: &'static str) -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, problem)
 }
 
-/// Holds a part against its checksum and the most that one may become.
+/// Checks the checksum of a part and limits its unpacked size.
 struct Checked {
     inner: Box<dyn Read>,
     seen: flate2::Crc,

@@ -5,18 +5,18 @@ use std::io::{self, Read};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// How many bytes of the files were read so far, for whoever shows it.
+/// How many bytes of the files were read so far, for a progress display.
 #[derive(Debug, Clone, Default)]
 pub struct Progress(Arc<AtomicU64>);
 
 impl Progress {
-    /// Bytes read so far, as they lie on the disk.
+    /// Bytes read so far, before unpacking.
     pub fn bytes(&self) -> u64 {
         self.0.load(Ordering::Relaxed)
     }
 }
 
-/// The most that a compressed file may become: the largest official list is below 200 MiB.
+/// The limit for an unpacked file. The largest official list is below 200 MiB.
 pub(crate) const UNPACKED_MAX_BYTES: u64 = 2 * 1024 * 1024 * 1024;
 
 pub(super) const CHUNK_BYTES: usize = 64 * 1024;

@@ -1,6 +1,6 @@
 //! Identity documents in the words of OFAC's CSV, so that they are read alike from every format.
 
-/// What OFAC's XML says of a document, or of whatever else stands among them: each part in an element of its own.
+/// A document in OFAC's XML, or another item in the list of documents. Each part has its own element.
 pub(crate) struct Document<'a> {
     pub(crate) kind: Option<&'a str>,
     pub(crate) number: Option<&'a str>,
@@ -10,7 +10,7 @@ pub(crate) struct Document<'a> {
 }
 
 impl Document<'_> {
-    /// `Passport N0001 (Syria) issued 01 Jan 2001 expires 01 Jan 2011`; nothing where it has no type.
+    /// `Passport N0001 (Syria) issued 01 Jan 2001 expires 01 Jan 2011`. `None` if it has no type.
     pub(crate) fn statement(&self) -> Option<String> {
         let mut statement = self.kind?.to_owned();
         for (before, part, after) in [

@@ -14,7 +14,7 @@ const WORDS: [(&str, &str); 4] = [
 ];
 
 impl Profile {
-    /// Takes in a feature by OFAC's name for its type.
+    /// Adds a feature, by OFAC's name for its type.
     pub(crate) fn feature(&mut self, kind: &str, value: &str) {
         if let Some(place) = craft_part(kind) {
             let place = place(self.subject.craft.get_or_insert_default());
@@ -27,7 +27,7 @@ impl Profile {
         self.statement(&format!("{words} {value}"));
     }
 
-    /// Takes in a feature that is a date.
+    /// Adds a feature whose value is a date.
     pub(crate) fn dated_feature(&mut self, kind: &str, date: DateRange) {
         if ["Birthdate", "Organization Established Date"].contains(&kind) {
             self.subject.birth_dates.push(date);
@@ -37,7 +37,7 @@ impl Profile {
     }
 }
 
-/// Where a feature of ships belongs.
+/// The field for a feature of ships.
 fn craft_part(kind: &str) -> Option<fn(&mut Craft) -> &mut Option<String>> {
     Some(match kind.to_ascii_lowercase().as_str() {
         "vessel call sign" => |craft| &mut craft.call_sign,
@@ -50,8 +50,8 @@ fn craft_part(kind: &str) -> Option<fn(&mut Craft) -> &mut Option<String>> {
     })
 }
 
-/// The date between two days. OFAC writes a bare year as its first and its last day, and a month likewise: to call these a range would say
-/// more than the source knows.
+/// The date or range between two days. OFAC writes a year or a month as its first and last day. These become one date, because a range
+/// would say more than the source knows.
 pub(crate) fn period(from: PartialDate, to: PartialDate, is_approximate: bool) -> Option<DateRange> {
     let cut = |date: PartialDate, month: bool, day: bool| {
         let month = date.month().filter(|_| month);

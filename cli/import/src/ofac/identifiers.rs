@@ -4,11 +4,11 @@ use comity_core::subject::{Contact, CountryCode, Identifier, Slug, SubjectKind};
 
 use crate::countries;
 
-/// What a label of the source stands for.
+/// The meaning of a label in the source.
 struct Label {
     text: &'static str,
     kind: &'static str,
-    /// What tells it from others of its kind; empty where the kind says it all.
+    /// Distinguishes it from others of its kind. Empty if the kind is enough.
     scheme: &'static str,
     /// Who issues it, where the label says so.
     country: &'static str,
@@ -161,7 +161,7 @@ const CONTACTS: &[(&str, &str)] = &[
 
 const CURRENCY_ADDRESS: &str = "Digital Currency Address - ";
 
-/// An identifier, and what the fields of one cannot say.
+/// An identifier, with a fact that does not fit into its fields.
 pub(super) struct Found {
     pub(super) identifier: Identifier,
     /// The source gives a date of issue or expiry too.
@@ -197,7 +197,7 @@ pub(super) fn identifier(text: &str, subject: SubjectKind) -> Option<Found> {
     Some(Found { identifier: bare(kind, value, scheme, stated.or(country))?, has_validity })
 }
 
-/// Whether a text is what a number or a contact is called, and nothing else.
+/// Whether a text is only the label of a number or a contact.
 pub(super) fn is_label(text: &str) -> bool {
     let is = |label: &str| text.eq_ignore_ascii_case(label);
     LABELS.iter().any(|label| is(label.text))
@@ -229,7 +229,7 @@ fn bare(kind: &str, value: &str, scheme: Option<String>, country: Option<Country
 
 /// What follows a label, where the text begins with it as whole words.
 fn after<'a>(text: &'a str, label: &str) -> Option<&'a str> {
-    // Each text is held against all labels, and most differ here already.
+    // A quick check first: each text is compared with all labels, and most differ here.
     if !matches!(text.as_bytes().get(label.len()), Some(b' ' | b':')) {
         return None;
     }
@@ -237,7 +237,7 @@ fn after<'a>(text: &'a str, label: &str) -> Option<&'a str> {
     Some(rest.trim_start_matches([' ', ':']).trim_end())
 }
 
-/// `Pilot License Number PL0001`: a short label that ends as labels do, and then one value.
+/// Reads an unknown label, as in `Pilot License Number PL0001`: a short text with a typical ending, and then one value.
 fn unlisted(text: &str) -> Option<(&str, &str)> {
     const LABEL_MAX_BYTES: usize = 60;
     const VALUE_MAX_BYTES: usize = 80;
@@ -264,7 +264,7 @@ fn strip_validity(text: &str) -> (&str, bool) {
     }
 }
 
-/// `N0001 (Syria)`: the value and the country. What stands in brackets and is no country belongs to the value.
+/// Splits `N0001 (Syria)` into value and country. Other text in brackets belongs to the value.
 fn strip_country(text: &str) -> (&str, Option<CountryCode>) {
     let Some((value, name)) = text.strip_suffix(')').and_then(|text| text.rsplit_once('(')) else {
         return (text, None);

@@ -10,7 +10,7 @@ use super::statements::Linked;
 /// The subjects of a list by their primary names. Holds some thirty bytes for each, however long the names are.
 #[derive(Default)]
 pub(crate) struct Listed {
-    /// By the name's hash; nothing where several subjects have the name.
+    /// By the name's hash. `None` if several subjects have the name.
     by_name: HashMap<u64, Option<u64>>,
     hashes: RandomState,
 }

@@ -4,7 +4,7 @@ use comity_core::subject::{Name, NameKind, NameQuality};
 
 use crate::script;
 
-/// `a.k.a.`, `aka`, `F.K.A.`: which name it is.
+/// The kind of name for `a.k.a.`, `aka`, `F.K.A.` and so on.
 pub(crate) fn name_kind(word: &str) -> Option<NameKind> {
     let letters = word.bytes().filter(u8::is_ascii_alphabetic).map(|letter| letter.to_ascii_lowercase());
     match letters.take(4).collect::<Vec<u8>>().as_slice() {
@@ -15,7 +15,7 @@ pub(crate) fn name_kind(word: &str) -> Option<NameKind> {
     }
 }
 
-/// `SURNAME, Given`: names as OFAC writes them whole. Where there is no given name, the surname is all of it.
+/// A full name as OFAC writes it: `SURNAME, Given`, or only the surname.
 pub(crate) fn full_name(last: Option<&str>, first: Option<&str>) -> Option<String> {
     match (last, first) {
         (Some(last), Some(first)) => Some(format!("{last}, {first}")),

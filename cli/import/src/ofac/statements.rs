@@ -8,8 +8,7 @@ use crate::text::hyphened;
 use crate::tidy::push_once;
 use crate::{countries, dates};
 
-/// Statements that have no field, by how they begin. They are kept as written; that they are known tells them from
-/// those that were not understood.
+/// The beginnings of known statements that have no field. They are kept unchanged, and are not counted as unknown.
 const STATEMENTS: &[&str] = &[
     "Additional Sanctions Information",
     "Secondary sanctions risk",
@@ -41,7 +40,7 @@ const STATEMENTS: &[&str] = &[
     "and all other locations worldwide",
 ];
 
-/// Whether a text is what a statement is called and nothing of what it says: `Passport`, `Gender`, `Secondary sanctions risk:`.
+/// Whether a text is only the label of a statement: `Passport`, `Gender`, `Secondary sanctions risk:`.
 pub(crate) fn is_label(text: &str) -> bool {
     const PLAIN: [&str; 5] = ["Gender", "Aircraft Operator", "Issuer Name", "Organization Established Date", "Website"];
     let text = text.trim_end_matches([':', '-', ' ']);
@@ -51,7 +50,7 @@ pub(crate) fn is_label(text: &str) -> bool {
         || identifiers::is_label(text)
 }
 
-/// What became of the statements; nothing is lost, so the last three make the first.
+/// Where the statements went. The last three numbers add up to the first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Counts {
     /// Statements in the remarks.
@@ -64,7 +63,7 @@ pub(crate) struct Counts {
     pub(crate) noted: usize,
 }
 
-/// A subject that grows as statements come in.
+/// A subject that is built from statements.
 #[derive(Debug)]
 pub(crate) struct Profile {
     /// The subject, all but its links, which need the whole list.
@@ -75,8 +74,8 @@ pub(crate) struct Profile {
     pub(crate) noted: Vec<&'static str>,
 }
 
-/// A tie to another subject. The full stop that closes the remarks may belong to its name (`HOLDING, S.A.`): which it is
-/// only the list tells.
+/// A link to another subject. The full stop at the end of the remarks may belong to its name (`HOLDING, S.A.`). Only the whole list shows
+/// whether it does.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Linked {
     pub(crate) link: Link,
@@ -92,7 +91,7 @@ impl Linked {
     }
 }
 
-enum Fate {
+enum Outcome {
     Mapped,
     /// In a field, and kept as written too, since the field does not hold all of it.
     MappedInPart,
@@ -101,9 +100,9 @@ enum Fate {
     Noted,
 }
 
-/// Parts text at `; `, but not within brackets: what stands in them may be said of somebody else.
+/// Splits a text at `; `, but not within brackets, whose text may be about somebody else.
 pub(crate) fn split(text: &str) -> Vec<&str> {
-    /// Where brackets do not close within so many parts, they are a mistake of the source and hold nothing together.
+    /// Brackets that do not close within this many parts are a mistake in the source, and are ignored.
     const MOST_JOINED: usize = 16;
     let mut starts = vec![0];
     starts.extend(text.match_indices("; ").map(|(at, _)| at + 2));
@@ -120,11 +119,14 @@ pub(crate) fn split(text: &str) -> Vec<&str> {
     parts
 }
 
-/// `(Linked To: X; Linked To: Y)`: each tie by itself. Anything else as it is.
-fn ties(statement: &str) -> Vec<&str> {
+/// Splits `(Linked To: X; Linked To: Y)` into single links. Any other statement is returned unchanged.
+fn split_links(statement: &str) -> Vec<&str> {
     let inner = statement.strip_prefix('(').and_then(|inner| inner.strip_suffix(')').or(inner.strip_suffix(").")));
-    let ties = inner.map(|inner| inner.split("; ").collect::<Vec<_>>()).filter(|ties| ties.len() > 1);
-    ties.filter(|ties| ties.iter().all(|tie| tie.starts_with("Linked To"))).unwrap_or_else(|| vec![statement])
+    let split_links =
+        inner.map(|inner| inner.split("; ").collect::<Vec<_>>()).filter(|split_links| split_links.len() > 1);
+    split_links
+        .filter(|split_links| split_links.iter().all(|tie| tie.starts_with("Linked To")))
+        .unwrap_or_else(|| vec![statement])
 }
 
 fn open_brackets(text: &str) -> i64 {
@@ -141,9 +143,9 @@ impl Profile {
         Self { subject: Subject::new(kind), links: Vec::new(), counts: Counts::default(), noted: Vec::new() }
     }
 
-    /// Takes in whole remarks. What they repeat of the titles, which are there already, is not said twice.
+    /// Adds all statements of the remarks. Titles that the subject already has are not added again.
     pub(crate) fn remarks(&mut self, text: &str) {
-        let mut statements = split(text).into_iter().flat_map(ties).peekable();
+        let mut statements = split(text).into_iter().flat_map(split_links).peekable();
         while let Some(raw) = statements.next() {
             let is_last = statements.peek().is_none();
             let undotted = if is_last { raw.strip_suffix('.').unwrap_or(raw) } else { raw };
@@ -158,7 +160,7 @@ impl Profile {
         }
     }
 
-    /// Keeps what no field holds. `place` is where the source has it, to be counted by.
+    /// Notes a value that fits into no field. `place` is its place in the source, by which it is counted.
     pub(crate) fn note(&mut self, place: &'static str, text: String) {
         let notes = self.subject.notes.len();
         push_once(&mut self.subject.notes, text);
@@ -167,31 +169,31 @@ impl Profile {
         }
     }
 
-    /// Takes in one statement: `Passport N0001 (Syria)`, `DOB 1961`.
+    /// Adds one statement: `Passport N0001 (Syria)`, `DOB 1961`.
     pub(crate) fn statement(&mut self, text: &str) {
         self.one(text, text);
     }
 
     fn one(&mut self, raw: &str, text: &str) {
-        // More notes than that are refused anyway.
+        // A subject with more notes is refused anyway.
         if self.subject.notes.len() > Subject::MAX_ITEMS {
             return;
         }
         self.counts.statements += 1;
         let begins = match self.read(raw, text) {
-            Fate::Mapped => {
+            Outcome::Mapped => {
                 self.counts.mapped += 1;
                 return;
             }
-            Fate::MappedInPart => {
+            Outcome::MappedInPart => {
                 self.counts.mapped += 1;
                 "dates of identifiers"
             }
-            Fate::Stated(begins) => {
+            Outcome::Stated(begins) => {
                 self.counts.stated += 1;
                 begins
             }
-            Fate::Noted => {
+            Outcome::Noted => {
                 self.counts.noted += 1;
                 "remarks"
             }
@@ -199,7 +201,7 @@ impl Profile {
         self.note(begins, raw.to_owned());
     }
 
-    fn read(&mut self, raw: &str, text: &str) -> Fate {
+    fn read(&mut self, raw: &str, text: &str) -> Outcome {
         // `(Linked To: X)`, as newer files have it.
         let bare =
             text.strip_prefix('(').and_then(|text| text.strip_suffix(')')).filter(|t| t.starts_with("Linked To"));
@@ -215,25 +217,25 @@ impl Profile {
         }
         if let Some(place) = says("POB") {
             push_once(&mut self.subject.birth_places, place.to_owned());
-            return Fate::Mapped;
+            return Outcome::Mapped;
         }
         if let Some(country) = says("nationality").or_else(|| says("citizen")) {
             return self.nationality(country);
         }
         if let Some(gender) = says("Gender") {
             let known = self.subject.gender.get_or_insert_with(|| gender.to_owned());
-            return if known == gender { Fate::Mapped } else { Fate::Noted };
+            return if known == gender { Outcome::Mapped } else { Outcome::Noted };
         }
         if let Some(name) = weak_name(text) {
             push_once(&mut self.subject.names, name);
-            return Fate::Mapped;
+            return Outcome::Mapped;
         }
         if let Some(name) = says("Linked To") {
             return self.link("linked_to", name, raw);
         }
         if let Some(position) = says("Position").or_else(|| says("Title")).or_else(|| says("Rank")) {
             push_once(&mut self.subject.positions, position.to_owned());
-            return Fate::Mapped;
+            return Outcome::Mapped;
         }
         if let Some(operator) = says("Aircraft Operator") {
             return self.link("operated_by", operator, raw);
@@ -242,60 +244,60 @@ impl Profile {
             let craft = self.subject.craft.get_or_insert_default();
             if craft.craft_type.is_none() {
                 craft.craft_type = Some(model.to_owned());
-                return Fate::Mapped;
+                return Outcome::Mapped;
             }
-            return Fate::Stated("Aircraft Model");
+            return Outcome::Stated("Aircraft Model");
         }
         if text == "Target Type Government Entity" && kind == SubjectKind::Organization {
             self.subject.kind = SubjectKind::PublicBody;
-            return Fate::Mapped;
+            return Outcome::Mapped;
         }
-        // `Digital Currency Address – XBT`, after a word processor. What is said in sentences keeps its dashes.
+        // A word processor may have changed the hyphen: `Digital Currency Address – XBT`. Sentences keep their dashes.
         let text = hyphened(text);
         if let Some(contact) = identifiers::contact(&text) {
             push_once(&mut self.subject.contacts, contact);
-            return Fate::Mapped;
+            return Outcome::Mapped;
         }
         if let Some(found) = identifiers::identifier(&text, kind) {
             return self.identifier(found);
         }
         let begins = |s: &&&str| text.get(..s.len()).is_some_and(|head| head.eq_ignore_ascii_case(s));
-        STATEMENTS.iter().find(begins).map_or(Fate::Noted, |statement| Fate::Stated(statement))
+        STATEMENTS.iter().find(begins).map_or(Outcome::Noted, |statement| Outcome::Stated(statement))
     }
 
-    fn date(&mut self, text: &str) -> Fate {
+    fn date(&mut self, text: &str) -> Outcome {
         match dates::parse(&hyphened(text)) {
             Some(date) => {
                 push_once(&mut self.subject.birth_dates, date);
-                Fate::Mapped
+                Outcome::Mapped
             }
-            None => Fate::Noted,
+            None => Outcome::Noted,
         }
     }
 
-    fn nationality(&mut self, text: &str) -> Fate {
+    fn nationality(&mut self, text: &str) -> Outcome {
         match countries::code(text) {
             Some(code) => {
                 push_once(&mut self.subject.nationalities, code);
-                Fate::Mapped
+                Outcome::Mapped
             }
-            None => Fate::Noted,
+            None => Outcome::Noted,
         }
     }
 
-    fn link(&mut self, relation: &str, name: &str, raw: &str) -> Fate {
-        let Ok(relation) = relation.parse() else { return Fate::Noted };
+    fn link(&mut self, relation: &str, name: &str, raw: &str) -> Outcome {
+        let Ok(relation) = relation.parse() else { return Outcome::Noted };
         let dotted = (raw.ends_with('.') && !name.ends_with('.')).then(|| format!("{name}."));
-        // `HOLDING S.A.` with its full stop taken is no name: one within the last word says that it was an abbreviation.
+        // Keep the last full stop of `HOLDING S.A.`: another one in the last word shows that it is an abbreviation.
         let abbreviated = name.rsplit(' ').next().is_some_and(|word| word.contains('.'));
         let stands = dotted.clone().filter(|_| abbreviated).unwrap_or_else(|| name.to_owned());
         push_once(&mut self.links, Linked { link: Link { relation, name: stands, record: None }, dotted });
-        Fate::Mapped
+        Outcome::Mapped
     }
 
-    fn identifier(&mut self, found: identifiers::Found) -> Fate {
+    fn identifier(&mut self, found: identifiers::Found) -> Outcome {
         push_once(&mut self.subject.identifiers, found.identifier);
-        if found.has_validity { Fate::MappedInPart } else { Fate::Mapped }
+        if found.has_validity { Outcome::MappedInPart } else { Outcome::Mapped }
     }
 }
 

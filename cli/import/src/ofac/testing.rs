@@ -34,12 +34,12 @@ pub(crate) fn read_bytes(format: &str, bytes: &[u8]) -> Result<(Vec<Designation>
     read_files(format, std::slice::from_ref(&file)).map_err(|error| said(&error, &file))
 }
 
-/// What is said of a list that cannot be read whole: the error, or the first record that was left out.
+/// The message for a list that cannot be read completely: the error, or the first record that was left out.
 pub(crate) fn refusal(format: &str, bytes: &[u8]) -> String {
     left_out(read_bytes(format, bytes), "FILE")
 }
 
-/// The same of a result.
+/// Like [`refusal`], for a result.
 pub(crate) fn left_out(read: Result<(Vec<Designation>, Tally), String>, file: &str) -> String {
     let first = match &read {
         Ok((_, tally)) => tally.left_out_first.first().map(ToString::to_string),
@@ -52,8 +52,8 @@ fn said(error: &ImportError, file: &Path) -> String {
     error.to_string().replace(&file.display().to_string(), "FILE")
 }
 
-/// What must come out alike from every format: names, identifiers by normal form, dates.
-pub(crate) fn essence(subject: &Subject) -> Vec<String> {
+/// What must be equal in every format: names, identifiers in normal form, dates.
+pub(crate) fn comparable_parts(subject: &Subject) -> Vec<String> {
     let names = subject.names.iter().map(|n| format!("{:?} {:?} {}", n.kind, n.quality, n.full));
     let identifiers = subject.identifiers.iter().map(|i| {
         let country = i.country.map_or("--", |country| country.as_str());

@@ -22,7 +22,7 @@ pub(super) fn names(identity: &Element, words: &Words) -> Vec<Name> {
         for documented in alias.children("DocumentedName") {
             if let Some(full) = full_name(documented, &groups) {
                 names.push(ofac::name(full, kind, quality));
-                // The same name in another script is not the one that it is listed under.
+                // The same name in another script is not the primary name.
                 kind = if is_primary { NameKind::Alias } else { kind };
             }
         }

@@ -14,7 +14,7 @@ use crate::ofac;
 use crate::tidy::shared;
 use crate::xml::Document;
 
-/// What stands in the root, and holds records.
+/// The children of the root that contain records.
 pub(super) const PARTS: &[&str] = &[
     "ReferenceValueSets",
     "Locations",
@@ -43,7 +43,7 @@ const REFERENCES_MAX: usize = 3_000_000;
 /// The most parts of one place.
 const PARTS_MAX: usize = 20;
 
-/// A tie to another party.
+/// A link to another party.
 pub(super) struct Relation {
     pub(super) kind: Slug,
     pub(super) party: u64,
@@ -99,7 +99,7 @@ impl References {
         }
     }
 
-    /// What a number of that kind stands for.
+    /// The text for a number of this kind.
     pub(super) fn text(&self, kind: &str, id: Option<u64>) -> Option<&str> {
         self.words.text(kind, id)
     }
@@ -129,7 +129,7 @@ impl References {
         self.names.get(&party).map(String::as_str)
     }
 
-    /// Persons and entities have no type of their own below theirs: OFAC calls both unknown.
+    /// Persons and entities have no subtype: OFAC calls it unknown for both.
     pub(super) fn kind(&self, profile: &Element) -> SubjectKind {
         match number(profile, "PartySubTypeID") {
             Some(1) => SubjectKind::Vessel,
@@ -184,7 +184,7 @@ impl References {
     }
 }
 
-/// `Homs, Syria`: a place that is no address but a fact about the party. A place that is only a country is only its name.
+/// A place as text, `Homs, Syria`, for a feature that is not an address. A place with only a country is the country's name.
 pub(super) fn in_words(address: &Address) -> String {
     let country = address.country.and_then(crate::countries::name);
     let parts = [&address.street, &address.city, &address.region, &address.postal_code, &address.remark];

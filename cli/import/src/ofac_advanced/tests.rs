@@ -1,4 +1,4 @@
-use crate::ofac::testing::{csv_subject, essence, read_bytes, refusal};
+use crate::ofac::testing::{comparable_parts, csv_subject, read_bytes, refusal};
 
 use super::*;
 
@@ -121,7 +121,7 @@ fn a_party_comes_out_as_from_the_csv() {
     crate::ofac_csv::sample::write(dir.path()).unwrap();
     let csv = csv_subject(dir.path(), crate::ofac_csv::sample::GENERAL);
     let (all, _) = read_bytes("ofac-advanced", list().as_bytes()).unwrap();
-    assert_eq!(essence(&all[0].subject), essence(&csv));
+    assert_eq!(comparable_parts(&all[0].subject), comparable_parts(&csv));
 }
 
 #[test]

@@ -10,7 +10,7 @@ use crate::tidy::shared;
 pub(super) struct Words(HashMap<String, HashMap<u64, String>>);
 
 impl Words {
-    /// Takes a set, such as `CountryValues`.
+    /// Adds a set, such as `CountryValues`.
     pub(super) fn add(&mut self, set: &Element) {
         for value in set.all_children() {
             let text = value.attribute("Description").or_else(|| value.text()).map(shared);
@@ -19,7 +19,7 @@ impl Words {
         }
     }
 
-    /// What a number of that kind stands for.
+    /// The text for a number of this kind.
     pub(super) fn text(&self, kind: &str, id: Option<u64>) -> Option<&str> {
         self.0.get(kind)?.get(&id?).map(String::as_str)
     }

@@ -28,7 +28,7 @@ impl Files {
     pub(super) fn find(source: &Source<'_>) -> Result<Self, ImportError> {
         let listed = match source.files {
             [folder] if folder.is_dir() => in_folder(folder)?,
-            // Whoever names one file of the set means all of it: the others lie beside it.
+            // If one file of the set is given, look for the others beside it.
             [file] if file.is_file() && SDN.iter().chain(&CONSOLIDATED).any(|name| is_named(file, name)) => {
                 let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty());
                 in_folder(folder.unwrap_or(Path::new(".")))?
@@ -52,13 +52,13 @@ impl Files {
         })
     }
 
-    /// The main file, to be read once more than is counted.
-    pub(super) fn first_look(&self, source: &Source<'_>) -> Result<Input, ImportError> {
+    /// Opens the main file for a first pass, which is not counted as progress.
+    pub(super) fn open_first_pass(&self, source: &Source<'_>) -> Result<Input, ImportError> {
         open(&Source { progress: &Progress::default(), list: source.list.clone(), ..*source }, &self.main)
     }
 }
 
-/// Where none of the files is one of a set, it may be a list in another format.
+/// If no file belongs to a set, the list may be in another format.
 fn other_format(source: &Source<'_>, files: &[PathBuf]) -> ImportError {
     let other = files.iter().find_map(|file| {
         let mut input = Input::open(file, &Progress::default()).ok()?;
@@ -69,7 +69,7 @@ fn other_format(source: &Source<'_>, files: &[PathBuf]) -> ImportError {
     other.unwrap_or_else(|| ImportError::Files { expected: EXPECTED, found: names(source.files) })
 }
 
-/// Opens a file of the set, and makes sure that it is none of another format.
+/// Opens a file of the set, and checks that it is not in another format.
 pub(super) fn open(source: &Source<'_>, file: &Path) -> Result<Input, ImportError> {
     let mut input = Input::open(file, source.progress)?;
     let start = input.peek()?;
@@ -79,7 +79,7 @@ pub(super) fn open(source: &Source<'_>, file: &Path) -> Result<Input, ImportErro
     Ok(input)
 }
 
-/// Whether a file that begins so can be one of a set: a number first, and nulls as only OFAC writes them.
+/// Whether these first bytes can be those of a file of the set: a number first, and nulls as only OFAC writes them.
 pub(super) fn looks_like(start: &[u8]) -> bool {
     let line = start.split(|byte| *byte == b'\n').next().unwrap_or_default();
     separator(line).is_some() && memchr::memmem::find(line, b"-0-").is_some()

@@ -3,7 +3,7 @@
 use std::io;
 use std::path::Path;
 
-/// The research centre that the others are linked to; its weak alias stands only in the remarks.
+/// The research centre that the others are linked to; its weak alias is only in the remarks.
 pub const CENTRE: u64 = 900_001;
 /// A person: three years of birth, aliases, a passport, an address row of nulls.
 pub const GENERAL: u64 = 900_002;

@@ -13,21 +13,21 @@ const END_MARK: u8 = 0x1A;
 pub(super) struct Table {
     rows: Rows,
     columns: usize,
-    /// The subject's number in the row that was read last; nothing before the first and after the last one.
+    /// The subject's number in the row that was read last. `None` before the first and after the last one.
     uid: Option<u64>,
-    /// Whether that row was handed out.
+    /// Whether that row was returned.
     is_taken: bool,
     /// Whether the closing mark was read.
     is_closed: bool,
-    /// How long the rows of that subject are that were handed out.
+    /// The size of the rows of that subject that were returned.
     subject_bytes: usize,
-    /// Rows that could not be read, each with its line: to be counted by whoever reads the table.
+    /// Unreadable rows with their lines, for the caller to count.
     left_out: Vec<(u64, String)>,
-    /// Whether rows may be of subjects that nobody asks for.
+    /// Whether rows of unknown subjects are skipped.
     skips_unknown: bool,
 }
 
-/// The most that one file says of one subject: real ones stay below 100 KiB.
+/// The limit for one subject in one file. Real ones stay below 100 KiB.
 const SUBJECT_MAX_BYTES: usize = 4 * 1024 * 1024;
 
 impl Table {
@@ -48,7 +48,7 @@ impl Table {
         })
     }
 
-    /// Passes over rows of subjects that nobody asks for: the list itself had them, and they could not be read.
+    /// Skips rows of unknown subjects from now on, because their rows in the main file could not be read.
     pub(super) fn skip_unknown(&mut self) {
         self.skips_unknown = true;
     }
@@ -63,7 +63,7 @@ impl Table {
         std::mem::take(&mut self.left_out)
     }
 
-    /// The rows, for where something is wrong with one.
+    /// The rows, for error messages.
     pub(super) fn rows(&self) -> &Rows {
         &self.rows
     }
@@ -73,13 +73,13 @@ impl Table {
         self.is_closed
     }
 
-    /// Goes on to the next row, and gives its number.
+    /// Moves to the next row, and returns its subject's number.
     pub(super) fn advance(&mut self) -> Result<Option<u64>, ImportError> {
         let before = self.uid.take();
-        // Of a file that was cut, the last row is such a one; of another file, the first.
+        // An unreadable last row means a truncated file, and an unreadable first row another kind of file.
         let mut unread: Option<(u64, String)> = None;
         while self.rows.advance()? {
-            // A spreadsheet leaves separators behind the last row, and behind each.
+            // Spreadsheets add separators after each row, and after the last row.
             if self.rows.cells().all(is_blank) {
                 self.is_closed |= self.rows.cells().any(|cell| cell.contains(&END_MARK));
                 continue;
@@ -115,7 +115,7 @@ impl Table {
         }
     }
 
-    /// Goes on to the next row of a subject; whether there is one. Subjects are asked for in the order of their numbers.
+    /// Moves to the next row of a subject, and returns whether there is one. Call it for subjects in the order of their numbers.
     pub(super) fn advance_within(&mut self, uid: u64) -> Result<bool, ImportError> {
         self.settle(uid)?;
         self.is_taken = self.uid == Some(uid);
@@ -133,7 +133,7 @@ impl Table {
         self.settle(u64::MAX)
     }
 
-    /// Reads up to a row that was not handed out. None may be of a subject before that one: the list does not have it.
+    /// Reads up to the next row that was not returned. A row of an earlier subject is an error: the main file does not have that subject.
     fn settle(&mut self, uid: u64) -> Result<(), ImportError> {
         if self.is_taken {
             self.advance()?;
@@ -172,7 +172,7 @@ impl Table {
         Ok(uid)
     }
 
-    /// A column's text, or nothing where the source has `-0- `.
+    /// A column's text. `None` if the source has `-0- `.
     pub(super) fn text(&self, column: usize) -> Option<Cow<'_, str>> {
         let text = match self.raw(column) {
             Cow::Borrowed(text) => Cow::Borrowed(text.trim()),
@@ -182,12 +182,11 @@ impl Table {
         (!text.is_empty() && text != "-0-" && text != "-0").then_some(text)
     }
 
-    /// A column's text as a value of its own.
     pub(super) fn owned(&self, column: usize) -> Option<String> {
         self.text(column).map(Cow::into_owned)
     }
 
-    /// A column as it stands, spaces included: remarks go on in another file in the middle of a word.
+    /// A column's text with its spaces, because remarks can continue in another file in the middle of a word.
     pub(super) fn raw(&self, column: usize) -> Cow<'_, str> {
         match self.rows.text(column) {
             Cow::Borrowed(text) => Cow::Borrowed(text.trim_end_matches(['\r', '\u{1A}'])),
@@ -196,8 +195,8 @@ impl Table {
     }
 }
 
-/// What parts the cells of a file that begins so: OFAC writes commas, spreadsheets of other languages semicolons or tabs. Nothing where it does
-/// not begin with a number.
+/// The separator of a file, by its first bytes. OFAC writes commas; spreadsheets in other languages write semicolons or tabs. `None` if the
+/// file does not begin with a number.
 pub(super) fn separator(start: &[u8]) -> Option<u8> {
     let start = start.strip_prefix(b"\"").unwrap_or(start);
     let digits = start.iter().take_while(|byte| byte.is_ascii_digit()).count();

@@ -1,7 +1,7 @@
 use comity_core::subject::{Script, Subject};
 
 use super::*;
-use crate::ofac::testing::{csv_subject, essence, read_bytes, refusal};
+use crate::ofac::testing::{comparable_parts, csv_subject, read_bytes, refusal};
 
 fn list(of: &str, entities: &str) -> Vec<u8> {
     format!(
@@ -140,7 +140,7 @@ fn a_subject_comes_out_as_from_the_csv() {
     let (mut all, _) = read_bytes("ofac-enhanced", &list("SDN List", &general())).unwrap();
     let mut enhanced: Subject = all.remove(0).subject;
     enhanced.names.retain(|name| name.script != "Arab".parse().ok());
-    assert_eq!(essence(&enhanced), essence(&csv));
+    assert_eq!(comparable_parts(&enhanced), comparable_parts(&csv));
 }
 
 #[test]

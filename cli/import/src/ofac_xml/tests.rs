@@ -1,7 +1,7 @@
 use comity_core::subject::{NameKind, NameQuality, Subject};
 
 use super::*;
-use crate::ofac::testing::{csv_subject, essence, read_bytes, refusal};
+use crate::ofac::testing::{comparable_parts, csv_subject, read_bytes, refusal};
 
 const NAMESPACES: [&str; 2] = [
     "http://tempuri.org/sdnList.xsd",
@@ -102,7 +102,7 @@ fn a_subject_comes_out_as_from_the_csv() {
     let dir = tempfile::tempdir().unwrap();
     crate::ofac_csv::sample::write(dir.path()).unwrap();
     let csv = csv_subject(dir.path(), crate::ofac_csv::sample::GENERAL);
-    assert_eq!(essence(&general()), essence(&csv));
+    assert_eq!(comparable_parts(&general()), comparable_parts(&csv));
 }
 
 #[test]

@@ -35,7 +35,7 @@ fn rows(bytes: &[u8]) -> Result<Vec<Element>, ImportError> {
     read(bytes, &Hints::default()).map(|(rows, _)| rows)
 }
 
-/// What stands in a column of each row.
+/// What is in a column of each row.
 fn cells(bytes: &[u8], column: &str) -> Vec<String> {
     rows(bytes).unwrap().iter().map(|row| row.child_text(column).unwrap_or("-").to_owned()).collect()
 }

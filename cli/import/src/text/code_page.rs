@@ -10,7 +10,7 @@ use unicode_script::{Script, UnicodeScript as _};
 
 use super::unicode::received;
 
-/// How the letters of a file are written that is not in Unicode.
+/// The encoding of a file that is not in Unicode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CodePage {
     /// One that browsers know: `windows-1251`, `macintosh`, `shift_jis`, …
@@ -21,7 +21,7 @@ pub enum CodePage {
     Dos852,
 }
 
-/// A text names no code page.
+/// A text is not the name of a code page.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("expected an encoding such as utf-8, windows-1252, windows-1251, macintosh, cp850 or shift_jis")]
 pub struct UnknownCodePage;
@@ -68,7 +68,7 @@ const DOS_850: &str = "ÇüéâäàåçêëèïîìÄÅÉæÆôöòûùÿÖÜø�
 const DOS_852: &str = "ÇüéâäůćçłëŐőîŹÄĆÉĹĺôöĽľŚśÖÜŤťŁ×čáíóúĄąŽžĘę¬źČş«»░▒▓│┤ÁÂĚŞ╣║╗╝Żż┐└┴┬├─┼Ăă╚╔╩╦╠═╬¤đĐĎËďŇÍÎě┘┌█▄ŢŮ▀ÓßÔŃńňŠšŔÚŕŰýÝţ´\u{AD}˝˛ˇ˘§÷¸°¨˙űŘř■\u{A0}";
 
 impl CodePage {
-    /// What bytes say: UTF-8 where they are that, for files are put together of others, and else this code page.
+    /// Decodes bytes as UTF-8 if they are valid, and otherwise in this code page. A file can be joined from files in both.
     pub(crate) fn read(self, bytes: &[u8]) -> Cow<'_, str> {
         match std::str::from_utf8(bytes) {
             Ok(text) => received(text),
@@ -88,7 +88,7 @@ impl CodePage {
     }
 }
 
-/// What bytes say in a code page whose letters beyond ASCII are these.
+/// Decodes bytes in a code page with these letters beyond ASCII.
 fn of_dos(bytes: &[u8], letters: &str) -> String {
     let letter = |byte: &u8| match usize::from(*byte).checked_sub(0x80) {
         None => char::from(*byte),
@@ -97,10 +97,10 @@ fn of_dos(bytes: &[u8], letters: &str) -> String {
     bytes.iter().map(letter).collect()
 }
 
-/// Tells the code page of a file from all in it that is not UTF-8.
+/// Detects the code page of a file from its texts that are not UTF-8.
 pub(crate) struct Recognition {
     detector: EncodingDetector,
-    /// What was added, up to a bound: enough to see whether a code page makes words of it.
+    /// The texts so far, up to a limit. They are enough to judge a code page.
     sample: Vec<u8>,
 }
 
@@ -113,7 +113,7 @@ impl Default for Recognition {
 }
 
 impl Recognition {
-    /// Takes in a text. One that is UTF-8 says nothing.
+    /// Adds a text. Valid UTF-8 is ignored.
     pub(crate) fn add(&mut self, text: &[u8]) {
         if text.is_ascii() || std::str::from_utf8(text).is_ok() {
             return;
@@ -126,7 +126,7 @@ impl Recognition {
         }
     }
 
-    /// The code page that makes words of all that was added; nothing where none does.
+    /// The code page in which the texts are plausible words, if there is one.
     pub(crate) fn finish(mut self) -> Option<CodePage> {
         if self.sample.is_empty() {
             return Some(CodePage::default());
@@ -138,15 +138,15 @@ impl Recognition {
         let guess = CodePage::Web(guess);
         let (central, macintosh) = (CodePage::Web(WINDOWS_1250), CodePage::Web(MACINTOSH));
         let pages = [guess, CodePage::default(), central, macintosh, CodePage::Dos850, CodePage::Dos852];
-        let judged = pages.into_iter().map(|page| (oddities(&page.decode(&self.sample)), page));
-        // Of two that are as good, the first.
+        let judged = pages.into_iter().map(|page| (implausible_chars(&page.decode(&self.sample)), page));
+        // If two are equally good, take the first.
         let (odd, page) = judged.min_by_key(|(odd, _)| *odd)?;
         let beyond_ascii = self.sample.iter().filter(|byte| !byte.is_ascii()).count();
-        (odd * ODDITIES_MIN_SHARE <= beyond_ascii).then_some(page)
+        (odd * LETTERS_PER_IMPLAUSIBLE <= beyond_ascii).then_some(page)
     }
 }
 
-/// Whether all that is beyond ASCII are pairs of bytes that are Korean syllables. Of letters of one byte, two in a row are seldom so.
+/// Whether all bytes beyond ASCII are pairs that encode Korean syllables. This is rare in single-byte code pages.
 fn is_korean(text: &[u8]) -> bool {
     const PAIRS_MIN: usize = 2;
     let mut words = text.split(u8::is_ascii).filter(|word| !word.is_empty());
@@ -154,11 +154,11 @@ fn is_korean(text: &[u8]) -> bool {
     text.iter().filter(|byte| !byte.is_ascii()).count() >= 2 * PAIRS_MIN && words.all(are_syllables)
 }
 
-/// A sign in an odd place is not rare in the right code page; among every so many letters it is.
-const ODDITIES_MIN_SHARE: usize = 4;
+/// A code page is wrong if more than one in this many letters is implausible.
+const LETTERS_PER_IMPLAUSIBLE: usize = 4;
 
-/// How often a text has a sign where words have none: a symbol within a word, a capital after a small letter, a letter of another script.
-fn oddities(text: &str) -> usize {
+/// Counts implausible characters: a symbol within a word, a capital after a small letter, a letter of another script.
+fn implausible_chars(text: &str) -> usize {
     let letters: Vec<char> = text.chars().collect();
     let is_letter = |c: Option<&char>| c.is_some_and(|c| c.is_alphabetic());
     let is_odd = |at: usize, c: char| {

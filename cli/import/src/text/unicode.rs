@@ -5,8 +5,8 @@ use std::borrow::Cow;
 use unicode_normalization::{IsNormalized, UnicodeNormalization as _, is_nfc_quick};
 use unicode_script::{Script, UnicodeScript as _};
 
-/// A text with single spaces between its words, without what no reader sees: control characters, and marks of writing direction, which can
-/// make a name read as another. Joiners stay where Persian and Hindi are written with them. Accents are part of their letters (NFC).
+/// Normalises a text: single spaces between words, composed accents (NFC), and no control characters or direction marks, which can make a
+/// name look like another. Joiners stay where Persian and Hindi need them.
 pub fn clean(text: &str, keeps_lines: bool) -> String {
     if is_clean(text, keeps_lines) {
         return text.to_owned();
@@ -28,14 +28,14 @@ pub fn clean(text: &str, keeps_lines: bool) -> String {
     composed(cleaned)
 }
 
-/// [`clean`], in place: most texts are as they must be.
+/// [`clean`], in place. Most texts need no change.
 pub(crate) fn make_clean(text: &mut String, keeps_lines: bool) {
     if !is_clean(text, keeps_lines) {
         *text = clean(text, keeps_lines);
     }
 }
 
-/// Whether a text is plain, with single spaces between its words: quick, and right for ASCII alone.
+/// A quick check whether a text is already clean. It is exact only for ASCII.
 fn is_clean(text: &str, keeps_lines: bool) -> bool {
     let mut is_after_gap = true;
     let is_plain = text.bytes().all(|byte| {
@@ -47,12 +47,12 @@ fn is_clean(text: &str, keeps_lines: bool) -> bool {
     is_plain && (!is_after_gap || text.is_empty())
 }
 
-/// A title or a code as it is compared: [`clean`], with straight apostrophes, which people type for the others.
+/// A title or code for comparison: [`clean`], with straight apostrophes, which people type instead of curly ones.
 pub fn title(text: &str) -> String {
     clean(text, false).replace(['’', '‘', '´', '`', '\u{2BC}'], "'")
 }
 
-/// A text without what no reader sees, in composed letters (NFC); its lines and spaces stay as they are.
+/// Removes invisible characters and composes accents (NFC). Lines and spaces are not changed.
 pub fn without_invisible(text: &str) -> String {
     let mut before = None;
     let seen = text.chars().filter(|c| {
@@ -67,8 +67,7 @@ fn composed(text: String) -> String {
     if is_nfc_quick(text.chars()) == IsNormalized::Yes { text } else { text.nfc().collect() }
 }
 
-/// Whether a character is never seen and says nothing, after that one. Overrides of the writing direction are none of them: they change what
-/// is read.
+/// Whether a character is invisible and has no meaning after `before`. Direction overrides do not count, because they change what is read.
 pub fn is_invisible(c: char, before: Option<char>) -> bool {
     match c {
         '\u{200C}' | '\u{200D}' => !before.is_some_and(is_joined),
@@ -92,16 +91,16 @@ fn is_direction(c: char) -> bool {
     matches!(c, '\u{202A}'..='\u{202E}' | '\u{2066}'..='\u{2069}')
 }
 
-/// Whether letters of its script change where a joiner follows, or it is a picture of which several become one.
+/// Whether a joiner after this character has an effect: in scripts with joined letters, and in emoji.
 fn is_joined(c: char) -> bool {
     let is_picture = matches!(c, '\u{2190}'..='\u{2BFF}' | '\u{1F000}'..='\u{1FAFF}' | '\u{FE0F}');
     is_picture || !matches!(c.script(), Script::Latin | Script::Greek | Script::Cyrillic | Script::Common)
 }
 
-/// A text as the program that first wrote it had it, before anything is looked for in it: each space is a space, accents are part of their
-/// letters, letters and digits have their ordinary width, and colours of a terminal are gone. Its lines stay.
+/// Undoes changes from copying, before a text is parsed: normalises spaces, accents and the width of letters and digits, and removes
+/// terminal colours. Lines are not changed.
 pub(crate) fn received(text: &str) -> Cow<'_, str> {
-    // Every text of a list comes by here, and most are plain.
+    // A quick check first, because this runs for every text of a list.
     if text.is_ascii() && memchr::memchr(b'\x1B', text.as_bytes()).is_none() {
         return Cow::Borrowed(text);
     }
@@ -115,9 +114,9 @@ pub(crate) fn received(text: &str) -> Cow<'_, str> {
 
 const ESCAPE: char = '\u{1B}';
 
-/// A space of another kind as a space, and what Chinese and Japanese keyboards write at the width of their own letters.
+/// Converts other kinds of spaces, and the full-width characters of Chinese and Japanese keyboards, to ASCII.
 fn ordinary(c: char) -> char {
-    /// From the letters of that width to those of ASCII.
+    /// The distance from full-width characters to those of ASCII.
     const WIDE: u32 = 0xFEE0;
     match c {
         '\u{A0}' | '\u{1680}' | '\u{2000}'..='\u{200A}' | '\u{202F}' | '\u{205F}' | '\u{3000}' => ' ',
@@ -138,13 +137,12 @@ pub fn plain_digits(text: &str) -> Cow<'_, str> {
     if text.is_ascii() { Cow::Borrowed(text) } else { text.chars().map(digit).collect::<String>().into() }
 }
 
-/// An id, a code or a closed word as it was typed or pasted: without blanks around it, with plain digits, and with hyphens where a word
-/// processor put dashes.
+/// Normalises a typed or pasted id, code or keyword: trims it, and converts digits to 0 to 9 and dashes to hyphens.
 pub fn code(text: &str) -> String {
     plain_digits(&hyphened(&clean(text, false))).into_owned()
 }
 
-/// `ESC[32m`: what colours a text in a terminal and is copied with it.
+/// Removes terminal colour codes such as `ESC[32m`.
 fn without_colours(text: &str) -> String {
     let mut pieces = text.split(ESCAPE);
     let first = pieces.next().unwrap_or_default().to_owned();
@@ -155,7 +153,7 @@ fn without_colours(text: &str) -> String {
     })
 }
 
-/// A word of a closed set as its list writes it, whatever a word processor or a keyboard made of it: `Individual.`, `Good Quality A–K–A`.
+/// Normalises a keyword that a word processor or keyboard has changed: `Individual.`, `Good Quality A–K–A`.
 pub fn word(text: &str) -> String {
     hyphened(received(text).trim_end_matches('.')).to_lowercase()
 }
@@ -169,12 +167,12 @@ pub(crate) fn hyphened(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// A text that was saved as UTF-8, read in Windows-1252 and saved again, as it was: `JosÃ©` is José. Any other text stays as it is.
+/// Repairs UTF-8 that was read as Windows-1252 and saved again: `JosÃ©` becomes José. Any other text is not changed.
 pub fn restored(text: &str) -> Cow<'_, str> {
     if !text.chars().any(|c| matches!(c, 'Â'..='ô')) {
         return Cow::Borrowed(text);
     }
-    // Each letter beyond ASCII must have come out of such bytes: `« CAFÉ»` is as it should be.
+    // Repair only if every letter beyond ASCII fits the pattern: `« CAFÉ»` is correct as it is.
     let bytes: Option<Vec<u8>> = text.chars().map(byte_of).collect();
     let before = bytes.and_then(|bytes| String::from_utf8(bytes).ok());
     before.filter(|before| !before.chars().any(is_unlikely)).map_or(Cow::Borrowed(text), Cow::Owned)

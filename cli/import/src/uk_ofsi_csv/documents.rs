@@ -7,14 +7,14 @@ use super::cells::values;
 use crate::element::Element;
 use crate::{countries, document_number};
 
-/// What documents are called, and the columns of number and details in each layout.
+/// The kinds of documents, with the columns of number and details in each layout.
 const COLUMNS: [(&str, &str, &str); 3] = [
     ("passport", "Passport Number", "Passport Details"),
     ("national_id", "National Identification Number", "National Identification Details"),
     ("national_id", "", "NI Number"),
 ];
 
-/// Takes the documents of a row over. What is said of one beside its number stands in the notes.
+/// Adds the documents of a row to the subject. Other text about a document goes into the notes.
 pub(super) fn add(row: &Element, subject: &mut Subject) {
     for (kind_name, numbers, details) in COLUMNS {
         let (numbers, details) = (values(row, numbers), values(row, details));

@@ -6,7 +6,7 @@ use crate::element::filled;
 use crate::source::record_of;
 use crate::{labelled_number, numbered, uk_reference, un_reference};
 
-/// Takes the remarks over: what a field holds into it, the reasons that the authority gives, and all else into the notes.
+/// Divides the remarks into fields of the subject, the authority's reasons, and notes.
 pub(super) fn add(text: &str, subject: &mut Subject, reasons: &mut Vec<String>) {
     let (plain, labelled) = parts(text);
     // Before there were labels, the UN's number stood in the text.

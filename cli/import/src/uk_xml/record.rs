@@ -79,7 +79,8 @@ fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut Vec
     }
 }
 
-/// What is imposed stands there twice: as `Asset freeze|Travel Ban`, and as an element for each that may be, `<TravelBan>true`.
+/// Reads the measures. A record has them twice: as `Asset freeze|Travel Ban`, and as one element for each possible measure,
+/// `<TravelBan>true`.
 fn imposed(record: &Element, unread: &mut Vec<(String, String)>) -> Vec<Slug> {
     let named = record.child_text("SanctionsImposed").unwrap_or_default().split(['|', ',', ';', '\n']).map(str::trim);
     let mut imposed: Vec<String> = named.filter(|name| !name.is_empty()).map(str::to_owned).collect();
@@ -125,14 +126,14 @@ fn names(record: &Element, names: &mut Vec<Name>, unread: &mut Vec<(String, Stri
             }
         };
         has_primary |= kind == NameKind::Primary;
-        // Only the UN's aliases have a strength; the others are as good as names.
+        // Only the UN's aliases have a strength. The others count as strong.
         let is_weak =
             name.child_text("AliasStrength").is_some_and(|strength| strength.to_lowercase().starts_with("low"));
         let quality = if is_weak { NameQuality::Weak } else { NameQuality::Strong };
         names.push(Name { script: script::of(&full), full, kind, quality, language: None });
     }
     for name in below(record, &["NonLatinNames", "NonLatinName"]) {
-        // The letters themselves say of which script they are.
+        // The script is detected from the letters.
         name.children("NonLatinScriptType").for_each(Element::skip);
         let language = name.child_text("NonLatinScriptLanguage").and_then(languages::code);
         let Some(full) = name.child_text("NameNonLatinScript") else { continue };

@@ -77,7 +77,7 @@ pub(super) const COLUMNS: Columns = Columns {
     order: Some(DayOrder::DayFirst),
 };
 
-/// What stands once in a record of the XML, by its column.
+/// The elements that an XML record has once, with their columns.
 const ONCE: [(&str, &str); 11] = [
     ("Last Updated", "LastUpdated"),
     ("Unique ID", "UniqueID"),
@@ -92,7 +92,7 @@ const ONCE: [(&str, &str); 11] = [
     ("Date Designated", "DateDesignated"),
 ];
 
-/// What stands in lists there: the elements around it, and its parts by their columns.
+/// A list in an XML record: the elements around it, and its parts with their columns.
 type List = (&'static [&'static str], &'static [(&'static str, &'static str)]);
 
 const LISTS: &[List] = &[
@@ -172,7 +172,7 @@ const SHIP: &[(&str, &str, &str)] = &[
 ];
 
 pub(super) fn read(source: &Source<'_>, input: Input, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
-    let layout = Layout::of(source.look_first()?, &COLUMNS, source.hints)?;
+    let layout = Layout::of(source.open_first_pass()?, &COLUMNS, source.hints)?;
     let mut table = Table::open(input, &layout)?;
     // `Report Date: 29-Apr-2026`, in one cell or in two.
     let mut above = table.above().iter().flatten();
@@ -230,7 +230,7 @@ fn record(rows: &[Element]) -> Element {
     if !ship.is_empty() {
         record.push_child(within(&["ShipDetails", "Ship"], line, ship));
     }
-    // What has no place there stands in the notes under its column.
+    // Values without an element in the XML go into the notes, under the name of their column.
     let mut seen: Vec<(String, String)> = Vec::new();
     for (column, text) in rows.iter().flat_map(Element::unread) {
         if !seen.iter().any(|(known, said)| *known == column && *said == text) {

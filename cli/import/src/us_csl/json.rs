@@ -4,7 +4,7 @@ use crate::element::Element;
 use crate::input::Input;
 use crate::json::Records;
 
-/// Records stand in `{"results": [`.
+/// Records are in `{"results": [`.
 const DEPTH: usize = 2;
 
 /// The parts of an address and of a document, in the order in which the CSV has them.
@@ -30,7 +30,7 @@ pub(super) fn row(record: &Element) -> Element {
         let parts = PARTS.iter().find(|(name, _)| *name == field.name).map_or(&[][..], |(_, parts)| *parts);
         let known = parts.iter().filter_map(|part| field.child_text(part));
         let texts: Vec<&str> = field.text().into_iter().chain(known).collect();
-        // What is new in an object is not lost.
+        // Keep unknown fields of an object.
         let more = field.unread().into_iter().map(|(place, text)| format!("{place} {text}"));
         let value = texts.into_iter().map(str::to_owned).chain(more).collect::<Vec<_>>().join(", ");
         match fields.last_mut().filter(|(name, _)| *name == field.name) {

@@ -17,7 +17,7 @@ pub(super) struct Entry {
     pub(super) line: u64,
     pub(super) profile: Profile,
     pub(super) listed_on: Option<PartialDate>,
-    /// The last day on which any of its rows was in force; nothing where one is, or has no end.
+    /// The last day on which any of its rows was in force. `None` if one is still in force.
     pub(super) delisted_on: Option<PartialDate>,
     pub(super) legal_basis: Vec<String>,
     /// How much memory its rows take.
@@ -25,7 +25,7 @@ pub(super) struct Entry {
 }
 
 impl Entry {
-    /// `today` tells whether an end lies behind us.
+    /// `today` decides whether an end date has passed.
     pub(super) fn new(id: &str, row: &Element, today: Date) -> Self {
         let stated = row.child_text("type");
         let kind = stated.and_then(ofac::kind);
@@ -49,9 +49,9 @@ impl Entry {
         entry
     }
 
-    /// Takes in a row. What several say alike is kept once.
+    /// Adds a row. Repeated values are kept once.
     pub(super) fn add(&mut self, row: &Element, today: Date) {
-        // One list that still names it is enough.
+        // The subject is listed as long as one row is in force.
         self.delisted_on = self.delisted_on.zip(ended(row, today)).map(|(one, other)| one.max(other));
         let owned = |name: &str| row.child_text(name).map(str::to_owned);
         self.published(row);
@@ -59,7 +59,7 @@ impl Entry {
         self.listed_on = [self.listed_on, date].into_iter().flatten().min();
         push_new(&mut self.legal_basis, owned("federal_register_notice"));
 
-        // What it is, the first row has said.
+        // The type was read from the first row.
         row.children("type").for_each(Element::skip);
         let subject = &mut self.profile.subject;
         let names = row.child_text("name").into_iter().chain(values(row, "alt_names"));
@@ -116,8 +116,8 @@ impl Entry {
         }
     }
 
-    /// `Entity List (EL) - Bureau of Industry and Security`: whose list it is. OFAC's come with its own numbers and programmes; of the
-    /// others, the list itself is the programme.
+    /// Reads which list a row is from: `Entity List (EL) - Bureau of Industry and Security`. OFAC's rows have their own numbers and
+    /// programmes. For the others, the list is the programme.
     fn published(&mut self, row: &Element) {
         let source = hyphened(row.child_text("source").unwrap_or_default());
         let number = row.child_text("entity_number").map(record_number);
@@ -145,7 +145,7 @@ impl Entry {
     }
 }
 
-/// The day on which a row ceased to be in force, where that has come. An end that lies ahead stays in the notes.
+/// The day on which a row ended, if it has passed. A future end stays in the notes.
 fn ended(row: &Element, today: Date) -> Option<PartialDate> {
     let stated = row.child("end_date")?;
     let end: PartialDate = stated.peek()?.parse().ok()?;
@@ -156,8 +156,8 @@ fn ended(row: &Element, today: Date) -> Option<PartialDate> {
     Some(end)
 }
 
-/// The source writes `Mar 1945` as 1945-03-01, and a whole year as its first day: then a first of a month says no more than the month, and
-/// a first of January the year.
+/// The source writes `Mar 1945` as 1945-03-01, and a year as its first day. So the first of a month is read as the month, and 1 January as
+/// the year.
 fn without_invented_day(date: &str) -> &str {
     let is_day = date.len() == 10 && date.parse::<PartialDate>().is_ok();
     let ends = ["-01-01", "-01"].into_iter().filter(|_| is_day);
@@ -177,7 +177,7 @@ fn push_new<T: PartialEq>(list: &mut Vec<T>, items: impl IntoIterator<Item = T>)
     items.into_iter().for_each(|item| push_once(list, item));
 }
 
-/// `28 Timiryazev Street, Almaty, 050040, KZ`: only the country is told from the rest.
+/// `28 Timiryazev Street, Almaty, 050040, KZ`: only the country is split off.
 fn address(text: &str) -> Address {
     let (rest, country) = match text.rsplit_once(", ") {
         Some((rest, code)) => (rest, countries::by_code(code)),
@@ -190,9 +190,9 @@ fn address(text: &str) -> Address {
     Address { street, city, country, ..Address::default() }
 }
 
-/// `JO, 2014-08-30, 2009-08-31, K475336, Passport`: the country, the days of expiry and issue, the number, and last the type. Since 2025 the
-/// type comes first and the country last: `Passport, K475336, JO`. Gives it in the words of OFAC's own remarks, and whether they say all of it:
-/// of a single date nobody can tell which of the two it is.
+/// Reads `JO, 2014-08-30, 2009-08-31, K475336, Passport`: country, days of expiry and issue, number and type. Since 2025 the form is
+/// `Passport, K475336, JO`. Returns it as a statement of OFAC's remarks, and whether that has everything: a single date may be either of
+/// the two.
 fn identifier(text: &str) -> Option<(String, bool)> {
     let parts: Vec<&str> = text.split(", ").map(str::trim).collect();
     let (first, last) = (*parts.first()?, *parts.last()?);
@@ -210,7 +210,7 @@ fn identifier(text: &str) -> Option<(String, bool)> {
     if number.is_empty() {
         return None;
     }
-    // It is issued before it expires, whichever stands first.
+    // The earlier day is that of issue, in whichever order they come.
     days.sort_unstable();
     let (issued, expires) = match days.as_slice() {
         [issued, expires] => (Some(*issued), Some(*expires)),

@@ -10,13 +10,13 @@ use crate::error::ImportError;
 
 /// A workbook that is read sheet by sheet, and each row by row.
 pub(super) trait Rows {
-    /// Goes to the next sheet, and gives its name; nothing at the end.
+    /// Goes to the next sheet, and returns its name. `None` at the end.
     fn next_sheet(&mut self) -> Result<Option<String>, ImportError>;
 
-    /// The next row of the sheet that holds something; nothing at its end.
+    /// The next row of the sheet that is not empty. `None` at its end.
     fn next_row(&mut self) -> Result<Option<Row>, ImportError>;
 
-    /// Of a table, the lines that were passed over because a quote in them is not closed.
+    /// For a table, the lines that were skipped because of an unclosed quote.
     fn take_unclosed(&mut self) -> Vec<u64> {
         Vec::new()
     }
@@ -26,20 +26,19 @@ pub(super) trait Rows {
         false
     }
 
-    /// The day on which it was last saved, where it says so.
+    /// The day on which it was last saved, if it records that.
     fn saved_on(&self) -> Option<PartialDate> {
         None
     }
 }
 
-/// A row: its number from 1, and its cells that hold something, each with its column from 0.
+/// A row: its number from 1, and its cells that are not empty, each with its column from 0.
 #[derive(Debug, Clone)]
 pub(crate) struct Row {
     pub(crate) number: u64,
     pub(crate) cells: Vec<(usize, Cell)>,
 }
 
-/// What a cell holds.
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) enum Cell {
     /// Text, without the space around it.
@@ -49,24 +48,24 @@ pub(crate) enum Cell {
 }
 
 impl Cell {
-    /// As a reader sees it, but for days.
+    /// The text as a reader sees it. A date is its serial number.
     pub(crate) fn text(&self) -> &str {
         match self {
             Self::Text(text) | Self::Number(text) => text,
         }
     }
 
-    /// A cell with a text; nothing where that is blank.
+    /// A cell with a text. `None` if that is blank.
     pub(super) fn of_text(text: &str) -> Option<Self> {
         filled(text).map(|text| Self::Text(text.into()))
     }
 
-    /// A cell that is true or false: spreadsheets take the surname TRUE for that, and show it as the word.
-    pub(super) fn of_truth(is_true: bool) -> Self {
+    /// A boolean cell as text. Spreadsheets store the surname TRUE as a boolean.
+    pub(super) fn of_boolean(is_true: bool) -> Self {
         Self::Text(if is_true { "TRUE" } else { "FALSE" }.into())
     }
 
-    /// A cell with a number as people write it: workbooks may have `2.87123456789E+11` for one, with all of its digits.
+    /// A cell with a number in plain digits. A workbook may store it as `2.87123456789E+11`.
     pub(super) fn of_number(text: &str) -> Self {
         /// Beyond that, a workbook does not hold each digit.
         const EXACT_BELOW: f64 = 1e15;
@@ -76,7 +75,7 @@ impl Cell {
     }
 }
 
-/// How many digits numbers are shown with, by the format of their cells: `000000000` shows 478882 as the number of a paper has it.
+/// The least number of digits for each cell format. `000000000` shows 478882 with the leading zeros of a document number.
 #[derive(Default)]
 pub(super) struct Widths(Vec<u8>);
 
@@ -84,7 +83,7 @@ impl Widths {
     /// The most formats that are looked at: as many as Excel has.
     pub(super) const MAX: usize = 65_536;
 
-    /// How many digits a format shows at least, as it is written; nothing where it is of another kind.
+    /// How many digits a format shows at least, as it is written. `None` if it is of another kind.
     pub(super) fn of(format: &str) -> Option<u8> {
         let is_of_zeros = format.len() > 1 && format.bytes().all(|byte| byte == b'0');
         u8::try_from(format.len()).ok().filter(|_| is_of_zeros)
@@ -119,10 +118,10 @@ pub(super) struct Shared {
 impl Shared {
     /// The most text that a workbook's cells may share, with what it costs to keep each: Australia's share 2 MiB.
     const MAX_BYTES: usize = 64 * 1024 * 1024;
-    /// What a shared text costs beside its own bytes.
+    /// The memory of a shared text without its bytes.
     const TEXT_BYTES: usize = 48;
 
-    /// Adds a text; whether there was room.
+    /// Adds a text, and returns whether there was room.
     #[must_use]
     pub(super) fn push(&mut self, text: &str) -> bool {
         let text = filled(text).unwrap_or_default();
@@ -134,7 +133,7 @@ impl Shared {
         has_room
     }
 
-    /// The cell with that text, from 0; nothing in it where the text is blank.
+    /// The cell for the shared text with this index. `Some(None)` if the text is blank.
     pub(super) fn cell(&self, at: usize) -> Option<Option<Cell>> {
         self.texts.get(at).map(|text| (!text.is_empty()).then(|| Cell::Text(Rc::clone(text))))
     }

@@ -19,7 +19,7 @@ pub(super) fn looks_like(start: &[u8]) -> bool {
     start.starts_with(COMPOUND_FILE)
 }
 
-/// The stream of that name; nothing where there is none, or the file is damaged. None is longer than the file, however its sectors are chained.
+/// The stream of that name. `None` if there is none, or the file is damaged. A stream is never longer than the file, however its sectors are chained.
 pub(super) fn stream(file: &[u8], name: &str) -> Option<Vec<u8>> {
     let sector_bytes = match u16_at(file, 30)? {
         9 => 512,
@@ -75,7 +75,7 @@ impl<'a> Sectors<'a> {
         Some(rest.get(..self.size).unwrap_or(rest))
     }
 
-    /// What stands in the sectors from one on, up to so many bytes and no more than there are at all: a chain may be a ring.
+    /// The bytes of a chain of sectors, up to this length. It is never longer than the file, because a chain may be a cycle.
     fn chain(&self, first: u32, bytes: usize) -> Option<Vec<u8>> {
         let bytes = bytes.min(self.bytes.len());
         let (mut found, mut number) = (Vec::new(), first);
@@ -88,7 +88,7 @@ impl<'a> Sectors<'a> {
     }
 }
 
-/// Whether an entry has that name, which stands in UTF-16, as long as two bytes behind it say.
+/// Whether an entry has this name. The name is UTF-16, and its length is in the two bytes after its field.
 fn has_name(entry: &[u8], name: &str) -> bool {
     let name: Vec<u8> = name.encode_utf16().chain([0]).flat_map(u16::to_le_bytes).collect();
     let length = u16_at(entry, 64).map(usize::from);

@@ -12,10 +12,10 @@ pub(super) const CONTENT: &str = "content.xml";
 const PROPERTIES: &str = "meta.xml";
 const MANIFEST: &str = "META-INF/manifest.xml";
 
-/// What stands around rows: people and programs put them into groups.
+/// The elements around rows, including groups of rows.
 const AROUND_ROWS: [&str; 6] = ["body", "spreadsheet", "table", "table-header-rows", "table-rows", "table-row-group"];
 
-/// What stands within a text: pieces of it that are formatted or lead somewhere, and blanks.
+/// The elements within a text: formatting, links and spaces.
 const MARKS: &[(&str, &str)] = &[("span", ""), ("a", ""), ("s", " "), ("tab", " "), ("line-break", "\n")];
 
 /// Beyond that, only blank cells and rows are repeated.
@@ -32,7 +32,7 @@ pub(super) fn looks_like(start: &[u8]) -> bool {
 pub(super) struct Ods {
     content: Document,
     saved_on: Option<PartialDate>,
-    /// What the sheet is called.
+    /// The name of the sheet.
     sheet: Option<String>,
     /// The element of the next row, and the sheet that it is of.
     next: Option<(String, Element)>,
@@ -116,7 +116,7 @@ fn repeated(element: &Element, attribute: &str) -> usize {
     element.attribute(attribute).and_then(|times| times.parse().ok()).unwrap_or(1).max(1)
 }
 
-/// The cells of a row that hold something.
+/// The cells of a row that are not empty.
 fn cells(row: &Element) -> Vec<(usize, Cell)> {
     let (mut cells, mut column) = (Vec::new(), 0_usize);
     for element in row.all_children().filter(|child| matches!(&*child.name, "table-cell" | "covered-table-cell")) {
@@ -135,13 +135,13 @@ fn cell(cell: &Element) -> Option<Cell> {
     match cell.attribute("value-type") {
         Some("float" | "percentage" | "currency") => {
             let value = cell.attribute("value")?;
-            // The number 478882 that is shown as 000478882 is that of a paper.
+            // A number that is shown with leading zeros, such as 000478882, is a document number.
             let is_number = shown.starts_with('0') && shown.bytes().all(|byte| byte.is_ascii_digit());
             let is_same = is_number && shown.parse::<f64>().ok() == value.parse().ok();
             Some(Cell::of_number(if is_same { &shown } else { value }))
         }
         Some("date") => cell.attribute("date-value").and_then(Cell::of_text),
-        Some("boolean") => cell.attribute("boolean-value").map(|value| Cell::of_truth(value == "true")),
+        Some("boolean") => cell.attribute("boolean-value").map(|value| Cell::of_boolean(value == "true")),
         _ => cell.attribute("string-value").and_then(Cell::of_text).or_else(|| Cell::of_text(&shown)),
     }
 }

@@ -31,7 +31,7 @@ const FORMULA: u16 = 0x0006;
 const TEXT_OF_FORMULA: u16 = 0x0207;
 const TRUTH_VALUE: u16 = 0x0205;
 
-/// A record has up to 8 KiB, and no text of a list goes on over as many.
+/// A record has up to 8 KiB. No text of a list continues over this many records.
 const PIECES_MAX: usize = 16 * 1024;
 
 /// The version of Excel 97 and later.
@@ -41,12 +41,12 @@ const BIFF_8: u16 = 0x0600;
 pub(super) struct Xls {
     file: PathBuf,
     stream: Vec<u8>,
-    /// The sheets that are still to come: what each is called, and where it begins.
+    /// The remaining sheets, each with its name and offset.
     sheets: std::vec::IntoIter<(String, usize)>,
     strings: Shared,
     widths: Widths,
     is_from_1904: bool,
-    /// Where the next record begins; nothing at the end of the sheet.
+    /// Where the next record begins. `None` at the end of the sheet.
     at: Option<usize>,
     /// The cell of the formula whose text comes next.
     formula: Option<(u16, u16)>,
@@ -122,7 +122,7 @@ impl Xls {
         let one = |cell: Option<Cell>| -> Vec<(u16, u16, Cell)> {
             cell.map(|cell| (row, column, cell)).into_iter().collect()
         };
-        // The number of a cell's format stands before its value.
+        // The number of a cell's format is before its value.
         let shown = |format_at: usize, value: f64| {
             self.widths.shown(u16_at(data, format_at).map(usize::from), Cell::of_number(&value.to_string()))
         };
@@ -144,14 +144,14 @@ impl Xls {
                 let numbers = places.filter_map(|place| Some(shown(place, unpacked(u32_at(data, place + 2)?))));
                 (0..).zip(numbers).map(|(at, number)| (row, column.saturating_add(at), number)).collect()
             }
-            TRUTH_VALUE if data.get(7) == Some(&0) => one(data.get(6).map(|value| Cell::of_truth(*value != 0))),
+            TRUTH_VALUE if data.get(7) == Some(&0) => one(data.get(6).map(|value| Cell::of_boolean(*value != 0))),
             FORMULA => match (data.get(12..14), data.get(6)) {
-                // What the formula gives is no number: a text stands in the next record.
+                // The result of the formula is a text, which is in the next record.
                 (Some([0xFF, 0xFF]), Some(0)) => {
                     self.formula = Some((row, column));
                     Vec::new()
                 }
-                (Some([0xFF, 0xFF]), Some(1)) => one(data.get(8).map(|value| Cell::of_truth(*value != 0))),
+                (Some([0xFF, 0xFF]), Some(1)) => one(data.get(8).map(|value| Cell::of_boolean(*value != 0))),
                 (Some([0xFF, 0xFF]), _) => Vec::new(),
                 _ => one(f64_at(data, 6).map(|value| shown(4, value))),
             },
@@ -218,7 +218,7 @@ impl<'a> Record<'a> {
     }
 }
 
-/// What a sheet is called, and where it begins.
+/// The name and offset of a sheet.
 fn sheet(data: &[u8]) -> Option<(String, usize)> {
     let mut name = Pieces { pieces: vec![data.get(6..)?], at: 0 };
     let length = name.byte()?;
@@ -274,7 +274,7 @@ impl<'a> Pieces<'a> {
         }
     }
 
-    /// A text with its length before it, and what is said of its formatting and its pronunciation behind it.
+    /// Reads a text with its length before it, and skips its formatting and phonetic data.
     fn text(&mut self) -> Option<String> {
         const WIDE: u8 = 0x01;
         const PRONOUNCED: u8 = 0x04;
@@ -293,7 +293,7 @@ impl<'a> Pieces<'a> {
         Some(text)
     }
 
-    /// So many letters of one or two bytes. Where they go on in another record, that begins with how it writes them.
+    /// Reads this many letters of one or two bytes. If they continue in another record, its first byte gives their width.
     fn letters(&mut self, count: usize, mut is_wide: bool) -> Option<String> {
         let mut units: Vec<u16> = Vec::new();
         while units.len() < count {
@@ -315,7 +315,7 @@ fn f64_at(data: &[u8], at: usize) -> Option<f64> {
     data.get(at..)?.first_chunk().copied().map(f64::from_le_bytes)
 }
 
-/// A number in four bytes: a whole one, or the upper half of another, and either may stand for its hundredth.
+/// Decodes an RK number: an integer or the upper half of a float, optionally divided by 100.
 fn unpacked(short: u32) -> f64 {
     let value = if short & 2 > 0 { f64::from(short as i32 >> 2) } else { f64::from_bits(u64::from(short & !3) << 32) };
     if short & 1 > 0 { value / 100.0 } else { value }

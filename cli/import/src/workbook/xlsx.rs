@@ -17,7 +17,7 @@ const STRINGS: &str = "xl/sharedStrings.xml";
 const STYLES: &str = "xl/styles.xml";
 const PROPERTIES: &str = "docProps/core.xml";
 
-/// Whether a file that begins so can be such a workbook.
+/// Whether a file with these first bytes can be such a workbook.
 pub(super) fn looks_like(start: &[u8]) -> bool {
     start.starts_with(b"PK\x03\x04")
         && [b"[Content_Types].xml".as_slice(), b"xl/"].iter().any(|name| memchr::memmem::find(start, name).is_some())
@@ -27,7 +27,7 @@ pub(super) fn looks_like(start: &[u8]) -> bool {
 pub(super) struct Xlsx {
     file: PathBuf,
     archive: Archive,
-    /// The sheets that are still to come: what each is called, and the part that it is.
+    /// The remaining sheets, each with its name and its part in the archive.
     sheets: std::vec::IntoIter<(String, String)>,
     sheet: Option<Document>,
     strings: Shared,
@@ -89,7 +89,7 @@ impl Xlsx {
                 return shared.ok_or_else(|| malformed(&self.file, self.row, &missing()));
             }
             "inlineStr" => cell.child("is").map(runs),
-            "b" => return Ok(value.map(|value| Cell::of_truth(matches!(value, "1" | "true")))),
+            "b" => return Ok(value.map(|value| Cell::of_boolean(matches!(value, "1" | "true")))),
             // Formulas that give text, errors such as `#N/A`.
             _ => value.map(str::to_owned),
         };
@@ -155,7 +155,7 @@ fn widths(mut styles: Document) -> Result<Widths, ImportError> {
     let (mut widths, mut written) = (Widths::default(), HashMap::new());
     while let Some(element) = styles.next_element(&["numFmts", "cellXfs"])? {
         match element.name.as_str() {
-            // Formats that a workbook does not write out itself have no zeros but one.
+            // Built-in formats have no leading zeros.
             "numFmt" if written.len() < Widths::MAX => {
                 let width = element.attribute("formatCode").and_then(Widths::of);
                 written.extend(element.attribute("numFmtId").map(str::to_owned).zip(width));

@@ -8,11 +8,10 @@ use quick_xml::encoding::DecodingReader;
 use crate::error::ImportError;
 use crate::input::Input;
 
-/// The declaration stands within so many bytes.
+/// The declaration is within so many bytes.
 const START_BYTES: usize = 1024;
 
-/// The file's text as UTF-8. The encoding is settled before anything is read: the reader panics where it is to change later, as a
-/// second declaration in the middle of a file would have it.
+/// The file's text as UTF-8. The encoding is fixed before reading, because the reader panics if a second declaration changes it later.
 pub(super) fn decode(mut input: Input) -> Result<DecodingReader<Box<dyn BufRead>>, ImportError> {
     let file = input.path().to_owned();
     if input.is_unicode() {
@@ -29,8 +28,8 @@ pub(super) fn decode(mut input: Input) -> Result<DecodingReader<Box<dyn BufRead>
     Ok(reader)
 }
 
-/// What a declaration in single bytes says, or the name that is none. In a file of UTF-16 it is not readable, and such a file shows
-/// what it is; one that says UTF-16 in single bytes is wrong, and is UTF-8.
+/// The declared encoding; the error is an unknown name. In a UTF-16 file the declaration is not readable here, and not needed. A
+/// single-byte declaration of UTF-16 is wrong, and is read as UTF-8.
 fn declared(start: &[u8]) -> Result<Option<&'static Encoding>, String> {
     let start = String::from_utf8_lossy(start.get(..START_BYTES).unwrap_or(start));
     let declaration = start.strip_prefix("<?xml").and_then(|rest| rest.split("?>").next()).unwrap_or_default();

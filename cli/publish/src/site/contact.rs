@@ -7,23 +7,23 @@ use comity_core::export::PublicEntry;
 use super::words::Language;
 use crate::proven::Proven;
 
-/// A state, why it is written to, and where.
+/// A state that a reader can write to, with the reason and its addresses.
 pub(crate) struct Addressee {
     pub(crate) state: String,
     pub(crate) is_proposer: bool,
     pub(crate) has_measure: bool,
-    pub(crate) ways: Vec<Way>,
+    pub(crate) ways: Vec<AddressLine>,
 }
 
 /// One address.
-pub(crate) struct Way {
+pub(crate) struct AddressLine {
     pub(crate) label: &'static str,
     pub(crate) text: String,
-    /// Nothing where it is no link, or none that is safe to follow.
+    /// `None` if the address is not a link, or not a safe one.
     pub(crate) link: Option<String>,
 }
 
-/// The proposer, then whoever has or had a measure.
+/// The proposer, then each state that has or had a measure.
 pub(crate) fn addressees(entry: &PublicEntry, proven: &Proven, language: Language) -> Vec<Addressee> {
     let mut members: Vec<MemberId> = entry.measures.iter().map(|(member, ..)| *member).collect();
     members.sort();
@@ -39,11 +39,11 @@ pub(crate) fn addressees(entry: &PublicEntry, proven: &Proven, language: Languag
     std::iter::once(entry.proposer).chain(others).map(addressee).collect()
 }
 
-fn ways(contact: Contact, language: Language) -> Vec<Way> {
+fn ways(contact: Contact, language: Language) -> Vec<AddressLine> {
     let words = language.words();
-    let email = contact.email.map(|text| Way { label: words.by_email, link: mail_link(&text), text });
-    let web = contact.web.map(|text| Way { label: words.on_the_web, link: web_link(&text), text });
-    let post = contact.post.map(|text| Way { label: words.by_post, link: None, text });
+    let email = contact.email.map(|text| AddressLine { label: words.by_email, link: mail_link(&text), text });
+    let web = contact.web.map(|text| AddressLine { label: words.on_the_web, link: web_link(&text), text });
+    let post = contact.post.map(|text| AddressLine { label: words.by_post, link: None, text });
     email.into_iter().chain(web).chain(post).collect()
 }
 
@@ -52,7 +52,7 @@ fn mail_link(text: &str) -> Option<String> {
     let is_plain =
         |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b"._+-".contains(&b));
     let (mailbox, host) = text.split_once('@')?;
-    // A plus sign is a space to some mail programs.
+    // Some mail programs read a plus sign as a space.
     (is_plain(mailbox) && is_plain(host)).then(|| format!("mailto:{}", text.replace('+', "%2B")))
 }
 

@@ -23,7 +23,7 @@ impl Language {
         parts.join(" ")
     }
 
-    /// `between 1960 and 1962`, or the one date that it is.
+    /// `between 1960 and 1962`, or a single date.
     pub(crate) fn range(self, range: &DateRange) -> String {
         let words = self.words();
         match range.to {

@@ -11,13 +11,13 @@ use super::facts::{Fact, Facts, Value};
 use super::frame::{Frame, Link};
 use super::history::{Event, events};
 use super::incidents;
-use super::measures::{StateMeasures, by_state, stands_since};
+use super::measures::{StateMeasures, by_state, last_change_day};
 use super::paths::country_path;
 use super::sorted::Site;
 use super::words::Language;
 use crate::proven::Standing;
 
-/// So many of each sort are named where a reader compares.
+/// How many values of each kind are shown in the facts for comparison.
 const COMPARED_MAX: usize = 5;
 
 #[derive(Template)]
@@ -42,10 +42,10 @@ pub(crate) struct EntryPage<'a> {
     addressees: Vec<Addressee>,
 }
 
-/// A name, and what is to be said of it.
+/// A name with its remarks.
 pub(crate) struct NameRow<'a> {
     pub(crate) full: &'a str,
-    /// BCP 47; nothing where it is not known.
+    /// BCP 47; empty if it is unknown.
     language: &'a str,
     pub(crate) which: String,
     pub(crate) written_in: String,
@@ -60,7 +60,7 @@ impl<'a> NameRow<'a> {
         let script = script.map(|code| language.named("script", &code).map_or(code, str::to_owned));
         let spoken = spoken.filter(|_| spoken_name.is_some()).unwrap_or_default();
         let mut written_in: Vec<String> = script.into_iter().chain(spoken_name.map(str::to_owned)).collect();
-        // Arabic is both.
+        // Arabic is the name of both a script and a language.
         written_in.dedup();
         Self {
             full: &name.full,
@@ -72,7 +72,7 @@ impl<'a> NameRow<'a> {
     }
 }
 
-/// The script that most letters of a name are of, as ISO 15924 names it; nothing where it has no letters.
+/// The script of most letters of a name (ISO 15924). `None` if it has no letters.
 fn script_of(name: &str) -> Option<&'static str> {
     let mut counts: Vec<(Script, usize)> = Vec::new();
     let scripts = name.chars().filter(|c| c.is_alphabetic()).map(|letter| letter.script());
@@ -82,7 +82,7 @@ fn script_of(name: &str) -> Option<&'static str> {
             None => counts.push((script, 1)),
         }
     }
-    // Of two with as many letters, the first.
+    // If two scripts have equally many letters, take the first.
     counts.iter().rev().max_by_key(|(_, count)| *count).map(|(script, _)| script.short_name())
 }
 
@@ -130,7 +130,7 @@ impl<'a> EntryPage<'a> {
             name: NameRow::new(primary, language),
             on_list: language.term("on_list", subject.kind.as_str()).into_owned(),
             listed: language.day(entry.list_time),
-            since: stands_since(standing, site.now).map(|day| language.date(day)).unwrap_or_default(),
+            since: last_change_day(standing, site.now).map(|day| language.date(day)).unwrap_or_default(),
             has_state_in_force: states.iter().any(|state| state.is_in_force),
             states,
             names: subject.names.iter().map(|name| NameRow::new(name, language)).collect(),
@@ -152,7 +152,7 @@ fn incident(mention: &comity_core::proposal::IncidentMention, language: Language
     Link::new(mention.place.clone(), path).noted(incidents::day_and_country(&mention.date, mention.country, language))
 }
 
-/// What tells the subject from others of its name.
+/// The facts that distinguish the subject from others with the same name.
 fn compared(subject: &Subject, language: Language) -> Vec<Fact<'_>> {
     let words = language.words();
     let mut facts = Facts::default();
@@ -192,7 +192,7 @@ pub(crate) fn identifier(identifier: &comity_core::subject::Identifier, language
     Value::record(identifier.value.as_str()).noted(language.listed(&parts)).copied()
 }
 
-/// In the page's language where it is a word that official lists use.
+/// Translates the gender if it is a word that official lists use.
 fn gender(written: &str, language: Language) -> Value<'_> {
     let code = match written.to_ascii_lowercase().as_str() {
         "male" | "m" => "male",
@@ -203,7 +203,7 @@ fn gender(written: &str, language: Language) -> Value<'_> {
     Value::own(language.term("gender", code))
 }
 
-/// All that the entry says of the subject but its names.
+/// All facts about the subject except its names.
 fn who(subject: &Subject, language: Language) -> Vec<Fact<'_>> {
     let words = language.words();
     let mut facts = Facts::default();

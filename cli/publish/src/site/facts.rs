@@ -2,18 +2,17 @@
 
 use std::borrow::Cow;
 
-/// A label and what stands behind it.
+/// A label and its values.
 pub(crate) struct Fact<'a> {
     pub(crate) label: Cow<'static, str>,
     pub(crate) values: Vec<Value<'a>>,
 }
 
-/// One value.
 pub(crate) struct Value<'a> {
     pub(crate) text: Cow<'a, str>,
-    /// Whether it is the site's own text. Other text stands in whatever language it was written in.
+    /// Whether it is the site's own text. Other text is shown in its original language.
     pub(crate) is_own: bool,
-    /// What is to be said of it, in the site's language.
+    /// A remark in the site's language.
     pub(crate) note: String,
     /// A page in the same language that says more.
     pub(crate) path: Option<String>,
@@ -22,12 +21,12 @@ pub(crate) struct Value<'a> {
 }
 
 impl<'a> Value<'a> {
-    /// In the page's language.
+    /// A text of the site, in the page's language.
     pub(crate) fn own(text: impl Into<Cow<'a, str>>) -> Self {
         Self { text: text.into(), is_own: true, note: String::new(), path: None, is_copied: false }
     }
 
-    /// As it was decided on.
+    /// A text of the entry, as the members decided it.
     pub(crate) fn record(text: impl Into<Cow<'a, str>>) -> Self {
         Self { is_own: false, ..Self::own(text) }
     }

@@ -7,7 +7,7 @@ use super::sorted::Site;
 use super::words::Language;
 use crate::xml::Elements;
 
-/// The most changes that are told, the newest ones.
+/// The feed has at most this many changes, the newest ones.
 const MAX_CHANGES: usize = 100;
 
 pub(crate) fn feed(site: &Site<'_>, language: Language) -> io::Result<Vec<u8>> {

@@ -11,21 +11,21 @@ use super::entry::EntryPage;
 use super::former::FormerPage;
 use super::frame::{self, Frame};
 use super::incidents::Incident;
+use super::letter_page::LetterPage;
 use super::paths::{country_folder, entry_path, state_folder};
-use super::shelf::ShelfPage;
 use super::sorted::Site;
 use super::words::Language;
 use super::{feed, lists, search, single, workbook};
 use crate::in_force::Edition;
 use crate::pieces::Pieces;
 
-/// What the folder holds for the site beside its languages' folders.
+/// The site's start page, outside the folders of the languages.
 const START: &str = "index.html";
 const ASSETS: &str = "assets";
 
 /// A file of the site.
 pub(crate) struct SiteFile<'s> {
-    /// From the published folder, with `/`.
+    /// Relative to the published folder, with `/`.
     pub(crate) path: String,
     pub(super) content: Content<'s>,
 }
@@ -41,17 +41,17 @@ pub(super) enum Content<'s> {
     Page(Language, String, Page<'s>),
 }
 
-/// A page, which there is once in each language.
+/// A page. It exists once in each language.
 #[derive(Clone, Copy)]
 pub(crate) enum Page<'s> {
     Search,
-    Names(&'s ShelfPage<'s>),
+    Names(&'s LetterPage<'s>),
     Countries,
-    Country(CountryCode, &'s ShelfPage<'s>),
+    Country(CountryCode, &'s LetterPage<'s>),
     States,
-    State(MemberId, &'s ShelfPage<'s>),
+    State(MemberId, &'s LetterPage<'s>),
     Incidents,
-    Incident(&'s Incident<'s>, &'s ShelfPage<'s>),
+    Incident(&'s Incident<'s>, &'s LetterPage<'s>),
     Entry(&'s PublicEntry),
     Changes,
     ChangesFrom(u64),
@@ -61,7 +61,7 @@ pub(crate) enum Page<'s> {
 }
 
 impl Site<'_> {
-    /// Every file, in an order of their own.
+    /// All files, in a fixed order.
     pub(crate) fn files(&self) -> Vec<SiteFile<'_>> {
         let fixed = |name: &str, text| SiteFile { path: format!("{ASSETS}/{name}"), content: Content::Fixed(text) };
         let (style, search) = if self.is_third_edition() {
@@ -103,7 +103,7 @@ impl Site<'_> {
         dir.join(ASSETS).join("position.js").is_file()
     }
 
-    /// Every page, and where it lies in its language's folder.
+    /// All pages, each with its path in the folder of a language.
     fn pages(&self) -> Vec<(String, Page<'_>)> {
         let single = [
             ("index.html", Page::Search),
@@ -117,17 +117,23 @@ impl Site<'_> {
         ];
         let mut pages: Vec<(String, Page<'_>)> = single.map(|(path, page)| (path.to_owned(), page)).into();
         pages.extend(self.names.iter().map(|page| (format!("names/{}", page.file()), Page::Names(page))));
-        for (country, shelf) in &self.countries {
+        for (country, letter_page) in &self.countries {
             let folder = country_folder(*country);
-            pages.extend(shelf.iter().map(|page| (format!("{folder}{}", page.file()), Page::Country(*country, page))));
-        }
-        for (member, shelf) in &self.states {
-            let folder = state_folder(*member);
-            pages.extend(shelf.iter().map(|page| (format!("{folder}{}", page.file()), Page::State(*member, page))));
-        }
-        for (name, (incident, shelf)) in &self.incidents {
             pages.extend(
-                shelf.iter().map(|page| (format!("incident/{name}/{}", page.file()), Page::Incident(incident, page))),
+                letter_page.iter().map(|page| (format!("{folder}{}", page.file()), Page::Country(*country, page))),
+            );
+        }
+        for (member, letter_page) in &self.states {
+            let folder = state_folder(*member);
+            pages.extend(
+                letter_page.iter().map(|page| (format!("{folder}{}", page.file()), Page::State(*member, page))),
+            );
+        }
+        for (name, (incident, letter_page)) in &self.incidents {
+            pages.extend(
+                letter_page
+                    .iter()
+                    .map(|page| (format!("incident/{name}/{}", page.file()), Page::Incident(incident, page))),
             );
         }
         pages.extend(self.proven.list().list.entries().map(|entry| (entry_path(&entry.id), Page::Entry(entry))));
@@ -136,10 +142,10 @@ impl Site<'_> {
         pages
     }
 
-    /// The bytes of a file. Pieces of a workbook are taken over.
+    /// Makes the bytes of a file. Unchanged pieces of a workbook are reused.
     ///
     /// # Errors
-    /// A template cannot be rendered, or a workbook is larger than they can be.
+    /// A template cannot be rendered, or a workbook is too large.
     pub(crate) fn render(&self, file: &SiteFile<'_>, pieces: &Pieces<'_>) -> askama::Result<Vec<u8>> {
         let text = match &file.content {
             Content::Fixed(text) => Ok((*text).to_owned()),
@@ -175,13 +181,17 @@ impl Site<'_> {
             Page::Check => single::check(self, frame(words.check)).render(),
             Page::Changes => single::changes(self, frame(words.changes)).render(),
             Page::ChangesFrom(from) => single::ChangesPage::new(self, frame(words.changes), from).render(),
-            Page::Names(shelf) => lists::names(frame(words.names), shelf).render(),
+            Page::Names(letter_page) => lists::names(frame(words.names), letter_page).render(),
             Page::Countries => lists::countries(self, frame(words.countries)).render(),
-            Page::Country(country, shelf) => lists::country(frame(language.country(country)), shelf).render(),
+            Page::Country(country, letter_page) => {
+                lists::country(frame(language.country(country)), letter_page).render()
+            }
             Page::States => lists::states(self, frame(words.states)).render(),
-            Page::State(member, shelf) => lists::state(frame(&language.member(member)), shelf).render(),
+            Page::State(member, letter_page) => lists::state(frame(&language.member(member)), letter_page).render(),
             Page::Incidents => lists::incidents(self, frame(words.incidents)).render(),
-            Page::Incident(incident, shelf) => lists::incident(self, frame(&incident.place), incident, shelf).render(),
+            Page::Incident(incident, letter_page) => {
+                lists::incident(self, frame(&incident.place), incident, letter_page).render()
+            }
             Page::Entry(entry) => self.entry(frame(&entry.id.to_string()), entry),
         }
     }

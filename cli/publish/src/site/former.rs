@@ -17,11 +17,11 @@ use crate::in_force::Edition;
 pub(crate) struct FormerPage<'a> {
     frame: Frame<'a>,
     id: String,
-    /// Nothing where it was annulled.
+    /// `None` if the entry was annulled.
     name: Option<&'a str>,
     title: &'static str,
     note: &'static str,
-    /// The entry that it became a part of.
+    /// The entry that it was merged into.
     now_at: Option<Link>,
     facts: Vec<Fact<'a>>,
     /// Whether measures may still be in force. Those of a merged entry are shown on the other entry.
@@ -55,7 +55,7 @@ impl<'a> FormerPage<'a> {
             PublishedStatus::Delisted(ground) => Some(Value::own(language.term("ground", ground.as_str()))),
             _ => None,
         };
-        // One that was annulled as a part of another has the ground of that.
+        // An entry that was merged and then annulled has the ground of the entry that it was merged into.
         let merged_into = |entry: &&'a PublicEntry| match &entry.status {
             PublishedStatus::Merged(into) if is_annulled && !site.is_third_edition() => {
                 site.proven.list().list.get(into)
@@ -85,7 +85,7 @@ impl<'a> FormerPage<'a> {
         let mut addressees = addressees(entry, site.proven, language);
         addressees.retain(|addressee| states.iter().any(|state| state.state == addressee.state));
         for addressee in &mut addressees {
-            // There is nothing left that it could ask the members to correct.
+            // The proposer has nothing left to correct.
             addressee.is_proposer = false;
         }
         Self {

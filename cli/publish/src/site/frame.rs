@@ -7,7 +7,7 @@ use super::words::{Language, Words};
 /// A title in any language.
 type Title = fn(&Words) -> &'static str;
 
-/// Pages that every page leads to.
+/// The pages that every page links to.
 const MAIN_PAGES: [(&str, Title); 8] = [
     ("index.html", |words| words.search),
     ("names/index.html", |words| words.names),
@@ -22,16 +22,17 @@ const MAIN_PAGES: [(&str, Title); 8] = [
 pub(crate) struct Frame<'a> {
     pub(crate) language: Language,
     pub(crate) words: &'static Words,
-    /// What the members call themselves.
+    /// The name of the federation.
     pub(crate) members: &'a str,
     pub(crate) title: String,
-    /// Where the page lies in its language's folder.
+    /// The path of the page in its language's folder.
     pub(crate) path: &'a str,
     /// Whether search engines are asked to leave it out.
     pub(crate) is_hidden: bool,
 }
 
-/// The time of the list's last change for whatever has the class `list-time`, without a script. So a page need not be written again for it.
+/// A style sheet that shows the time of the last change in elements of the class `list-time`. So pages need no script for it, and stay the
+/// same when only that time changes.
 pub(crate) fn list_time_style(now: Timestamp) -> String {
     let rule = |language: Language| {
         // INVARIANT: no language's words for a time hold a quotation mark or a backslash.

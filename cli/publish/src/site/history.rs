@@ -12,7 +12,7 @@ pub(crate) struct Event {
     pub(crate) what: String,
     /// The entry that it is about, and the one that it was merged into. Only for pages other than their own.
     pub(crate) entries: Vec<Link>,
-    /// What else there is to say, in the page's language: the kinds of a measure, a ground.
+    /// Details in the page's language: the kinds of a measure, or a ground.
     pub(crate) more: String,
     pub(crate) by: String,
 }

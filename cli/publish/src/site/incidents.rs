@@ -17,10 +17,10 @@ pub(crate) struct Incident<'a> {
     pub(crate) date: DateRange,
     pub(crate) place: String,
     pub(crate) country: Option<CountryCode>,
-    /// As the entries on the list tell it, each text once.
+    /// The agents that listed entries name, each text once.
     pub(crate) agents: BTreeSet<&'a str>,
     pub(crate) findings: BTreeSet<&'a str>,
-    /// Who is on the list for it.
+    /// The entries that are listed for this incident.
     pub(crate) listed: Vec<&'a PublicEntry>,
     /// The listed entries, and all others that ever named it.
     pub(crate) named: Vec<&'a PublicEntry>,
@@ -28,13 +28,13 @@ pub(crate) struct Incident<'a> {
 
 impl Incident<'_> {
     pub(crate) fn is_listed(&self, entry: &PublicEntry) -> bool {
-        // They stand in the order of their numbers.
+        // They are sorted by number.
         self.listed.binary_search_by(|listed| listed.id.cmp(&entry.id)).is_ok()
     }
 }
 
-/// Every attack that was ever named, by the name of its page. One that no entry names any more keeps its page, unless whoever was listed for
-/// it was annulled.
+/// All incidents that an entry ever named, by the name of their page. An incident keeps its page when no entry names it any more, unless
+/// its entries were annulled.
 pub(crate) fn all(proven: &Proven) -> BTreeMap<String, Incident<'_>> {
     let mut incidents = BTreeMap::new();
     for entry in proven.list().list.entries() {
@@ -56,7 +56,7 @@ pub(crate) fn all(proven: &Proven) -> BTreeMap<String, Incident<'_>> {
     incidents
 }
 
-/// Adds an entry that may have been the last to be added already.
+/// Adds an entry, unless it is already the last one.
 fn add<'a>(entries: &mut Vec<&'a PublicEntry>, entry: &'a PublicEntry) {
     if entries.last().is_none_or(|last| last.id != entry.id) {
         entries.push(entry);
@@ -84,7 +84,7 @@ pub(crate) fn day_and_country(date: &DateRange, country: Option<CountryCode>, la
     language.listed(&std::iter::once(language.range(date)).chain(country).collect::<Vec<_>>())
 }
 
-/// `2017-04-04-sy-khan-shaykhun`. Where the place does not fit, a part of its hash tells it from others.
+/// `2017-04-04-sy-khan-shaykhun`. If the name of the place does not fit, a part of its hash makes the page's name unique.
 pub(crate) fn page_name(mention: &IncidentMention) -> String {
     let words = |text: &str| {
         let latin = any_ascii::any_ascii(text).to_ascii_lowercase();

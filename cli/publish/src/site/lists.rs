@@ -9,9 +9,9 @@ use comity_core::export::PublicEntry;
 use super::facts::{Fact, Facts, Value};
 use super::frame::{Frame, Link};
 use super::incidents::{Incident, day_and_country};
+use super::letter_page::{LetterPage, file, has_entries};
 use super::measures::states_in_force;
 use super::paths::{country_path, entry_path, state_folder};
-use super::shelf::{ShelfPage, file, has_entries};
 use super::sorted::{Site, countries_of};
 use super::words::Language;
 
@@ -61,7 +61,7 @@ impl<'a> ListPage<'a> {
     }
 
     /// Adds the entries of a page, or the letters below it.
-    fn shelf(mut self, folder: &str, shelf: &ShelfPage<'a>, back: Link) -> Self {
+    fn letter_page(mut self, folder: &str, letter_page: &LetterPage<'a>, back: Link) -> Self {
         let language = self.frame.language;
         let row = |entry: &&'a PublicEntry| {
             let subject = &entry.public_part.as_ref()?.subject;
@@ -75,64 +75,64 @@ impl<'a> ListPage<'a> {
                 countries: language.listed(&countries),
             })
         };
-        self.rows = shelf.entries.iter().filter_map(row).collect();
+        self.rows = letter_page.entries.iter().filter_map(row).collect();
         let letters = |prefix: &str| {
             let letters = prefix.trim_end_matches('_').to_uppercase();
             if letters.is_empty() { self.frame.words.other_signs.to_owned() } else { letters }
         };
-        self.links = shelf
+        self.links = letter_page
             .below
             .iter()
             .map(|prefix| Link::new(letters(prefix), format!("{folder}{}", file(prefix, 1))))
             .collect();
         self.are_letters = true;
-        if !shelf.prefix.is_empty() {
+        if !letter_page.prefix.is_empty() {
             let words = self.frame.words;
             self.frame.title =
-                format!("{}{}{} {}", self.frame.title, words.colon, words.begins_with, letters(&shelf.prefix));
+                format!("{}{}{} {}", self.frame.title, words.colon, words.begins_with, letters(&letter_page.prefix));
         }
-        if shelf.of > 1 {
-            let title = |number| format!("{number}/{}", shelf.of);
+        if letter_page.of > 1 {
+            let title = |number| format!("{number}/{}", letter_page.of);
             self.links.extend(
-                (1..=shelf.of)
-                    .map(|number| Link::new(title(number), format!("{folder}{}", file(&shelf.prefix, number)))),
+                (1..=letter_page.of)
+                    .map(|number| Link::new(title(number), format!("{folder}{}", file(&letter_page.prefix, number)))),
             );
-            self.frame.title = format!("{} ({})", self.frame.title, title(shelf.number));
+            self.frame.title = format!("{} ({})", self.frame.title, title(letter_page.number));
         }
         self.back = Some(back);
         self
     }
 }
 
-pub(crate) fn names<'a>(frame: Frame<'a>, shelf: &ShelfPage<'a>) -> ListPage<'a> {
-    let back = if shelf.prefix.is_empty() {
+pub(crate) fn names<'a>(frame: Frame<'a>, letter_page: &LetterPage<'a>) -> ListPage<'a> {
+    let back = if letter_page.prefix.is_empty() {
         Link::new(frame.words.search, "index.html")
     } else {
         Link::new(frame.words.names, "names/index.html")
     };
     let note = frame.words.names_note;
-    ListPage { note, ..ListPage::new(frame).shelf("names/", shelf, back) }
+    ListPage { note, ..ListPage::new(frame).letter_page("names/", letter_page, back) }
 }
 
 pub(crate) fn countries<'a>(site: &Site<'a>, frame: Frame<'a>) -> ListPage<'a> {
     let language = frame.language;
-    let named = site.countries.iter().filter(|(_, shelf)| has_entries(shelf)).map(|(country, _)| *country);
+    let named = site.countries.iter().filter(|(_, letter_page)| has_entries(letter_page)).map(|(country, _)| *country);
     let mut links: Vec<Link> =
         named.map(|country| Link::new(language.country(country), country_path(country))).collect();
     links.sort_by_key(|link| order_of(&link.title));
     ListPage { links, ..ListPage::new(frame) }
 }
 
-pub(crate) fn country<'a>(frame: Frame<'a>, shelf: &ShelfPage<'a>) -> ListPage<'a> {
+pub(crate) fn country<'a>(frame: Frame<'a>, letter_page: &LetterPage<'a>) -> ListPage<'a> {
     let folder = folder(frame.path);
     let words = frame.words;
-    let page = ListPage::new(frame).shelf(&folder, shelf, Link::new(words.countries, "countries.html"));
+    let page = ListPage::new(frame).letter_page(&folder, letter_page, Link::new(words.countries, "countries.html"));
     ListPage { note: words.countries_hint, ..page }
 }
 
 pub(crate) fn states<'a>(site: &Site<'a>, frame: Frame<'a>) -> ListPage<'a> {
     let language = frame.language;
-    let in_force = site.states.iter().filter(|(_, shelf)| has_entries(shelf)).map(|(member, _)| *member);
+    let in_force = site.states.iter().filter(|(_, letter_page)| has_entries(letter_page)).map(|(member, _)| *member);
     let mut links: Vec<Link> = in_force
         .map(|member| Link::new(language.member(member), format!("{}index.html", state_folder(member))))
         .collect();
@@ -141,9 +141,9 @@ pub(crate) fn states<'a>(site: &Site<'a>, frame: Frame<'a>) -> ListPage<'a> {
     ListPage { links, nobody, is_judged: true, ..ListPage::new(frame) }
 }
 
-pub(crate) fn state<'a>(frame: Frame<'a>, shelf: &ShelfPage<'a>) -> ListPage<'a> {
+pub(crate) fn state<'a>(frame: Frame<'a>, letter_page: &LetterPage<'a>) -> ListPage<'a> {
     let (folder, words) = (folder(frame.path), frame.words);
-    let page = ListPage::new(frame).shelf(&folder, shelf, Link::new(words.states, "states.html"));
+    let page = ListPage::new(frame).letter_page(&folder, letter_page, Link::new(words.states, "states.html"));
     ListPage { note: words.state_note, is_judged: true, ..page }
 }
 
@@ -157,7 +157,7 @@ pub(crate) fn incidents<'a>(site: &Site<'a>, frame: Frame<'a>) -> ListPage<'a> {
             language,
         ))
     };
-    // What no entry names any more is found by its address alone.
+    // An incident that no entry names any more has a page, but no link.
     let links =
         site.incidents.iter().rev().filter(|(_, (incident, _))| !incident.listed.is_empty()).map(link).collect();
     ListPage { links, ..ListPage::new(frame) }
@@ -167,11 +167,11 @@ pub(crate) fn incident<'a>(
     site: &Site<'a>,
     frame: Frame<'a>,
     incident: &'a Incident<'a>,
-    shelf: &ShelfPage<'a>,
+    letter_page: &LetterPage<'a>,
 ) -> ListPage<'a> {
     let (language, words, folder) = (frame.language, frame.words, folder(frame.path));
-    // Where there are many entries, the pages below the first one hold nothing else.
-    let is_first = shelf.prefix.is_empty();
+    // In a long list, the pages below the first one have only entries.
+    let is_first = letter_page.prefix.is_empty();
     let facts = if is_first { about(site, incident, language) } else { Vec::new() };
     let back = if is_first {
         Link::new(words.incidents, "incidents.html")
@@ -179,7 +179,7 @@ pub(crate) fn incident<'a>(
         Link::new(incident.place.clone(), format!("{folder}index.html"))
     };
     let is_hidden = incident.listed.is_empty();
-    let page = ListPage::new(Frame { is_hidden, ..frame }).shelf(&folder, shelf, back);
+    let page = ListPage::new(Frame { is_hidden, ..frame }).letter_page(&folder, letter_page, back);
     let is_judged = is_first && !is_hidden;
     ListPage { is_record: true, is_judged, facts, heading: words.listed_for_it, nobody: words.nobody_for_it, ..page }
 }
@@ -210,7 +210,7 @@ fn folder(path: &str) -> String {
     path.rsplit_once('/').map(|(folder, _)| format!("{folder}/")).unwrap_or_default()
 }
 
-/// By which names of countries are ordered: `É` beside `E`; Arabic by its own letters, without the article.
+/// The sort key for names of countries: `É` beside `E`; Arabic by its own letters, without the article.
 fn order_of(name: &str) -> String {
     if name.chars().any(|c| ('\u{600}'..'\u{700}').contains(&c)) {
         return name.strip_prefix("ال").unwrap_or(name).replace(['أ', 'إ', 'آ'], "ا");

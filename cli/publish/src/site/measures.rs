@@ -19,12 +19,12 @@ pub(crate) struct StateMeasures<'a> {
     pub(crate) measures: Vec<MeasureView<'a>>,
 }
 
-/// One measure. The days are for a script, which judges it anew.
+/// One measure. A script in the browser uses the days to update its status.
 pub(crate) struct MeasureView<'a> {
     pub(crate) id: &'a str,
-    /// As [`stands`] says.
+    /// The result of [`stands`].
     pub(crate) stands: &'static str,
-    /// Whether the page has hidden words even for what the measure can never become, as before the fifth edition.
+    /// Whether the page has hidden texts even for statuses that the measure can never have, as before the fifth edition.
     pub(crate) has_every_standing: bool,
     /// The first day in force; empty where it never is.
     pub(crate) from: String,
@@ -85,7 +85,7 @@ fn view(
         measure.imposes.iter().map(|imposed| Value::own(language.term("imposes", imposed.as_str()))),
     );
     let mut asked: Vec<&str> =
-        measure.imposes.iter().filter(|kind| Measure::is_kind(kind)).map(|kind| asks(kind.as_str())).collect();
+        measure.imposes.iter().filter(|kind| Measure::is_kind(kind)).map(|kind| duty_term(kind.as_str())).collect();
     asked.sort_unstable();
     asked.dedup();
     let mut duties = Facts::default();
@@ -109,7 +109,7 @@ fn view(
     }
 }
 
-/// How a measure stands: `now`, `later`, `over` or `nothing`.
+/// The status of a measure: `now`, `later`, `over` or `nothing`.
 pub(crate) fn stands(measure: &Measure, ended: Option<PartialDate>, now: Timestamp) -> &'static str {
     match measure.standing(ended, now) {
         MeasureStanding::InForce(_) => "now",
@@ -119,8 +119,8 @@ pub(crate) fn stands(measure: &Measure, ended: Option<PartialDate>, now: Timesta
     }
 }
 
-/// Of whom a kind of measure asks something, and what: the terms of `asked`.
-fn asks(kind: &str) -> &'static str {
+/// Who must do what under a kind of measure, as a term of the group `asked`.
+fn duty_term(kind: &str) -> &'static str {
     match kind {
         "asset_freeze" | "funds_ban" => "freeze",
         "correspondent_banking_restriction"
@@ -151,9 +151,9 @@ fn asks(kind: &str) -> &'static str {
     }
 }
 
-/// The last day, up to list time, on which anything of the entry changed or a measure began or ended. So the page need not name the list's
-/// position, and stays as it is while only others change.
-pub(crate) fn stands_since(standing: &Standing<'_>, now: Timestamp) -> Option<PartialDate> {
+/// The last day, up to list time, on which the entry changed or a measure began or ended. The page shows this instead of the list's
+/// position, so it stays the same when other entries change.
+pub(crate) fn last_change_day(standing: &Standing<'_>, now: Timestamp) -> Option<PartialDate> {
     let of_measures = standing.measures.iter().flat_map(|(_, measure, ended)| {
         let first = first_day(measure.from).parse().ok();
         let last = measure.until.and_then(day_after);

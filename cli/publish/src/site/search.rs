@@ -11,7 +11,7 @@ use super::measures::states_in_force;
 use super::sorted::{Site, countries_of};
 use super::words::Language;
 
-/// Letters that whoever searches may type, though no name here has them: Latin with marks, Greek, Cyrillic, Armenian, Hebrew, Arabic.
+/// Letters that a reader may type even if no name has them: Latin with marks, Greek, Cyrillic, Armenian, Hebrew, Arabic.
 const TYPED: std::ops::Range<char> = '\u{C0}'..'\u{780}';
 
 #[derive(Serialize)]
@@ -19,13 +19,13 @@ struct Index<'a> {
     entries: Vec<Row<'a>>,
     /// Page, place, day, country.
     incidents: Vec<(&'a str, &'a str, String, &'static str)>,
-    /// What the countries and states in it are called in each language.
+    /// The names of the countries in the index, in each language.
     regions: BTreeMap<String, [&'static str; 3]>,
-    /// What a letter of another script is in Latin ones.
+    /// The Latin spelling of letters of other scripts.
     letters: BTreeMap<char, &'static str>,
 }
 
-// How an entry stands, as the search page's script has it.
+// The status of an entry, as the script of the search page expects it.
 const LEFT: u8 = 0;
 const LISTED: u8 = 1;
 const MERGED: u8 = 2;
@@ -47,7 +47,7 @@ struct Row<'a>(
 pub(crate) fn index(site: &Site<'_>) -> String {
     let named = || site.incidents.iter().filter(|(_, (incident, _))| !incident.listed.is_empty());
     let places: BTreeMap<&str, usize> = named().map(|(name, _)| name.as_str()).zip(0..).collect();
-    // INVARIANT: whoever was annulled is not in it.
+    // INVARIANT: annulled entries are not in the index.
     let found = site.proven.list().list.entries().filter(|entry| !site.is_annulled(&entry.id));
     let entries: Vec<Row<'_>> = found.filter_map(|entry| row(site, entry, &places)).collect();
     let incidents = named().map(|(name, (incident, _))| {
@@ -65,7 +65,7 @@ pub(crate) fn index(site: &Site<'_>) -> String {
     let letters = letters.into_iter().map(|letter| (letter, any_ascii::any_ascii_char(letter)));
     let regions = codes.into_iter().map(|code| (code.to_owned(), region(code))).collect();
     let index = Index { entries, incidents, regions, letters: letters.collect() };
-    // INVARIANT: its keys are texts, the only way to fail.
+    // INVARIANT: this cannot fail, because all keys are strings.
     format!("var comityIndex = {};\n", serde_json::to_string(&index).unwrap_or_default())
 }
 

@@ -12,28 +12,28 @@ use comity_core::{MemberId, Timestamp};
 
 use super::files::{Content, Page, SiteFile};
 use super::incidents;
-use super::measures::{stands, stands_since};
-use super::shelf::{ShelfPage, letters};
+use super::letter_page::{LetterPage, letters};
+use super::measures::{last_change_day, stands};
 use super::single::CHANGES_ON_A_PAGE;
 use super::sorted::{countries_in, members_of};
 use crate::proven::Proven;
 
 /// What the publications since an earlier position can have changed.
 pub(crate) struct Since {
-    /// How long the log was.
+    /// The size of the log at that position.
     size: u64,
     /// Whether the log has not grown. Then nothing has changed.
     is_same_position: bool,
     entries: BTreeSet<EntryId>,
-    /// What these entries are found under, or ever were.
+    /// The letters under which the changed entries are or were found.
     letters: BTreeSet<String>,
     countries: BTreeSet<CountryCode>,
     states: BTreeSet<MemberId>,
     incidents: BTreeSet<String>,
-    /// Incidents that another text may name first now, in other capitals.
+    /// Incidents whose name may now come from another text, with other capitals.
     renamed: BTreeSet<String>,
     /// The first positions of the pages of changes that mention these entries.
-    told_from: BTreeSet<u64>,
+    changes_page_starts: BTreeSet<u64>,
 }
 
 impl Since {
@@ -69,12 +69,12 @@ impl Since {
             states: BTreeSet::new(),
             incidents: BTreeSet::new(),
             renamed: BTreeSet::new(),
-            told_from: BTreeSet::new(),
+            changes_page_starts: BTreeSet::new(),
             entries,
         };
         for entry in concerned {
             since.states.extend(members_of(entry));
-            since.told_from.extend(entry.history.iter().map(|(leaf, _)| first_on_page(*leaf)));
+            since.changes_page_starts.extend(entry.history.iter().map(|(leaf, _)| first_on_page(*leaf)));
             let earlier = proven.earlier_texts(entry);
             for part in earlier.iter().chain(&entry.public_part) {
                 since.add_text(part, amended.contains(&entry.id));
@@ -110,23 +110,26 @@ impl Since {
         let Content::Page(_, path, page) = &file.content else { return matches!(file.content, Content::Fixed(_)) };
         match page {
             Page::Entry(entry) => !self.entries.contains(&entry.id),
-            Page::ChangesFrom(from) => from + CHANGES_ON_A_PAGE as u64 <= self.size && !self.told_from.contains(from),
-            Page::Names(shelf) => !self.is_on(shelf),
-            Page::Country(country, shelf) => !self.countries.contains(country) || !self.is_on(shelf),
-            Page::State(member, shelf) => !self.states.contains(member) || !self.is_on(shelf),
-            Page::Incident(_, shelf) => {
+            Page::ChangesFrom(from) => {
+                from + CHANGES_ON_A_PAGE as u64 <= self.size && !self.changes_page_starts.contains(from)
+            }
+            Page::Names(letter_page) => !self.is_on(letter_page),
+            Page::Country(country, letter_page) => !self.countries.contains(country) || !self.is_on(letter_page),
+            Page::State(member, letter_page) => !self.states.contains(member) || !self.is_on(letter_page),
+            Page::Incident(_, letter_page) => {
                 let name = path.split('/').nth(1).unwrap_or_default();
-                !self.incidents.contains(name) || (!self.renamed.contains(name) && !self.is_on(shelf))
+                !self.incidents.contains(name) || (!self.renamed.contains(name) && !self.is_on(letter_page))
             }
             _ => false,
         }
     }
 
     /// Whether a changed entry is or was on this page, or on one below it.
-    fn is_on(&self, shelf: &ShelfPage<'_>) -> bool {
+    fn is_on(&self, letter_page: &LetterPage<'_>) -> bool {
         // Letters that begin with the prefix follow it.
-        let next = self.letters.range::<str, _>((Bound::Included(shelf.prefix.as_str()), Bound::Unbounded)).next();
-        next.is_some_and(|letters| letters.starts_with(&shelf.prefix))
+        let next =
+            self.letters.range::<str, _>((Bound::Included(letter_page.prefix.as_str()), Bound::Unbounded)).next();
+        next.is_some_and(|letters| letters.starts_with(&letter_page.prefix))
     }
 }
 
@@ -134,15 +137,15 @@ fn first_on_page(leaf: u64) -> u64 {
     leaf - leaf % CHANGES_ON_A_PAGE as u64
 }
 
-/// Whether an entry's page says something else at another list time, though nothing was decided.
+/// Whether an entry's page differs between two list times although nothing was decided.
 fn changes_by_time(proven: &Proven, entry: &PublicEntry, then: Timestamp, now: Timestamp) -> bool {
     let stands_otherwise =
         entry.measures.iter().any(|(_, measure, ended)| stands(measure, *ended, then) != stands(measure, *ended, now));
-    let since = |at| proven.now(entry).and_then(|standing| stands_since(&standing, at));
+    let since = |at| proven.now(entry).and_then(|standing| last_change_day(&standing, at));
     stands_otherwise || since(then) != since(now)
 }
 
-/// Adds whatever was merged into one of them, and what one of them was merged into: each is named on the other's page.
+/// Adds the entries that were merged with one of these, in either direction, because each is named on the other's page.
 fn add_merged<'a>(entries: &mut BTreeSet<EntryId>, all: impl Iterator<Item = &'a PublicEntry>) {
     let merged = all.filter_map(|entry| match &entry.status {
         PublishedStatus::Merged(into) => Some((&entry.id, into)),

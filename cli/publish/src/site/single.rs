@@ -12,7 +12,7 @@ use crate::in_force::Edition;
 
 /// The number of publications on a page of changes. A publication always stays on the same page.
 pub(crate) const CHANGES_ON_A_PAGE: usize = 200;
-/// The names on a page of changes are cut where together they are longer.
+/// The names on a page of changes are cut if they are longer than this together.
 const NAMES_MAX_BYTES: usize = 24_000;
 const VERIFY: &str = "comity list verify ./list --genesis genesis.json";
 
@@ -20,7 +20,7 @@ pub(crate) fn changes_path(number: usize) -> String {
     format!("changes/{number}.html")
 }
 
-/// Where a language is chosen.
+/// The page on which a reader chooses a language.
 #[derive(Template)]
 #[template(path = "start.html")]
 pub(crate) struct StartPage<'a> {
@@ -34,7 +34,6 @@ impl<'a> StartPage<'a> {
     }
 }
 
-/// Where a reader looks for somebody.
 #[derive(Template)]
 #[template(path = "search.html")]
 pub(crate) struct SearchPage<'a> {
@@ -84,7 +83,7 @@ struct Section {
     title: &'static str,
     note: &'static str,
     steps: &'static [&'static str],
-    /// To be typed, and the same in every language.
+    /// Shell commands, the same in every language.
     commands: String,
 }
 
@@ -105,7 +104,7 @@ pub(crate) fn position<'a>(site: &Site<'a>, frame: Frame<'a>) -> TextPage<'a> {
     facts.add(words.publications, [Value::own(language.number(list.size))]);
     facts.add(words.root, [Value::record(list.root.to_string()).copied()]);
     facts.add(words.federation, [Value::record(site.proven.genesis().federation().to_string()).copied()]);
-    // INVARIANT: each member collected other signatures, which no page names, so that all publish the same ones.
+    // INVARIANT: no page names the cosigners. Each member has collected other signatures, and all must publish the same pages.
     facts.add(words.signed_by, list.voters.iter().map(|member| Value::own(language.member(*member))));
     facts.add(words.signers_needed, [Value::own(language.number(list.cosigners_needed as u64))]);
     facts.add(words.confirmed, [Value::own(words.confirmed_where).leading_to(format!("../{INDEX}"))]);
@@ -216,7 +215,7 @@ impl<'a> ChangesPage<'a> {
         if !site.is_third_edition() {
             cut_names(&mut events);
         }
-        // It names who left the list.
+        // Hidden from search engines, because it names people who left the list.
         Self { events, frame: Frame { is_hidden: true, ..frame } }
     }
 }

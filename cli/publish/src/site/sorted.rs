@@ -9,62 +9,62 @@ use comity_core::subject::CountryCode;
 use comity_core::{MemberId, Timestamp};
 
 use super::incidents::{self, Incident};
+use super::letter_page::{LetterPage, SortedEntry, divide_by_letters};
 use super::measures::states_in_force;
-use super::shelf::{ShelfPage, Shelved, shelve};
 use crate::in_force::Edition;
 use crate::index::Counts;
 use crate::proven::Proven;
 
-/// What all pages are made of.
+/// The data for all pages.
 pub(crate) struct Site<'a> {
     pub(super) proven: &'a Proven,
-    /// List time: when measures are judged.
+    /// List time. The status of each measure is that at this time.
     pub(super) now: Timestamp,
     pub(super) counts: Counts,
-    pub(super) names: Vec<ShelfPage<'a>>,
-    pub(super) countries: BTreeMap<CountryCode, Vec<ShelfPage<'a>>>,
-    pub(super) states: BTreeMap<MemberId, Vec<ShelfPage<'a>>>,
-    pub(super) incidents: BTreeMap<String, (Incident<'a>, Vec<ShelfPage<'a>>)>,
+    pub(super) names: Vec<LetterPage<'a>>,
+    pub(super) countries: BTreeMap<CountryCode, Vec<LetterPage<'a>>>,
+    pub(super) states: BTreeMap<MemberId, Vec<LetterPage<'a>>>,
+    pub(super) incidents: BTreeMap<String, (Incident<'a>, Vec<LetterPage<'a>>)>,
 }
 
 impl<'a> Site<'a> {
     pub(crate) fn new(proven: &'a Proven) -> Self {
         let now = proven.list().list.list_time();
-        let mut countries: BTreeMap<CountryCode, Vec<Shelved<'a>>> = BTreeMap::new();
-        let mut states: BTreeMap<MemberId, Vec<Shelved<'a>>> = BTreeMap::new();
+        let mut countries: BTreeMap<CountryCode, Vec<SortedEntry<'a>>> = BTreeMap::new();
+        let mut states: BTreeMap<MemberId, Vec<SortedEntry<'a>>> = BTreeMap::new();
         let mut names = Vec::new();
         for entry in proven.list().list.entries() {
-            // A state that ever had a measure has a page, whatever became of the entry.
+            // A state that ever had a measure has a page, even if the entry is gone.
             let members = members_of(entry);
             for member in &members {
                 states.entry(*member).or_default();
             }
             let earlier: Vec<PublicPart> = proven.earlier_texts(entry);
-            let shelved = Shelved::under_all_names(entry, &earlier);
-            if shelved.is_empty() {
+            let sorted_entries = SortedEntry::under_all_names(entry, &earlier);
+            if sorted_entries.is_empty() {
                 continue;
             }
             let (now_of, in_force) = (countries_of(entry), states_in_force(entry, now).collect::<BTreeSet<_>>());
             let ever_of: BTreeSet<CountryCode> =
                 earlier.iter().flat_map(countries_in).chain(now_of.iter().copied()).collect();
-            let shown_if = |is_so: bool| shelved.iter().map(move |shelved| shelved.shown_if(is_so));
+            let shown_if = |condition: bool| sorted_entries.iter().map(move |sorted| sorted.shown_if(condition));
             for country in ever_of {
                 countries.entry(country).or_default().extend(shown_if(now_of.contains(&country)));
             }
             for member in members {
                 states.entry(member).or_default().extend(shown_if(in_force.contains(&member)));
             }
-            names.extend(shelved);
+            names.extend(sorted_entries);
         }
-        let all = |entries: Vec<Shelved<'a>>| {
+        let all = |entries: Vec<SortedEntry<'a>>| {
             let count = entries.len();
-            shelve(entries, count, proven.edition())
+            divide_by_letters(entries, count, proven.edition())
         };
         let incidents = incidents::all(proven).into_iter().map(|(name, incident)| {
             let named = incident.named.iter().flat_map(|entry| {
                 let is_listed = incident.is_listed(entry);
-                let shelved = Shelved::under_all_names(entry, &proven.earlier_texts(entry));
-                shelved.into_iter().map(move |shelved| shelved.shown_if(is_listed))
+                let sorted_entries = SortedEntry::under_all_names(entry, &proven.earlier_texts(entry));
+                sorted_entries.into_iter().map(move |sorted| sorted.shown_if(is_listed))
             });
             let pages = all(named.collect());
             (name, (incident, pages))
@@ -73,25 +73,25 @@ impl<'a> Site<'a> {
             proven,
             now,
             counts: Counts::of(proven),
-            // Whoever was annulled counts, too: no text is needed for that.
-            names: shelve(names, proven.list().list.entries().len(), proven.edition()),
+            // Annulled entries count, too: counting needs no text.
+            names: divide_by_letters(names, proven.list().list.entries().len(), proven.edition()),
             countries: countries.into_iter().map(|(country, entries)| (country, all(entries))).collect(),
             states: states.into_iter().map(|(member, entries)| (member, all(entries))).collect(),
             incidents: incidents.collect(),
         }
     }
 
-    /// Whether the pages are made as the third edition made them, to verify a folder of that.
+    /// Whether the pages are made in the third edition, to verify an old folder.
     pub(super) fn is_third_edition(&self) -> bool {
         self.proven.edition() == Edition::Third
     }
 
-    /// Whether the pages are made as an earlier edition than this made them, to verify a folder of that.
+    /// Whether the pages are made in an earlier edition than this, to verify an old folder.
     pub(super) fn is_before(&self, edition: Edition) -> bool {
         self.proven.edition() < edition
     }
 
-    /// What an entry is called, while it is on the list and after it left it, unless it was annulled.
+    /// The name of a present or former entry, unless it was annulled.
     pub(super) fn name_of(&self, id: &EntryId) -> Option<&'a str> {
         let entry = self.proven.list().list.get(id).filter(|_| !self.is_annulled(id))?;
         entry.public_part.as_ref().map(|part| part.subject.primary_name())
@@ -102,7 +102,7 @@ impl<'a> Site<'a> {
     }
 }
 
-/// The members that have or had a measure on it. One that was merged into another gave its measures to that.
+/// The members that have or had a measure on an entry. The measures of a merged entry belong to the entry that it was merged into.
 pub(super) fn members_of(entry: &PublicEntry) -> BTreeSet<MemberId> {
     let attached = entry.history.iter().filter_map(|(_, publication)| match (&publication.event, &publication.by) {
         (PublishedEvent::MeasureAttached { .. }, Authority::Member(consent)) => Some(consent.member),
@@ -111,7 +111,7 @@ pub(super) fn members_of(entry: &PublicEntry) -> BTreeSet<MemberId> {
     entry.measures.iter().map(|(member, ..)| *member).chain(attached).collect()
 }
 
-/// Of its nationalities and addresses.
+/// The countries of an entry's nationalities and addresses.
 pub(super) fn countries_of(entry: &PublicEntry) -> BTreeSet<CountryCode> {
     entry.public_part.iter().flat_map(countries_in).collect()
 }

@@ -18,7 +18,7 @@ pub(crate) use self::texts::Words;
 use crate::in_force::Edition;
 
 const SHARED_NAMES: &str = include_str!("../../../../node/core/data/names.tsv");
-/// Rows that the site has in place of the shared ones, since the pages of an edition never change.
+/// Rows that replace the shared ones, because the pages of an edition must never change.
 const OWN_NAMES: &str = "region\tCG\tCongo\tCongo\tالكونغو";
 
 /// A language of the site.
@@ -41,7 +41,7 @@ impl Language {
         }
     }
 
-    /// In which direction it is written, as HTML has it.
+    /// The value of HTML's `dir` attribute.
     pub(crate) const fn direction(self) -> &'static str {
         match self {
             Self::English | Self::French => "ltr",
@@ -49,7 +49,7 @@ impl Language {
         }
     }
 
-    /// What its readers call it.
+    /// The name of the language in that language.
     pub(crate) const fn own_name(self) -> &'static str {
         match self {
             Self::English => "English",
@@ -79,7 +79,7 @@ impl Language {
         }
     }
 
-    /// What a code of a document is called: `asset_freeze` of `imposes`. One that has no word here is shown as it is written.
+    /// The label for a code of a document, such as `asset_freeze` in the group `imposes`. A code without a label is shown unchanged.
     pub(crate) fn term(self, group: &str, code: &str) -> Cow<'static, str> {
         match self.known_term(group, code) {
             Some(word) => Cow::Borrowed(word),
@@ -100,8 +100,7 @@ impl Language {
         self.named("region", member.as_str()).map_or_else(|| member.to_string(), str::to_owned)
     }
 
-    /// What Unicode's CLDR 48 calls a region, a script or a language. Where its English name is not the one that the United Nations use,
-    /// theirs stands there.
+    /// The name of a region, script or language from Unicode's CLDR 48. If the United Nations use another English name, it is theirs.
     pub(crate) fn named(self, sort: &str, code: &str) -> Option<&'static str> {
         static NAMES: LazyLock<HashMap<(&str, &str), [&str; 3]>> = LazyLock::new(|| {
             let row = |line: &'static str| {
@@ -114,7 +113,7 @@ impl Language {
         NAMES.get(&(sort, code))?.get(self as usize).copied()
     }
 
-    /// Several things after one another.
+    /// Joins items with the language's separator.
     pub(crate) fn listed<T: AsRef<str>>(self, things: &[T]) -> String {
         things.iter().map(AsRef::as_ref).collect::<Vec<&str>>().join(if self == Self::Arabic { "، " } else { ", " })
     }
@@ -178,7 +177,7 @@ mod tests {
         }
     }
 
-    /// A line may end there otherwise.
+    /// Otherwise a line could break before the sign.
     #[test]
     fn french_signs_do_not_part_from_their_words() {
         let text = include_str!("words/fr.rs");

@@ -12,9 +12,9 @@ use super::measures::{stands, states_in_force};
 use super::sorted::Site;
 use super::words::Language;
 use crate::pieces::Out;
-use crate::workbook::{self, Cell, Headings, Look, Rows, Sheet};
+use crate::workbook::{self, Cell, Formatting, Headings, Rows, Sheet};
 
-/// A day where the date is one that spreadsheets know, else as it is said.
+/// A date cell if spreadsheets can represent the date, otherwise a text.
 fn day(date: PartialDate, language: Language) -> Cell<'static> {
     let whole = date.month().zip(date.day()).filter(|_| !date.is_approximate() && date.year() > 1900);
     whole.map_or_else(|| Cell::own(language.date(date)), |(month, day)| Cell::Day(serial(date.year(), month, day)))
@@ -30,8 +30,8 @@ fn serial(year: i16, month: i8, day: i8) -> i64 {
 pub(crate) fn write(site: &Site<'_>, language: Language, out: &mut Out<'_>) -> std::io::Result<()> {
     let words = language.words();
     let is_right_to_left = language.direction() == "rtl";
-    let look = Look {
-        // Names of all scripts begin on the same side, and each is read as its first letter says.
+    let formatting = Formatting {
+        // Names of all scripts are aligned on the same side. The first letter of each decides its direction.
         styles: STYLES
             .replace("{start}", if is_right_to_left { "right" } else { "left" })
             .replace("{own}", if is_right_to_left { "2" } else { "1" }),
@@ -41,7 +41,7 @@ pub(crate) fn write(site: &Site<'_>, language: Language, out: &mut Out<'_>) -> s
         too_long: words.cell_is_cut,
         too_many: words.sheet_is_full,
     };
-    workbook::write(out, &look, &site.proven.entries(), sheets(site, language))
+    workbook::write(out, &formatting, &site.proven.entries(), sheets(site, language))
 }
 
 /// Style 0 is plain, 1 bold, 2 a day as the reader's country writes it, 3 plain and read in the language's own direction; all begin at the top,

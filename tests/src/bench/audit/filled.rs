@@ -12,9 +12,9 @@ use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, SqliteConnection
 use super::sample::record;
 use crate::Problem;
 
-/// Leaves to a statement.
+/// Leaves in one statement.
 const STEP: u64 = 500;
-/// Leaves to a transaction.
+/// Leaves in one transaction.
 const COMMIT: u64 = 100_000;
 
 /// Fills an empty log, and signs it.

@@ -11,7 +11,7 @@ use crate::Problem;
 /// About the size of an access record.
 const ROW_BYTES: usize = 300;
 
-/// The measured speeds.
+/// The speeds of SQLite alone.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Bare {
     pub(super) one_row_per_s: f64,

@@ -9,7 +9,7 @@ pub(super) fn member() -> Result<MemberId, Problem> {
     Ok("FR".parse()?)
 }
 
-/// An operator reads a record: a record of the usual length.
+/// An access record of the usual length: an operator reads a record.
 pub(super) fn record(n: u64) -> Result<AccessRecord, Problem> {
     let touched = Touched {
         because: vec!["own-people".to_owned()],

@@ -51,7 +51,7 @@ async fn start(node: &Node) -> Result<(), Status> {
     Ok(())
 }
 
-/// Whom official lists have and the agreed list lacks.
+/// The subjects that are on official lists but not on the agreed list.
 async fn gaps(node: &Node) -> Result<(), Status> {
     let filter = v1::GapFilter { kinds: vec!["missing_entry".to_owned()], ..Default::default() };
     let request = v1::ListGapsRequest { filter: Some(filter), page_size: GAPS, ..Default::default() };

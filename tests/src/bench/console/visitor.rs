@@ -11,12 +11,12 @@ use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
 
 use crate::Problem;
-use crate::bench::process::{COMMAND, Watched, own_mib, peak_rss_mib};
+use crate::bench::process::{COMMAND, WatchedProcess, own_mib, peak_rss_mib};
 
 const PATIENCE: Duration = Duration::from_secs(60);
 
 /// A browser that is signed in.
-pub(super) struct Visitor {
+pub(super) struct SignedInBrowser {
     console: Child,
     pid: u32,
     /// `127.0.0.1:PORT`.
@@ -30,7 +30,7 @@ struct Link {
     file: std::path::PathBuf,
 }
 
-impl Visitor {
+impl SignedInBrowser {
     /// Starts the console as one person and signs in with its link.
     pub(super) async fn start(federation: &Federation, context: &str) -> Result<Self, Problem> {
         let mut console = Command::new(std::env::current_exe()?)
@@ -99,18 +99,16 @@ impl Visitor {
         Ok(Answer { headers: headers.to_owned(), text: text.to_owned() })
     }
 
-    /// The console's process.
-    pub(super) fn process(&self) -> Watched {
+    pub(super) fn process(&self) -> WatchedProcess {
         // It writes nothing to the disk.
-        Watched { pid: self.pid, folder: std::path::PathBuf::new(), prefix: "" }
+        WatchedProcess { pid: self.pid, folder: std::path::PathBuf::new(), prefix: "" }
     }
 
-    /// What memory the process takes.
+    /// The memory of the process, as text.
     pub(super) fn memory(&self) -> String {
         format!("{:.1} MiB of its own, {:.1} MiB at most with its program", own_mib(self.pid), peak_rss_mib(self.pid))
     }
 
-    /// Ends the console.
     pub(super) async fn end(mut self) -> Result<(), Problem> {
         Ok(self.console.kill().await?)
     }

@@ -13,7 +13,7 @@ use rustls_pki_types::{CertificateDer, PrivateKeyDer, PrivatePkcs8KeyDer};
 
 use crate::Problem;
 
-/// What clients need of them.
+/// The certificates and key for clients.
 pub(super) struct Certificates {
     authority: CertificateDer<'static>,
     chain: Vec<CertificateDer<'static>>,
@@ -33,7 +33,7 @@ pub(super) fn authority(folder: &Path) -> PathBuf {
 }
 
 impl Certificates {
-    /// Makes them, and writes what the processes read.
+    /// Makes the certificates, and writes the files for etcd.
     pub(super) fn make(folder: &Path) -> Result<Self, Problem> {
         let authority_key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
         let mut params = CertificateParams::default();
@@ -62,7 +62,6 @@ impl Certificates {
         })
     }
 
-    /// How clients do TLS.
     pub(super) fn client(&self) -> Result<Arc<ClientConfig>, Problem> {
         let mut roots = rustls::RootCertStore::empty();
         roots.add(self.authority.clone())?;

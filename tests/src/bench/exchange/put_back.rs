@@ -68,7 +68,7 @@ async fn after_loss(federation: &mut Federation, seat: usize, copy: &Path, recor
     let (sender_pid, receiver_pid) = pids(federation)?;
     let cpu_before = cpu_seconds(sender_pid) + cpu_seconds(receiver_pid);
     let begin = Instant::now();
-    while !is_taken_up(federation, &desk, records).await? {
+    while !is_in_sync(federation, &desk, records).await? {
         if begin.elapsed() > 10 * PATIENCE {
             return Err("the records are not taken up".into());
         }
@@ -120,7 +120,7 @@ async fn declare_loss(federation: &mut Federation, desk: &Desk, seat: usize) -> 
 }
 
 /// Whether the receiver has all records, the sender knows this, and nothing is being sent.
-async fn is_taken_up(federation: &Federation, desk: &Desk, records: usize) -> Result<bool, Problem> {
+async fn is_in_sync(federation: &Federation, desk: &Desk, records: usize) -> Result<bool, Problem> {
     let status = async |seat: usize, of: &str| -> Result<(Value, Value), Problem> {
         let status = desk.json(&context(federation, seat, Role::Admin, "ops-1")?, &["node", "status"]).await?;
         let peers = status.get("peers").and_then(Value::as_array).into_iter().flatten();

@@ -10,13 +10,13 @@ use comity_core::testing::{Depth, Federation, History, Say, measure, member};
 use crate::bench::report::note;
 
 /// A list that grows.
-pub(super) struct Growing {
+pub(super) struct GrowingList {
     history: History,
     ids: Vec<EntryId>,
     measures: usize,
 }
 
-impl Growing {
+impl GrowingList {
     pub(super) fn new(entries: usize) -> Self {
         let (mut history, proposer) = (History::new(Federation::ruled(2, "quorum(1/2)")), member("FR"));
         let mut ids: Vec<EntryId> = Vec::with_capacity(entries);

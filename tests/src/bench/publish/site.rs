@@ -8,7 +8,7 @@ use std::time::{Duration, Instant, SystemTime};
 
 use comity_publish::{FollowedFolder, FollowedList, How, INDEX, Pages, Proven, publish};
 
-use super::fixture::Growing;
+use super::fixture::GrowingList;
 use super::row::row;
 use crate::Problem;
 use crate::bench::measure::micros;
@@ -42,7 +42,7 @@ pub(super) fn whole(proven: &Proven, entries: usize, home: &Path) -> Result<[Row
 /// Changes ten entries again and again, and makes the calls of `comity list publish --watch`: from an export in memory until readers see the
 /// folder, and on until the next renewal is prepared. Fetching the export from a node is not measured. Alternates with copying and with hashing
 /// the files that changed.
-pub(super) fn small_changes(growing: &mut Growing, entries: usize, home: &Path) -> Result<[Row; 5], Problem> {
+pub(super) fn small_changes(growing: &mut GrowingList, entries: usize, home: &Path) -> Result<[Row; 5], Problem> {
     let (dir, copy) = (home.join("site"), home.join("copy"));
     let (mut list, mut folder) = (FollowedList::new(&growing.genesis(), None), FollowedFolder::new(&dir, None));
     folder.publish(list.prove(growing.export())?, WITH_PAGES)?;

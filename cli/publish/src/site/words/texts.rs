@@ -1,13 +1,13 @@
 //! The texts that each language has.
 
-/// Codes of one group, and what they are called.
+/// Groups of codes, each code with its label.
 type Terms = &'static [(&'static str, &'static [(&'static str, &'static str)])];
 
 /// Every text of the pages. A language that lacks one does not compile.
 pub(crate) struct Words {
-    /// Between a label and what it says.
+    /// Between a label and its value.
     pub(crate) colon: &'static str,
-    // Around every page.
+    // The header and footer of every page.
     pub(crate) skip: &'static str,
     pub(crate) pages: &'static str,
     pub(crate) languages: &'static str,
@@ -45,7 +45,7 @@ pub(crate) struct Words {
     pub(crate) begins_with: &'static str,
     pub(crate) other_signs: &'static str,
     pub(crate) back: &'static str,
-    // An entry's answer.
+    // The summary of an entry.
     pub(crate) entry: &'static str,
     pub(crate) answer: &'static str,
     pub(crate) listed_since: &'static str,
@@ -110,7 +110,7 @@ pub(crate) struct Words {
     pub(crate) by_post: &'static str,
     pub(crate) no_address: &'static str,
     pub(crate) wrong_number: &'static str,
-    // Entries that are no more.
+    // Former entries.
     pub(crate) left: &'static str,
     pub(crate) left_note: &'static str,
     pub(crate) left_measures: &'static str,
@@ -180,7 +180,7 @@ pub(crate) struct Words {
     pub(crate) stands: &'static str,
     pub(crate) cell_is_cut: &'static str,
     pub(crate) sheet_is_full: &'static str,
-    /// What a month's name is, from January.
+    /// From January on.
     pub(crate) months: [&'static str; 12],
     pub(crate) about: &'static str,
     pub(crate) between: &'static str,

@@ -10,18 +10,18 @@ use comity_core::canonical::Hex32;
 use crate::error::PublishError;
 use crate::known::{folders_of, state};
 use crate::pages::SitePages;
+use crate::parallel::map_in_parallel;
 use crate::part::{Part, remove_page};
-use crate::side_by_side::side_by_side;
 
 /// The second folder. It is removed when dropped.
 #[derive(Debug)]
-pub(crate) struct Twin {
+pub(crate) struct SecondFolder {
     part: Part,
     /// A hash of the times of its folders.
     folders: Hex32,
 }
 
-impl Twin {
+impl SecondFolder {
     /// Links every page.
     pub(crate) fn new(path: PathBuf, dir: &Path, pages: &SitePages) -> Result<Self, PublishError> {
         let part = Part::create(path)?;
@@ -31,7 +31,7 @@ impl Twin {
             .into_iter()
             .try_for_each(|folder| fs::create_dir_all(part.path().join(folder)))
             .map_err(failed)?;
-        side_by_side(&paths, |page| fs::hard_link(dir.join(page), part.path().join(page))).map_err(failed)?;
+        map_in_parallel(&paths, |page| fs::hard_link(dir.join(page), part.path().join(page))).map_err(failed)?;
         let folders = folders(part.path(), pages).map_err(failed)?;
         Ok(Self { part, folders })
     }

@@ -3,18 +3,18 @@
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
-/// Does every piece of work, and gives the results in the order of the pieces.
+/// Runs the work for all pieces in parallel, and returns the results in the order of the pieces.
 ///
 /// # Errors
-/// The first piece, in their order, that failed.
-pub(crate) fn side_by_side<I: Sync, T: Send, E: Send>(
+/// The error of the first piece that failed.
+pub(crate) fn map_in_parallel<I: Sync, T: Send, E: Send>(
     pieces: &[I],
     work: impl Fn(&I) -> Result<T, E> + Sync,
 ) -> Result<Vec<T>, E> {
     on_threads(thread::available_parallelism().map_or(1, usize::from), pieces, work)
 }
 
-/// The same on so many threads, for work that waits for the disk.
+/// The same with a given number of threads, for work that waits for the disk.
 pub(crate) fn on_threads<I: Sync, T: Send, E: Send>(
     threads: usize,
     pieces: &[I],
@@ -48,8 +48,8 @@ mod tests {
     #[test]
     fn results_stand_in_the_order_of_the_pieces_and_the_first_failure_counts() {
         let pieces: Vec<u32> = (0..1_000).collect();
-        assert_eq!(side_by_side(&pieces, |n| Ok::<_, ()>(n * 2)), Ok(pieces.iter().map(|n| n * 2).collect()));
-        assert_eq!(side_by_side(&pieces, |n| if n % 100 == 99 { Err(*n) } else { Ok(()) }), Err(99));
-        assert_eq!(side_by_side(&[], |_: &u32| Err::<(), _>(())), Ok(vec![]));
+        assert_eq!(map_in_parallel(&pieces, |n| Ok::<_, ()>(n * 2)), Ok(pieces.iter().map(|n| n * 2).collect()));
+        assert_eq!(map_in_parallel(&pieces, |n| if n % 100 == 99 { Err(*n) } else { Ok(()) }), Err(99));
+        assert_eq!(map_in_parallel(&[], |_: &u32| Err::<(), _>(())), Ok(vec![]));
     }
 }

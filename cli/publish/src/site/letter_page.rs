@@ -10,28 +10,28 @@ use crate::in_force::Edition;
 
 /// The most entries on a page, unless their names begin with the same letters.
 const PAGE_MAX_ENTRIES: usize = 200;
-/// Entries whose rows are longer together go on numbered pages.
+/// If the rows are longer than this together, they are divided into numbered pages.
 const ROWS_MAX_BYTES: usize = 75_000;
-/// What is counted for a row without its name.
+/// The estimated size of a row without its name.
 const ROW_BYTES: usize = 230;
 /// The longest prefix by which names are divided.
 const PREFIX_MAX_LETTERS: usize = 8;
-/// What [`letters`] can begin with, in order. A list that is divided has a page for each, whether a name begins with it or not.
+/// The characters that [`letters`] can begin with, in order. A divided list has a page for each, even if no name begins with it.
 const FIRST_LETTERS: &str = "0123456789_abcdefghijklmnopqrstuvwxyz";
 
 /// An entry, and the letters that it is found under.
 #[derive(Clone)]
-pub(crate) struct Shelved<'a> {
+pub(crate) struct SortedEntry<'a> {
     letters: String,
     entry: &'a PublicEntry,
-    /// Of its row, with the longest name that it ever had.
+    /// The size of its row, with the longest name that it ever had.
     bytes: usize,
     /// Whether it is shown there now.
     is_shown: bool,
 }
 
-impl<'a> Shelved<'a> {
-    /// An entry under its name, and under those of its earlier texts, where it is not shown. Nothing of one that was annulled.
+impl<'a> SortedEntry<'a> {
+    /// An entry under its present name, and hidden under the names of its earlier texts. Empty for an annulled entry.
     pub(crate) fn under_all_names(entry: &'a PublicEntry, earlier: &[PublicPart]) -> Vec<Self> {
         let Some(part) = &entry.public_part else { return Vec::new() };
         let name = part.subject.primary_name();
@@ -46,14 +46,14 @@ impl<'a> Shelved<'a> {
             .collect()
     }
 
-    /// A copy that is shown only if `is_so` is also true.
-    pub(crate) fn shown_if(&self, is_so: bool) -> Self {
-        Self { is_shown: self.is_shown && is_so, ..self.clone() }
+    /// A copy that is shown only if `condition` is also true.
+    pub(crate) fn shown_if(&self, condition: bool) -> Self {
+        Self { is_shown: self.is_shown && condition, ..self.clone() }
     }
 }
 
 /// One page: entries, or links to longer prefixes.
-pub(crate) struct ShelfPage<'a> {
+pub(crate) struct LetterPage<'a> {
     /// What all names here begin with.
     pub(crate) prefix: String,
     /// Which page of that prefix it is, from 1, and of how many.
@@ -64,15 +64,14 @@ pub(crate) struct ShelfPage<'a> {
     pub(crate) below: Vec<String>,
 }
 
-impl ShelfPage<'_> {
+impl LetterPage<'_> {
     /// The name of its file.
     pub(crate) fn file(&self) -> String {
         file(&self.prefix, self.number)
     }
 }
 
-/// Whether any entry stands on one of the pages.
-pub(crate) fn has_entries(pages: &[ShelfPage<'_>]) -> bool {
+pub(crate) fn has_entries(pages: &[LetterPage<'_>]) -> bool {
     pages.iter().any(|page| !page.entries.is_empty())
 }
 
@@ -82,7 +81,11 @@ pub(crate) fn file(prefix: &str, number: usize) -> String {
 }
 
 /// Divides entries into pages, the overview first. `count` includes former entries, and decides how they are divided.
-pub(crate) fn shelve(mut entries: Vec<Shelved<'_>>, count: usize, edition: Edition) -> Vec<ShelfPage<'_>> {
+pub(crate) fn divide_by_letters(
+    mut entries: Vec<SortedEntry<'_>>,
+    count: usize,
+    edition: Edition,
+) -> Vec<LetterPage<'_>> {
     entries.sort_by(|a, b| (&a.letters, &a.entry.id).cmp(&(&b.letters, &b.entry.id)));
     let mut pages = Vec::new();
     let max_bytes = if edition == Edition::Third { usize::MAX } else { ROWS_MAX_BYTES };
@@ -90,51 +93,58 @@ pub(crate) fn shelve(mut entries: Vec<Shelved<'_>>, count: usize, edition: Editi
     pages
 }
 
-fn add<'a>(prefix: String, entries: &[Shelved<'a>], count: usize, max_bytes: usize, pages: &mut Vec<ShelfPage<'a>>) {
+fn add<'a>(
+    prefix: String,
+    entries: &[SortedEntry<'a>],
+    count: usize,
+    max_bytes: usize,
+    pages: &mut Vec<LetterPage<'a>>,
+) {
     if count <= PAGE_MAX_ENTRIES || prefix.len() >= PREFIX_MAX_LETTERS {
         let divided = divided(entries, max_bytes);
         let of = divided.len();
-        let page = |(number, entries)| ShelfPage { prefix: prefix.clone(), number, of, entries, below: Vec::new() };
+        let page = |(number, entries)| LetterPage { prefix: prefix.clone(), number, of, entries, below: Vec::new() };
         pages.extend((1..).zip(divided).map(page));
         return;
     }
     let length = prefix.len();
-    let next = |shelved: &Shelved<'_>| shelved.letters.get(..=length).unwrap_or_default().to_owned();
+    let next = |sorted: &SortedEntry<'_>| sorted.letters.get(..=length).unwrap_or_default().to_owned();
     let below: Vec<String> = if prefix.is_empty() {
         FIRST_LETTERS.chars().map(String::from).collect()
     } else {
-        let begin_alike = |a: &Shelved<'_>, b: &Shelved<'_>| a.letters.get(..=length) == b.letters.get(..=length);
+        let begin_alike =
+            |a: &SortedEntry<'_>, b: &SortedEntry<'_>| a.letters.get(..=length) == b.letters.get(..=length);
         entries.chunk_by(begin_alike).filter_map(|part| part.first()).map(next).collect()
     };
     let parts: Vec<_> = below.into_iter().map(|prefix| (beginning_with(&prefix, entries), prefix)).collect();
-    let shown = parts.iter().filter(|(part, _)| part.iter().any(|shelved| shelved.is_shown));
+    let shown = parts.iter().filter(|(part, _)| part.iter().any(|sorted| sorted.is_shown));
     let below = shown.map(|(_, prefix)| prefix.clone()).collect();
-    pages.push(ShelfPage { prefix, number: 1, of: 1, entries: Vec::new(), below });
+    pages.push(LetterPage { prefix, number: 1, of: 1, entries: Vec::new(), below });
     for (part, prefix) in parts {
         add(prefix, part, part.len(), max_bytes, pages);
     }
 }
 
 /// The entries that are shown on each page. There is at least one page.
-fn divided<'a>(entries: &[Shelved<'a>], max_bytes: usize) -> Vec<Vec<&'a PublicEntry>> {
+fn divided<'a>(entries: &[SortedEntry<'a>], max_bytes: usize) -> Vec<Vec<&'a PublicEntry>> {
     let (mut pages, mut page, mut bytes) = (Vec::new(), Vec::new(), 0);
-    for shelved in entries {
-        bytes += shelved.bytes;
+    for sorted in entries {
+        bytes += sorted.bytes;
         if bytes > max_bytes {
             pages.push(std::mem::take(&mut page));
-            bytes = shelved.bytes;
+            bytes = sorted.bytes;
         }
-        page.extend(shelved.is_shown.then_some(shelved.entry));
+        page.extend(sorted.is_shown.then_some(sorted.entry));
     }
     pages.push(page);
     pages
 }
 
 /// The entries whose letters begin with `prefix`. `entries` must be sorted by their letters.
-fn beginning_with<'s, 'a>(prefix: &str, entries: &'s [Shelved<'a>]) -> &'s [Shelved<'a>] {
-    let from = entries.partition_point(|shelved| shelved.letters.as_str() < prefix);
+fn beginning_with<'s, 'a>(prefix: &str, entries: &'s [SortedEntry<'a>]) -> &'s [SortedEntry<'a>] {
+    let from = entries.partition_point(|sorted| sorted.letters.as_str() < prefix);
     let rest = entries.get(from..).unwrap_or_default();
-    rest.get(..rest.partition_point(|shelved| shelved.letters.starts_with(prefix))).unwrap_or_default()
+    rest.get(..rest.partition_point(|sorted| sorted.letters.starts_with(prefix))).unwrap_or_default()
 }
 
 /// The first letters of a name as the Latin alphabet writes them, a digit as itself, and `_` where the name is shorter.
