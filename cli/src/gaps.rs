@@ -1,16 +1,14 @@
 //! `comity gaps`: what official lists have and the agreed list lacks.
 
 mod drafting;
+mod options;
 mod report;
 mod scope;
 
 use clap::{Args, Subcommand, ValueEnum};
-use comity_core::MemberId;
-use comity_core::gaps::{GapId, GapKind};
-use comity_core::list::EntryId;
 use comity_core::subject::SourceRecord;
-use comity_proto::v1;
 
+use self::options::{FilterOptions, JudgeOptions};
 use crate::failure::Failure;
 use crate::marking::MarkingOptions;
 use crate::selection::Selection;
@@ -35,45 +33,6 @@ pub(crate) struct GapsCommand {
     apply: Option<Apply>,
     #[command(flatten)]
     marking: MarkingOptions,
-}
-
-/// Which gaps.
-#[derive(Debug, Clone, Args)]
-struct FilterOptions {
-    /// This one; may be repeated
-    #[arg(long, value_name = "GAP", value_delimiter = ',')]
-    gap: Vec<GapId>,
-    /// Of subjects under this sanctions programme, of any authority; may be repeated
-    #[arg(long, value_name = "CODE")]
-    programme: Vec<String>,
-    /// About this member's list or measures; may be repeated
-    #[arg(long, value_name = "CODE", value_delimiter = ',')]
-    member: Vec<MemberId>,
-    /// Of this entry; may be repeated
-    #[arg(long, value_name = "ENTRY", value_delimiter = ',')]
-    entry: Vec<EntryId>,
-    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution or review_due; may be repeated
-    #[arg(long, value_name = "KIND", value_delimiter = ',')]
-    kind: Vec<GapKind>,
-    /// Of subjects that are called so, or in part, in any script and spelling
-    #[arg(long, value_name = "NAME")]
-    name: Option<String>,
-}
-
-impl FilterOptions {
-    fn to_proto(&self) -> v1::GapFilter {
-        fn all(items: &[impl ToString]) -> Vec<String> {
-            items.iter().map(ToString::to_string).collect()
-        }
-        v1::GapFilter {
-            ids: all(&self.gap),
-            kinds: all(&self.kind),
-            members: all(&self.member),
-            entries: all(&self.entry),
-            programmes: self.programme.clone(),
-            name: self.name.clone().unwrap_or_default(),
-        }
-    }
 }
 
 /// What can be done about gaps in bulk.
@@ -106,16 +65,6 @@ enum GapVerb {
         after_long_help = "Examples:\n  comity gaps exclude us-ofac-sdn:900003 --because 'listed for another matter'"
     )]
     Exclude(SubjectOptions),
-}
-
-/// A gap, and why.
-#[derive(Debug, Clone, Args)]
-struct JudgeOptions {
-    /// The gap, as the report names it
-    gap: GapId,
-    /// Why, for whoever asks later
-    #[arg(long, value_name = "TEXT")]
-    because: String,
 }
 
 /// A subject, and why.

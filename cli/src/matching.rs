@@ -1,5 +1,6 @@
 //! `comity match`: which records of official lists are one subject.
 
+mod candidates;
 mod review;
 
 use clap::{Args, Subcommand};
@@ -9,6 +10,7 @@ use comity_proto::v1;
 use serde::Serialize;
 use tonic::Code;
 
+use self::candidates::{CandidateOptions, candidates, decide};
 use crate::failure::Failure;
 use crate::page::{Page, table};
 use crate::refusal::Asked;
@@ -59,17 +61,6 @@ pub(crate) enum MatchCommand {
         #[command(flatten)]
         limit: Limit,
     },
-}
-
-/// What may be one subject.
-#[derive(Debug, Clone, Args)]
-pub(crate) struct CandidateOptions {
-    /// Those too that concern neither the coalition nor its list
-    #[arg(long)]
-    all: bool,
-    /// Show at most this many
-    #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(i32).range(1..=1_000), value_name = "N")]
-    limit: i32,
 }
 
 /// Two records, and why.
@@ -131,12 +122,6 @@ pub(crate) async fn is_known(node: &Node, record: &SourceRecord) -> Result<bool,
     }
 }
 
-async fn candidates(node: &Node, options: &CandidateOptions) -> Result<Vec<v1::Candidate>, Failure> {
-    let asked = Asked::about("candidates", "comity import lists");
-    let request = v1::ListCandidatesRequest { limit: options.limit, all: options.all, ..Default::default() };
-    Ok(node.matches().list_candidates(request).await.map_err(|s| asked.refused(s))?.into_inner().candidates)
-}
-
 async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let found = candidates(&session.node().await?, options).await?;
     let view = CandidatesView { candidates: found.into_iter().map(CandidateView::from).collect() };
@@ -157,12 +142,6 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
         false => "next:  comity match review",
     });
     Ok(())
-}
-
-async fn decide(node: &Node, request: v1::DecideMatchRequest) -> Result<v1::MatchDecision, Failure> {
-    // One of them may be in no list.
-    let asked = Asked::about(format!("{} and {}", request.a, request.b), "comity match list");
-    Ok(node.matches().decide_match(request).await.map_err(|s| asked.refused(s))?.into_inner())
 }
 
 async fn decided(options: DecideOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {

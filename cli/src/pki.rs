@@ -1,5 +1,7 @@
 //! `comity pki`: a member's certificate authority, its signing keys, and certificates for nodes and people.
 
+mod clock;
+mod folder;
 mod inspect;
 mod new_authority;
 
@@ -9,23 +11,17 @@ use clap::Subcommand;
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::PersonName;
-use comity_core::{KeyId, MemberId, Role, Tier, Timestamp, TrustDomain};
+use comity_core::{KeyId, MemberId, Role, Tier, TrustDomain};
 use comity_identity::{Authority, DnsName, SigningKeyFile, pki};
 use serde::Serialize;
 
+pub(crate) use self::clock::now;
+use self::folder::in_folder;
+pub(crate) use self::folder::{DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE};
 use crate::failure::Failure;
 use crate::page::Page;
 use crate::session::Session;
 use crate::when;
-
-/// Signs deciding commands.
-pub(crate) const DECISION_KEY_FILE: &str = "signing-decision.key";
-/// Signs what the node says.
-pub(crate) const NODE_KEY_FILE: &str = "signing-node.key";
-/// Revokes the other two.
-pub(crate) const RECOVERY_KEY_FILE: &str = "signing-recovery.key";
-/// The member's row for a genesis.
-pub(crate) const MEMBER_FILE: &str = "member.json";
 
 /// The verbs of `comity pki`.
 #[derive(Debug, Clone, Subcommand)]
@@ -210,10 +206,6 @@ pub(crate) fn found(founding: Founding, folder: &Path, force: bool) -> Result<(A
     Ok((authority, row))
 }
 
-pub(crate) fn now() -> Timestamp {
-    Timestamp::from_jiff(jiff::Timestamp::now())
-}
-
 /// Checks for existing files before anything is written. Refuses, or with `--force` asks for confirmation.
 fn check_overwrite(
     session: &mut Session<'_>,
@@ -291,11 +283,6 @@ fn init(
     ));
     session.output.note(&format!("next:  comity pki issue --member {member} --role node --name NAME{into}, and once every member has a {MEMBER_FILE}:  comity member genesis {} ... --name NAME -O genesis.json", view.member_file));
     Ok(())
-}
-
-/// `--dir DIR` where it is not the default.
-fn in_folder(dir: &Path) -> String {
-    if dir == Path::new("pki") { String::new() } else { format!(" --dir {}", dir.display()) }
 }
 
 /// Whom a certificate is for.

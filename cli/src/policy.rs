@@ -1,32 +1,28 @@
 //! `comity policy`: what each partner may see. The node checks and applies policies; this module only sends them.
 
+mod file;
 mod people;
 mod trials;
 
-use std::io::Read as _;
-use std::path::Path;
-
 use clap::Subcommand;
-use comity_client::{Node, collect, read_bounded};
+use comity_client::{Node, collect};
 use comity_core::counted;
 use comity_core::{MemberId, RecordId};
-use comity_import::text;
 use comity_proto::v1;
 use serde::Serialize;
 
+use self::file::read_policy;
 use crate::failure::Failure;
 use crate::page::{Page, clean, table};
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{approve, typed, when, wire};
+use crate::{approve, when, wire};
 
 /// The same example and schema files that the node's policy crate uses.
 const EXAMPLE: &str = include_str!("../../node/policy/src/example.cedar");
 const SCHEMA: &str = include_str!("../../node/policy/src/comity.cedarschema");
 /// The most versions that are listed.
 const HISTORY_MAX: usize = 10_000;
-/// The largest policy that is read, in bytes.
-const POLICY_MAX_BYTES: u64 = 1024 * 1024;
 
 /// The verbs of `comity policy`.
 #[derive(Debug, Clone, Subcommand)]
@@ -164,26 +160,6 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
         PolicyCommand::People { apply: Some(file), .. } => people::apply(session, &file).await,
         PolicyCommand::People { .. } => people::show(session).await,
     }
-}
-
-fn read_policy(source: &str) -> Result<String, Failure> {
-    let bytes = if source == "-" {
-        let mut bytes = Vec::new();
-        std::io::stdin()
-            .take(POLICY_MAX_BYTES + 1)
-            .read_to_end(&mut bytes)
-            .map_err(|e| Failure::error(format!("stdin cannot be read: {e}")))?;
-        bytes
-    } else {
-        read_bounded(Path::new(source), POLICY_MAX_BYTES)?
-    };
-    if bytes.len() as u64 > POLICY_MAX_BYTES {
-        return Err(Failure::error(format!(
-            "{source}: larger than {POLICY_MAX_BYTES} bytes: at most that much is a policy"
-        )));
-    }
-    let text = text::decode(&bytes).map_err(|e| Failure::error(format!("{source}: {e}: expected a Cedar policy")))?;
-    Ok(typed::plain_characters(&text))
 }
 
 async fn check(session: &mut Session<'_>, party: MemberId, text: String, file: &str) -> Result<(), Failure> {

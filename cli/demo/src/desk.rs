@@ -4,7 +4,7 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use comity_cli::{Exit, Output, in_shell};
+use comity_cli::{DemoOptions, Demonstrating, Exit, Failure, Output, in_shell};
 use serde_json::Value;
 
 /// How long to wait for something that the nodes do by themselves.
@@ -75,7 +75,7 @@ impl Desk {
         line.extend(["--state".into(), self.state.clone().into(), "--context".into(), context.into()]);
         line.extend(arguments.iter().map(OsString::from));
         let (mut output, captured) = Output::captured();
-        let exit = Box::pin(crate::run(line, &mut output)).await;
+        let exit = Box::pin(comity_cli::run(line, &mut output, no_demonstration)).await;
         // Leave these options out of the next command that it prints: the README sets them once.
         let (config, state) = (self.contexts.to_string_lossy(), self.state.to_string_lossy());
         let files = format!(" --config {} --state {}", in_shell(&config), in_shell(&state));
@@ -149,6 +149,11 @@ impl Desk {
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
+}
+
+/// A desk belongs to a federation that runs already.
+fn no_demonstration(_: DemoOptions, _: &mut Output) -> Demonstrating<'_> {
+    Box::pin(async { Err(Failure::usage("a desk does not start a demonstration")) })
 }
 
 /// The command as a person would type it.

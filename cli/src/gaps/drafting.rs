@@ -5,7 +5,7 @@ use comity_core::marking::Marking;
 use comity_proto::v1;
 use serde::Serialize;
 
-use super::FilterOptions;
+use super::options::FilterOptions;
 use crate::failure::Failure;
 use crate::page::Page;
 use crate::refusal::Asked;

@@ -6,7 +6,8 @@ use comity_core::{MemberId, Role, counted};
 use comity_proto::v1;
 use serde::Serialize;
 
-use super::{FilterOptions, JudgeOptions, scope};
+use super::options::{FilterOptions, JudgeOptions};
+use super::scope;
 use crate::failure::Failure;
 use crate::hints::RepeatedOptions;
 use crate::output::Format;

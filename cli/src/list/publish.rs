@@ -1,73 +1,20 @@
 //! `comity list publish`: the proven list as a folder for the public.
 
+mod attempt;
 mod checked;
+mod options;
 mod watch;
 
-use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use clap::Args;
-use comity_client::{read_bounded, read_genesis};
-use comity_core::counted;
-use comity_core::genesis::Genesis;
-use comity_publish::{FollowedFolder, FollowedList, How, Index, Pages, PublishError};
-use serde::Serialize;
+use comity_client::read_genesis;
+use comity_publish::FollowedList;
 
-use super::export;
-use super::proven::{FILE_MAX_BYTES, proven};
-use crate::exit::Exit;
+use self::attempt::once;
+pub(crate) use self::options::PublishOptions;
 use crate::failure::Failure;
-use crate::page::Page;
 use crate::session::Session;
-
-/// What is published, and how.
-#[derive(Debug, Clone, Args)]
-pub(crate) struct PublishOptions {
-    /// The folder: one that holds nothing else
-    dir: PathBuf,
-    /// An export that is at hand, instead of the node's
-    #[arg(long, value_name = "FILE")]
-    from: Option<PathBuf>,
-    /// The genesis that the list is proved against [default: that of the context]
-    #[arg(long, value_name = "FILE")]
-    genesis: Option<PathBuf>,
-    /// Add the pages of the public site to a folder that was published without
-    #[arg(long)]
-    site: bool,
-    /// The files alone, without pages: every version can verify such a folder
-    #[arg(long, conflicts_with = "site")]
-    files_only: bool,
-    /// Replace files that somebody changed since they were published
-    #[arg(long)]
-    replace_edited: bool,
-    /// Keep the folder up to date until Ctrl-C, within five minutes of each decision
-    #[arg(long, conflicts_with = "from")]
-    watch: bool,
-}
-
-/// Why a list was not published.
-enum NotPublished {
-    /// The node has less than the folder: it may be catching up.
-    Behind(Failure),
-    /// The node was unreachable or the disk was full. A retry may succeed.
-    Temporary(Failure),
-    /// A retry does not help until a person acts.
-    Permanent(Failure),
-}
-
-impl From<NotPublished> for Failure {
-    fn from(not: NotPublished) -> Self {
-        let (NotPublished::Behind(failure) | NotPublished::Temporary(failure) | NotPublished::Permanent(failure)) = not;
-        failure
-    }
-}
-
-impl From<Failure> for NotPublished {
-    fn from(failure: Failure) -> Self {
-        Self::Permanent(failure)
-    }
-}
 
 pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> Result<(), Failure> {
     let options = PublishOptions { dir: lasting_path(&options.dir), ..options };
@@ -96,107 +43,4 @@ pub(super) fn lasting_path(dir: &Path) -> PathBuf {
         (Ok(whole), Ok(here)) if here.starts_with(&whole) => whole,
         _ => dir.to_owned(),
     }
-}
-
-/// Publishes the current list, and returns the size of its log. `followed` is the folder's state if it will be updated
-/// again.
-async fn once(
-    session: &mut Session<'_>,
-    options: &PublishOptions,
-    genesis: &Arc<Genesis>,
-    list: &mut FollowedList,
-    mut followed: Option<&mut FollowedFolder>,
-) -> Result<u64, NotPublished> {
-    let (bytes, source) = match &options.from {
-        Some(file) => (read_bounded(file, FILE_MAX_BYTES).map_err(Failure::from)?, file.clone()),
-        None => match export::collect(session).await? {
-            Ok(bytes) => (bytes, PathBuf::from("the node's export")),
-            Err(cut) => return Err(NotPublished::Temporary(*cut)),
-        },
-    };
-    let before = list.checked().cloned();
-    let proven = proven(&source, genesis, list.prove(bytes))?;
-    let pages = match (options.site, options.files_only) {
-        (true, _) => Pages::With,
-        (_, true) => Pages::Without,
-        _ => Pages::AsBefore,
-    };
-    let how = How { pages, replaces_edited: options.replace_edited };
-    let dir = &options.dir;
-    let kept = checked::folder(session, dir);
-    let published = match &mut followed {
-        Some(folder) => folder.publish(proven, how).map(|published| (published, None)),
-        None => comity_publish::publish_after(dir, proven, how, kept.as_deref().and_then(checked::read)),
-    };
-    // Remember the verification even if publishing failed.
-    if let Some(path) = checked::list(session, genesis)
-        && let Some(now) = list.checked().filter(|now| before.as_ref() != Some(*now))
-    {
-        checked::write(&path, now);
-    }
-    let (published, known) = published.map_err(|error| refused(dir, &error))?;
-    let view = PublishedView { dir: dir.display().to_string(), pages: published.pages, index: published.index };
-    session.output.show(&view, |style| {
-        let mut page = Page::new(style);
-        page.heading(&format!("Published: the list of {}", view.index.name));
-        let (index, counts) = (&view.index, &view.index.counts);
-        page.field("position", format!("{} under root {}", counted(index.size, "publication"), index.root));
-        page.field("entries", format!("{}, with {}", counts.entries, counted(counts.names, "name")));
-        page.field("measures", format!("{} in force", counts.measures));
-        page.field("files", format!("{}, and {}", index.files.len() + 1, counted(index.deltas.len(), "delta")));
-        page.field(
-            "site",
-            match view.pages {
-                0 => "no pages: comity list publish DIR --site adds them".to_owned(),
-                pages => format!("{pages} files: open {}", dir.join("index.html").display()),
-            },
-        );
-        if let Some(last) = view.index.deltas.last() {
-            let changes = format!("{} added, {} changed, {} taken off", last.added, last.modified, last.deleted);
-            page.field("last delta", format!("{}: {changes}, since position {}", last.name, last.from));
-        }
-        page.finish()
-    })?;
-    // Readers need not wait for this.
-    let known = known.as_ref().or_else(|| followed.and_then(|folder| folder.known()));
-    if let (Some(path), Some(known)) = (kept, known) {
-        checked::write(&path, known);
-    }
-    Ok(view.index.size)
-}
-
-fn refused(dir: &Path, error: &PublishError) -> NotPublished {
-    let (exit, next) = match error {
-        PublishError::Fork(_) => (Exit::VerificationFailed, "comity list status".to_owned()),
-        PublishError::Older { .. } => (Exit::Conflict, "comity list status".to_owned()),
-        PublishError::Io { source, .. } if is_full(source) => {
-            (Exit::Error, format!("df -h {}", dir.parent().unwrap_or(dir).display()))
-        }
-        PublishError::Io { .. } => (Exit::Error, format!("ls -ld {}", dir.display())),
-        PublishError::Edited(_) | PublishError::Pages { .. } => {
-            (Exit::Conflict, format!("comity list publish {} --replace-edited", dir.display()))
-        }
-        PublishError::NoIndex(_) => (Exit::Conflict, "comity list publish ANOTHER-DIR".to_owned()),
-        _ => (Exit::Conflict, format!("comity list publish {}/list", dir.display())),
-    };
-    let failure = Failure::new(exit, format!("nothing was published: {error}")).next(next);
-    match error {
-        PublishError::Older { .. } => NotPublished::Behind(failure),
-        PublishError::Io { .. } => NotPublished::Temporary(failure),
-        _ => NotPublished::Permanent(failure),
-    }
-}
-
-fn is_full(error: &io::Error) -> bool {
-    matches!(error.kind(), io::ErrorKind::StorageFull | io::ErrorKind::QuotaExceeded)
-}
-
-/// What was published, as `-o json` writes it.
-#[derive(Debug, Clone, Serialize)]
-struct PublishedView {
-    dir: String,
-    /// How many files the site has.
-    pages: usize,
-    #[serde(flatten)]
-    index: Index,
 }

@@ -9,7 +9,7 @@ use comity_core::proposal::PublicPart;
 use comity_core::subject::{SourceRecord, Subject};
 use comity_proto::v1;
 
-use super::{CandidateOptions, candidates, decide};
+use super::candidates::{CandidateOptions, candidates, decide};
 use crate::documents::side_by_side;
 use crate::failure::Failure;
 use crate::refusal::Asked;

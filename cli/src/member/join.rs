@@ -2,6 +2,7 @@
 
 mod agreed_keys;
 mod existing;
+mod files;
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,6 +16,7 @@ use comity_core::{MemberId, Role, Tier, TrustDomain};
 use comity_identity::{Authority, pki as authority};
 use serde::Serialize;
 
+use self::files::{CONFIG_FILE, CONTEXTS_FILE, GENESIS_FILE, LIST_FILE};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::member::hand_in::COMMAND_FILE;
@@ -31,10 +33,6 @@ const FIRST_PEOPLE: [(Role, &str); 3] =
     [(Role::Operator, "desk-1"), (Role::Approver, "desk-2"), (Role::Admin, "ops-1")];
 /// How many digits of the federation's name a person compares.
 const COMPARED_DIGITS: usize = 8;
-const GENESIS_FILE: &str = "genesis.json";
-const LIST_FILE: &str = "list.json";
-const CONFIG_FILE: &str = "node.toml";
-const CONTEXTS_FILE: &str = "contexts.toml";
 
 /// What `comity member join` takes.
 #[derive(Debug, Clone, Args)]

@@ -9,7 +9,8 @@ use comity_core::genesis::RosterMember;
 use comity_identity::{Authority, key_file, pki};
 use serde::Serialize;
 
-use super::{MEMBER_FILE, in_folder, now};
+use super::clock::now;
+use super::folder::{MEMBER_FILE, in_folder};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::Page;

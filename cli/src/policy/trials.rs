@@ -6,7 +6,7 @@ use comity_proto::v1;
 use serde::Serialize;
 use serde_json::Value;
 
-use super::read_policy;
+use super::file::read_policy;
 use crate::draft_file;
 use crate::exit::Exit;
 use crate::failure::Failure;

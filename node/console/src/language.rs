@@ -1,4 +1,4 @@
-//! The languages of the pages, and how each one writes names, dates and times.
+//! How each language writes names, dates and times.
 
 use std::collections::HashMap;
 use std::sync::LazyLock;
@@ -9,16 +9,8 @@ use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 
+pub use crate::texts::Language;
 use crate::texts::{fill, texts};
-
-/// A language of the pages.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Language {
-    /// English.
-    English,
-    /// French.
-    French,
-}
 
 texts! { struct Words {
     operator: "operator", "opérateur";

@@ -10,7 +10,7 @@
 //! 2. `show` receives a [`Visit`](visit::Visit). `visit.node()` is the connection as this person. Use `?` after each call: errors are shown in
 //!    words. Return `PageContent::new(title, marking, &template)`. The template only has the content; `frame.rs` adds the rest.
 //! 3. Put texts into `texts!` in the same file, English and French on one line. `{{ }}` escapes everything and makes invisible characters
-//!    visible. Never use `|safe`.
+//!    visible. Never use `|safe`. Texts that several pages of a subject share are in its `words.rs`.
 //! 4. Use the parts in `parts.rs`: `{% let table = &approvals %}{% include "parts/table.html" %}`.
 //! 5. A form begins with `{% include "parts/form.html" %}` and ends with `</form>`. Make its fields with `visit.field(…)` and
 //!    `visit.choices(…)`, and give them the names of the request's fields. Then typed text and errors are shown again without further code.

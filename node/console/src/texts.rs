@@ -1,5 +1,14 @@
 //! The texts of pages. Each text has all languages on one line, so that a missing translation does not compile.
 
+/// A language of the pages.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Language {
+    /// English.
+    English,
+    /// French.
+    French,
+}
+
 /// Makes a struct of texts, which `of(language)` gives in one language:
 ///
 /// ```text
@@ -16,12 +25,12 @@ macro_rules! texts {
         }
 
         impl $name {
-            pub(crate) const fn of(language: $crate::Language) -> &'static Self {
+            pub(crate) const fn of(language: $crate::texts::Language) -> &'static Self {
                 const ENGLISH: &$name = &$name { $($text: $english,)* };
                 const FRENCH: &$name = &$name { $($text: $french,)* };
                 match language {
-                    $crate::Language::English => ENGLISH,
-                    $crate::Language::French => FRENCH,
+                    $crate::texts::Language::English => ENGLISH,
+                    $crate::texts::Language::French => FRENCH,
                 }
             }
         }

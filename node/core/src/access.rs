@@ -4,6 +4,8 @@
 mod attestation;
 pub mod bundle;
 mod loss;
+mod origin;
+mod quorum;
 pub mod reconcile;
 mod segment;
 pub mod witness;
@@ -14,11 +16,12 @@ pub use self::attestation::{Attested, LogParty, LogRoster, Unattested};
 pub use self::loss::{DeclaredLoss, LOST_RANGES_MAX, LostRange};
 pub use self::segment::{ArchivedSegment, SEGMENT_ARCHIVED};
 
+pub use self::origin::{log_origin, parse_log_origin};
 use crate::canonical::{self, Hex32, InvalidJson};
 use crate::member::MemberId;
 use crate::merkle;
 use crate::record::{RecordId, VersionId};
-use crate::spiffe::{SpiffeId, TrustDomain};
+use crate::spiffe::SpiffeId;
 use crate::timestamp::Timestamp;
 
 /// The result of an access.
@@ -256,19 +259,6 @@ impl AccessLeaf {
     }
 }
 
-/// The origin in the checkpoints of a member's access log. A restored log has a new incarnation, and so a new origin.
-pub fn log_origin(trust_domain: &TrustDomain, incarnation: u64) -> String {
-    format!("{trust_domain}/access-log/{incarnation}")
-}
-
-/// The trust domain and the incarnation in an origin. `None` if it is not the origin of an access log.
-pub fn parse_log_origin(origin: &str) -> Option<(TrustDomain, u64)> {
-    let (trust_domain, incarnation) = origin.split_once("/access-log/")?;
-    let parsed = (trust_domain.parse().ok()?, incarnation.parse().ok()?);
-    // Only one spelling is valid: no sign, and no zeros before the number.
-    (parsed.1 > 0 && log_origin(&parsed.0, parsed.1) == origin).then_some(parsed)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -292,16 +282,6 @@ mod tests {
         assert!(withheld.read().unwrap().touched.iter().all(|touched| touched.because.is_empty()));
         let other = AccessLeaf::new(&page(), [Hex32([1; 32]), Hex32([3; 32])]);
         assert_eq!(AccessLeaf { annex: other.annex, ..leaf }.read(), Err(InvalidLeaf::Annex));
-    }
-
-    #[test]
-    fn an_origin_has_one_spelling() {
-        let domain: TrustDomain = "fr.comity.example".parse().unwrap();
-        assert_eq!(parse_log_origin(&log_origin(&domain, 12)), Some((domain, 12)));
-        for other in ["fr.comity.example/access-log/", "fr.comity.example/access-log/01", "x/access-log/+1", "x/public"]
-        {
-            assert_eq!(parse_log_origin(other), None, "{other}");
-        }
     }
 
     #[test]

@@ -19,7 +19,7 @@ pub struct KeyId([u8; 8]);
 
 impl KeyId {
     pub fn of(key: &VerifyingKey) -> Self {
-        let digest = crate::sha256(key.as_bytes());
+        let digest = crate::digest::sha256(key.as_bytes());
         let mut id = [0; 8];
         for (to, from) in id.iter_mut().zip(digest) {
             *to = from;

@@ -15,6 +15,7 @@ mod count;
 pub mod csv;
 pub mod delisting;
 pub mod designation;
+mod digest;
 pub mod document;
 pub mod dsse;
 pub mod edtf;
@@ -49,6 +50,7 @@ pub mod violation;
 mod hostile_tests;
 
 pub use count::counted;
+pub use digest::sha256;
 pub use dsse::{Envelope, KeyId};
 pub use known_sync::{KnownSync, WeakKnownSync};
 pub use marking::{Marking, Tier};
@@ -57,9 +59,3 @@ pub use record::{RecordId, RecordKind, VersionId};
 pub use spiffe::{Role, SpiffeId, TrustDomain};
 pub use timestamp::Timestamp;
 pub use violation::{FieldViolation, Violations};
-
-/// SHA-256 of one byte string.
-pub fn sha256(bytes: &[u8]) -> [u8; 32] {
-    use sha2::Digest as _;
-    sha2::Sha256::digest(bytes).into()
-}

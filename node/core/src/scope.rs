@@ -1,13 +1,13 @@
 //! The rules for what concerns the coalition on official lists: programmes, legal bases, links to a subject, and single records that
 //! people have included or excluded, each with the reason.
 
-mod written;
+mod rules;
 
 use std::collections::{HashMap, HashSet};
-use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+pub use self::rules::{Concern, Exclude, Include};
 use crate::canonical;
 use crate::same_subject::{Group, Groups, Profile};
 use crate::subject::{Programme, SourceRecord, Subject, check_prose, check_text};
@@ -23,37 +23,6 @@ pub struct Scope {
     /// What does not concern it, although a rule includes it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclude: Vec<Exclude>,
-}
-
-/// A rule that includes subjects. In its text form it has exactly one of `programme`, `legal_basis`, `linked_to` and `record`.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "written::Rule", into = "written::Rule")]
-pub struct Include {
-    pub concern: Concern,
-    pub because: String,
-}
-
-/// The subjects that a rule includes.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Concern {
-    /// All subjects under a sanctions programme.
-    Programme(Programme),
-    /// All subjects whose legal act has this text in its title. Upper and lower case are the same.
-    LegalBasis(String),
-    /// All subjects with a direct link to or from this one, but not the subject itself.
-    LinkedTo(SourceRecord),
-    /// One subject.
-    Record(SourceRecord),
-}
-
-/// A subject that a person has excluded.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Exclude {
-    /// Any of its records.
-    #[serde(with = "written::text")]
-    pub record: SourceRecord,
-    pub because: String,
 }
 
 /// Whether a subject is in scope, and why.
@@ -147,17 +116,6 @@ impl Scope {
             Concern::Record(record) => groups.position(record).is_none(),
         };
         self.include.iter().filter(is_unused).collect()
-    }
-}
-
-impl fmt::Display for Concern {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Programme(programme) => write!(f, "programme {} {}", programme.authority, programme.code),
-            Self::LegalBasis(text) => write!(f, "legal_basis {text}"),
-            Self::LinkedTo(record) => write!(f, "linked_to {record}"),
-            Self::Record(record) => write!(f, "record {record}"),
-        }
     }
 }
 

@@ -7,7 +7,9 @@ use comity_core::genesis::Genesis;
 use comity_proto::v1;
 use comity_publish::{FollowedFolder, FollowedList};
 
-use super::{NotPublished, PublishOptions, checked, once};
+use super::attempt::{NotPublished, once};
+use super::checked;
+use super::options::PublishOptions;
 use crate::failure::Failure;
 use crate::following::{Ended, retry_or_fail, retry_or_refuse};
 use crate::node_process::stopped;

@@ -7,7 +7,7 @@ use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::{MemberStatus, Standing};
 
-use super::CONFIG_FILE;
+use super::files::CONFIG_FILE;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::member::invite::Proven;

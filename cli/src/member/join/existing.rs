@@ -8,7 +8,7 @@ use comity_core::genesis::RosterMember;
 use comity_core::roster::{MemberStatus, Standing};
 use comity_identity::pki::AUTHORITY_KEY_FILE;
 
-use super::{CONFIG_FILE, LIST_FILE};
+use super::files::{CONFIG_FILE, LIST_FILE};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::member::invite::Proven;

@@ -54,7 +54,7 @@ fn sharing(request: v1::ShareRecordsRequest, scope: &AccessScope) -> Result<Shar
 
 impl Records {
     /// An own record after a call that changed it.
-    async fn reload(&self, person: &SpiffeId, id: RecordId, scope: &crate::AccessScope) -> Result<v1::Record, Status> {
+    async fn reload(&self, person: &SpiffeId, id: RecordId, scope: &AccessScope) -> Result<v1::Record, Status> {
         let found = self.node.records.record(person, id).await.map_err(status::of)?;
         scope.touch(seen(&found));
         Ok(convert::record(found, true))

@@ -4,24 +4,26 @@ mod consequence;
 mod decide;
 mod show;
 mod stated;
+pub(super) mod status;
+mod words;
 
 use askama::Template;
 use comity_client::answer::{Approval, Ballot};
 use comity_client::collect;
+use comity_core::Role;
 use comity_core::list::BallotId;
-use comity_core::{Role, SpiffeId};
 use comity_proto::v1;
 use futures::future::join_all;
 use jiff::Timestamp;
 
+use self::status::{banner, is_own, state};
+use self::words::Words;
 use super::ballots::open_ballots;
-use super::{Subject, Task};
-use crate::language::Language;
+use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, NextPage, Table, Tone};
+use crate::parts::{Cell, NextPage, Table};
 use crate::problem::Problem;
-use crate::texts::texts;
 use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
@@ -49,53 +51,6 @@ const PAGES: &[Page] = &[
 
 /// How many the start page shows. A list has the others.
 const TASKS_MAX: usize = 200;
-
-texts! { struct Words {
-    title: "Approvals", "Approbations";
-    newest: "What was asked for in your ministry, newest first", "Ce qui a été demandé dans votre ministère, les demandes les plus récentes en premier";
-    what: "What is asked for", "Ce qui est demandé";
-    state: "State", "État";
-    asked_by: "Who asked", "Demandé par";
-    asked: "Asked on", "Demandé le";
-    pending: "waits", "en attente";
-    running: "is being carried out", "en cours d’exécution";
-    done: "approved and done", "approuvé et exécuté";
-    refused: "refused", "refusé";
-    taken_back: "taken back", "retiré";
-    failed: "approved, but it failed", "approuvé, mais l’exécution a échoué";
-    expired: "nobody decided in time", "personne n’a décidé à temps";
-} }
-
-pub(super) fn state(language: Language, approval: &Approval) -> Cell {
-    let words = Words::of(language);
-    let (text, tone) = match approval.state.as_str() {
-        "pending" => (words.pending, Tone::Waiting),
-        "running" => (words.running, Tone::Waiting),
-        "done" => (words.done, Tone::Calm),
-        "refused" if is_taken_back(approval) => (words.taken_back, Tone::Calm),
-        "refused" => (words.refused, Tone::Alarm),
-        "failed" => (words.failed, Tone::Alarm),
-        "expired" => (words.expired, Tone::Alarm),
-        other => return Cell::from(other),
-    };
-    Cell::tag(text, tone)
-}
-
-/// Whether the author took the request back.
-pub(super) fn is_taken_back(approval: &Approval) -> bool {
-    let people = approval.author.parse::<SpiffeId>().ok().zip(approval.decided_by.parse().ok());
-    people.is_some_and(|(author, decided_by)| author.is_same_person(&decided_by))
-}
-
-/// Whether this person asked for it, in any role. Nobody approves their own requests.
-pub(super) fn is_own(visit: &Visit, approval: &Approval) -> bool {
-    approval.author.parse::<SpiffeId>().is_ok_and(|author| author.is_same_person(visit.node().caller()))
-}
-
-/// The marking line of the record that an approval names. Empty if it names none.
-pub(super) fn banner(approval: &v1::Approval) -> String {
-    approval.act.as_ref().map(|act| act.banner.clone()).unwrap_or_default()
-}
 
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     if visit.person.role != Role::Approver {

@@ -6,8 +6,8 @@ use comity_proto::v1;
 use futures::future::join_all;
 use jiff::{SignedDuration, Timestamp};
 
-use super::Task;
-use super::approvals::{banner, is_own, is_taken_back, state};
+use super::approvals::status::{banner, is_own, is_taken_back, state};
+use super::subject::Task;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Table};

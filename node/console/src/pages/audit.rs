@@ -11,7 +11,7 @@ use askama::Template;
 use comity_core::Role;
 
 use self::question::Kind;
-use super::{Subject, nothing_waits};
+use super::subject::{Subject, nothing_waits};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};

@@ -6,6 +6,7 @@ mod say;
 mod show;
 mod standing;
 mod take_notice;
+mod words;
 
 use askama::Template;
 use comity_client::answer::Ballot;
@@ -13,13 +14,13 @@ use comity_client::{collect, full_page};
 use comity_core::Role;
 use comity_proto::v1;
 
-use super::{Subject, Task};
-use crate::language::Language;
+use self::words::{Words, title};
+use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, NextPage, Search, Table};
 use crate::problem::Problem;
-use crate::texts::{fill, texts};
+use crate::texts::fill;
 use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
@@ -49,36 +50,6 @@ const PAGES: &[Page] = &[
 const OPEN_MAX: usize = 1_000;
 /// How many ballots one page of the complete list has.
 const PAGE: usize = 50;
-
-texts! { struct Words {
-    title: "Ballots", "Scrutins";
-    open: "Open ballots, what is due first at the top", "Scrutins ouverts, les plus urgents en premier";
-    all: "All ballots, newest first", "Tous les scrutins, les plus récents en premier";
-    show_open: "Show only open ballots", "N’afficher que les scrutins ouverts";
-    show_all: "Show decided ballots too", "Afficher aussi les scrutins clos";
-    more: "There are more open ballots than are shown here. Search for a name.", "Il y a plus de scrutins ouverts que ceux affichés ici. Cherchez un nom.";
-    search: "Find a ballot by the name of whom it is about", "Trouver un scrutin par le nom de la personne ou de l’entité visée";
-    search_hint: "A part of the name is enough.", "Une partie du nom suffit.";
-    what: "What is decided", "Objet de la décision";
-    next: "What happens next", "Ce qui se passe ensuite";
-    result: "Result, or what happens next", "Résultat, ou ce qui se passe ensuite";
-    own: "Your ministry", "Votre ministère";
-    vote: "Your ministry has not voted yet: {}", "Votre ministère n’a pas encore voté : {}";
-    notice: "Your ministry has not taken notice yet: {}", "Votre ministère n’a pas encore pris acte : {}";
-    proposed_by: "proposed by {}", "proposé par {}";
-} }
-
-/// A ballot in one line, for lists.
-fn title(language: Language, ballot: &Ballot) -> String {
-    let kind = language.term("ballot", &ballot.kind);
-    match (language, ballot.subject.as_str()) {
-        // For ballots that are not about a subject, the node has only an English text. The page of the ballot has a translation.
-        (Language::French, "") => kind,
-        (Language::English, "") => format!("{kind}: {}", ballot.motion),
-        (Language::English, subject) => format!("{kind}: {subject}"),
-        (Language::French, subject) => format!("{kind} : {subject}"),
-    }
-}
 
 /// The open ballots, those with the earliest deadlines first, and whether there are more.
 pub(super) async fn open_ballots(visit: &Visit, name: &str) -> Result<(Vec<Ballot>, bool), Problem> {

@@ -2,10 +2,12 @@
 
 mod attach;
 mod delist;
+mod entry;
 mod history;
 mod measures;
 mod own;
 mod show;
+mod words;
 
 use askama::Template;
 use comity_client::answer::Entry;
@@ -14,13 +16,13 @@ use comity_core::Role;
 use comity_core::list::EntryId;
 use comity_proto::v1;
 
-use super::{Subject, nothing_waits};
-use crate::language::Language;
+use self::entry::standing;
+use self::words::Words;
+use super::subject::{Subject, nothing_waits};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, NextPage, Search, Table, Tone};
+use crate::parts::{Cell, NextPage, Search, Table};
 use crate::problem::Problem;
-use crate::texts::texts;
 use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
@@ -72,34 +74,6 @@ const PAGES: &[Page] = &[
         send: Some(|visit| Box::pin(delist::send(visit))),
     },
 ];
-
-texts! { struct Words {
-    title: "The agreed list", "La liste commune";
-    search: "Find an entry", "Trouver une inscription";
-    search_hint: "A name or a part of it in any script and spelling, the number of a passport or another document, or of an entry, such as CW-2026-0001.", "Un nom ou une partie, dans n’importe quelle écriture et orthographe, le numéro d’un passeport ou d’un autre document, ou celui d’une inscription, tel que CW-2026-0001.";
-    listed: "On the list now", "Actuellement sur la liste";
-    all: "On the list, or once on it", "Sur la liste, ou qui y ont figuré";
-    show_all: "Show entries that left the list too", "Afficher aussi les inscriptions retirées";
-    show_listed: "Show only what is on the list now", "N’afficher que la liste actuelle";
-    name: "Name", "Nom";
-    stands: "How it stands", "Situation";
-    measures: "Measures in force in", "Mesures en vigueur dans";
-    no_measure: "no state", "aucun État";
-    since: "Listed", "Inscription";
-    not_agreed: "adopted; the other nodes’ signatures are still coming", "adoptée ; les signatures des autres nœuds sont attendues";
-} }
-
-/// The state of an entry, as a tag.
-fn standing(language: Language, entry: &Entry) -> Cell {
-    let tone = if entry.status == "listed" { Tone::Calm } else { Tone::Alarm };
-    let note = match entry.status.as_str() {
-        "merged" => entry.merged_into.clone(),
-        "delisted" => language.term("ground", &entry.ground),
-        _ if !entry.agreed => Words::of(language).not_agreed.to_owned(),
-        _ => String::new(),
-    };
-    Cell::tag(language.term("entry", &entry.status), tone).note(note)
-}
 
 #[derive(Template)]
 #[template(path = "list/list.html")]
@@ -174,12 +148,6 @@ fn entry_number(text: &str) -> Option<EntryId> {
     let parts: Vec<&str> = text.split(|c: char| !c.is_alphanumeric()).filter(|part| !part.is_empty()).collect();
     let [list, year, number] = parts.as_slice() else { return None };
     format!("{}-{year}-{number:0>4}", list.to_ascii_uppercase()).parse().ok()
-}
-
-/// The entry in the address.
-async fn entry_of(visit: &Visit) -> Result<Entry, Problem> {
-    let request = v1::GetEntryRequest { id: visit.id("id").to_owned() };
-    Ok(Entry::from(visit.node().list().get_entry(request).await?.into_inner()))
 }
 
 #[cfg(test)]

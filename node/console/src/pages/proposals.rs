@@ -12,25 +12,27 @@ mod lines;
 mod official;
 mod preview;
 mod read;
+mod record;
 mod reference;
 mod share;
 mod show;
+mod words;
 
 use askama::Template;
 use comity_client::answer::Record;
 use comity_core::Role;
 use comity_core::document::Stance;
-use comity_core::proposal::Proposal;
 use comity_proto::v1;
 use futures::try_join;
 
-use super::{Subject, Task};
-use crate::language::Language;
+use self::record::state;
+use self::words::Words;
+use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, NextPage, Search, Table, Tone};
+use crate::parts::{Cell, NextPage, Search, Table};
 use crate::problem::Problem;
-use crate::texts::{fill, texts};
+use crate::texts::fill;
 use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
@@ -151,44 +153,6 @@ const TASKS_MAX: i32 = 50;
 const OPINIONS_MAX: i32 = 200;
 const QUESTIONS_MAX: usize = 20;
 
-texts! { struct Words {
-    title: "Proposals", "Propositions";
-    new: "Write a new proposal", "Rédiger une nouvelle proposition";
-    gaps: "See what official lists have and the agreed list lacks", "Voir ce que les listes officielles ont et qui manque à la liste commune";
-    official: "Begin with somebody on an official list", "Commencer par quelqu’un qui figure sur une liste officielle";
-    entry: "Entry", "Inscription";
-    answer: "Answer {}, who asks about the proposal on {}", "Répondre à cet État, qui pose une question : {}. Proposition concernant {}";
-    search: "Find a proposal", "Trouver une proposition";
-    search_hint: "A part of its title is enough.", "Une partie du titre suffit.";
-    all: "Your ministry’s proposals, and those that partners show you, newest first", "Les propositions de votre ministère et celles que des partenaires vous montrent, les plus récentes en premier";
-    what: "Proposal", "Proposition";
-    state: "State", "État";
-    shared: "Shown to", "Montrée à";
-    nobody: "nobody else", "personne d’autre";
-    changed: "Changed", "Modifiée";
-    no_title: "A proposal that you may only know to exist", "Une proposition dont vous ne pouvez connaître que l’existence";
-    finish: "Finish this draft, show it to partners or lay it before all states: {}", "Terminer ce projet, le montrer à des partenaires ou le soumettre à tous les États : {}";
-    draft: "draft", "projet";
-    is_shared: "shown to partners", "montrée à des partenaires";
-    tabled: "before all states", "soumise à tous les États";
-    withdrawn: "taken back", "retirée";
-    received: "of {}", "de {}";
-    recalled: "called back", "rappelée";
-} }
-
-fn state(language: Language, record: &Record) -> Cell {
-    let words = Words::of(language);
-    let (text, tone) = match record.state.as_str() {
-        "draft" => (words.draft, Tone::Waiting),
-        "shared" => (words.is_shared, Tone::Waiting),
-        "tabled" => (words.tabled, Tone::Calm),
-        "withdrawn" => (words.withdrawn, Tone::Calm),
-        "recalled" => (words.recalled, Tone::Alarm),
-        _ => return Cell::from(fill(words.received, &[language.member(&record.originator)])),
-    };
-    Cell::tag(text, tone)
-}
-
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     if visit.person.role != Role::Operator {
         return Ok(Vec::new());
@@ -306,20 +270,4 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         pages: visit.next_page(&answer.next_page_token),
     };
     PageContent::new(words.title, HighestMarking::of(records.iter().map(|record| record.banner.as_str())), &page)
-}
-
-/// The record in the address.
-async fn record_of(visit: &Visit) -> Result<v1::Record, Problem> {
-    let request = v1::GetRecordRequest { id: visit.id("id").to_owned() };
-    Ok(visit.node().records().get_record(request).await?.into_inner())
-}
-
-/// The own proposal in the address, with all its parts, to be changed or shown.
-async fn own_proposal(visit: &Visit) -> Result<(v1::Record, Proposal), Problem> {
-    if visit.person.role != Role::Operator {
-        return Err(Problem::OtherRole);
-    }
-    let record = record_of(visit).await?;
-    let proposal = Proposal::from_json(&record.document).map_err(|_| Problem::Missing)?;
-    Ok((record, proposal))
 }

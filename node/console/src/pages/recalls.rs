@@ -7,7 +7,7 @@ use comity_core::Role;
 use comity_proto::v1;
 use jiff::{SignedDuration, Timestamp};
 
-use super::{Subject, Task};
+use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};
 use crate::parts::{CompleteForm, Confirm, Fact, Item};

@@ -6,7 +6,7 @@ use comity_client::wire::instant;
 use comity_core::{RecordId, RecordKind, Role};
 use comity_proto::v1;
 
-use super::{Subject, Task};
+use super::subject::{Subject, Task};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, Page, PageContent};

@@ -8,7 +8,8 @@ use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::asked::Asked;
-use super::{SUBJECTS, Subject, nothing_waits};
+use super::navigation::SUBJECTS;
+use super::subject::{Subject, nothing_waits};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use crate::access::parse_log_origin;
-use crate::access::witness::witnesses_needed;
+use crate::access::origin::parse_log_origin;
+use crate::access::quorum::witnesses_needed;
 use crate::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use crate::dsse::PublicKey;
 use crate::genesis::{Genesis, RosterMember};

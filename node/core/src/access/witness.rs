@@ -6,18 +6,9 @@ use crate::checkpoint::Checkpoint;
 use crate::merkle;
 use crate::spiffe::TrustDomain;
 
-use super::{AccessLeaf, DeclaredLoss, LostRange, parse_log_origin};
-
-/// How many of the other voting members must cosign a checkpoint before it counts as witnessed: more than half. Then half of them, rounded
-/// up, always include one that knows the newest witnessed checkpoint.
-pub const fn witnesses_needed(others: usize) -> usize {
-    if others == 0 { 0 } else { others / 2 + 1 }
-}
-
-/// How many of the other members must tell a starting node what they last cosigned of its log.
-pub const fn answers_needed(others: usize) -> usize {
-    others.div_ceil(2)
-}
+use super::origin::parse_log_origin;
+pub use super::quorum::{answers_needed, witnesses_needed};
+use super::{AccessLeaf, DeclaredLoss, LostRange};
 
 /// The incarnation in the origin of a member's access log. `None` for the origin of another log.
 pub fn incarnation_of(origin: &str, trust_domain: &TrustDomain) -> Option<u64> {

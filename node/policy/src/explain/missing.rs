@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use comity_core::release::{Action, HardRule, Party, PartyStatus, RecordHeader, Share};
 
-use super::{ActionState, Condition, Explanation, PolicyState};
+use super::explanation::{ActionState, Condition, Explanation, PolicyState};
 use crate::policy_id::PolicyId;
 use crate::probe::Truth;
 

@@ -1,5 +1,5 @@
 use comity_core::release::PartyStatus;
-use comity_core::{Marking, RecordKind, Tier};
+use comity_core::{Marking, RecordId, RecordKind, Tier};
 use proptest::prelude::*;
 
 use super::*;

@@ -3,7 +3,7 @@
 use comity_client::answer::Approval;
 use comity_proto::v1;
 
-use super::banner;
+use super::status::banner;
 use crate::page::Done;
 use crate::problem::Problem;
 use crate::signatures;

@@ -11,9 +11,10 @@ use comity_core::{RecordId, Role};
 use comity_proto::v1;
 use serde_json::Value;
 
+use super::consequence;
 use super::decide::TAKE_BACK;
 use super::stated::{in_words, stated};
-use super::{consequence, is_own, is_taken_back, state};
+use super::status::{is_own, is_taken_back, state};
 use crate::case::Case;
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -193,7 +194,7 @@ fn text_of(details: &Value) -> Option<PublicPart> {
 }
 
 fn about(language: Language, approval: &Approval, already: Vec<Cell>) -> Vec<Fact> {
-    let (words, list) = (Words::of(language), super::Words::of(language));
+    let (words, list) = (Words::of(language), super::words::Words::of(language));
     let mut about = vec![
         Fact::new(list.state, state(language, approval)),
         Fact::new(list.asked_by, language.person(&approval.author)),

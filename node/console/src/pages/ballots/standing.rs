@@ -2,9 +2,9 @@
 
 use comity_client::answer::Ballot;
 
-use super::title;
+use super::words::title;
 use crate::language::Language;
-use crate::pages::Task;
+use crate::pages::subject::Task;
 use crate::parts::{Cell, Tone};
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -50,7 +50,8 @@ pub(super) fn own(visit: &Visit, ballot: &Ballot) -> Cell {
 
 /// The task for this ministry. `None` if it has answered or has no vote.
 pub(super) fn task(visit: &Visit, ballot: &Ballot) -> Option<Task> {
-    let (language, words, member) = (visit.language, super::Words::of(visit.language), visit.person.member.as_str());
+    let (language, words, member) =
+        (visit.language, super::words::Words::of(visit.language), visit.person.member.as_str());
     let can_say = ballot.electorate.iter().any(|elector| elector == member);
     let has_voted = ballot.votes.iter().any(|vote| vote.member == member);
     let (text, due) = match &ballot.silence {

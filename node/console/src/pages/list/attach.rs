@@ -6,7 +6,7 @@ use comity_core::list::{Command, Measure};
 use comity_core::proposal::PublicPart;
 use comity_proto::v1;
 
-use super::entry_of;
+use super::entry::entry_of;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};

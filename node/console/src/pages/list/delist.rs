@@ -5,7 +5,7 @@ use comity_core::list::{Command, EntryId, Ground, Motion, Statement};
 use comity_core::{Role, canonical};
 use comity_proto::v1;
 
-use super::entry_of;
+use super::entry::entry_of;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};

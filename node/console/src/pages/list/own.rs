@@ -4,7 +4,8 @@ use comity_core::Role;
 use comity_core::list::Command;
 use comity_proto::v1;
 
-use super::{entry_of, measures};
+use super::entry::entry_of;
+use super::measures;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage, Item};

@@ -6,7 +6,8 @@ use comity_core::Role;
 use comity_core::proposal::PublicPart;
 use comity_proto::v1;
 
-use super::{history, measures, standing};
+use super::entry::standing;
+use super::{history, measures};
 use crate::case::Case;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;

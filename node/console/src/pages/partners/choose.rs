@@ -5,7 +5,7 @@ use comity_core::{MemberId, Role, Tier, Timestamp};
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
 
-use super::Standing;
+use super::policy::Standing;
 use crate::fields::{Fields, address};
 use crate::language::Language;
 use crate::marking::HighestMarking;

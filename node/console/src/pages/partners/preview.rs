@@ -4,7 +4,9 @@ use askama::Template;
 use comity_core::Role;
 use comity_proto::v1;
 
-use super::{Standing, choose, record};
+use super::choose;
+use super::describe::record;
+use super::policy::Standing;
 use crate::fields::Fields;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -76,7 +78,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         changes.into_iter().partition(|change| level(&change.after) > level(&change.before));
     let table = |caption: &'static str, changes: Vec<v1::SimulatedChange>| {
         let rows = changes.into_iter().map(|change| {
-            let sees = |level: &str| Cell::from(super::sees(language, &change.record, level));
+            let sees = |level: &str| Cell::from(super::describe::sees(language, &change.record, level));
             vec![record(language, &change.record), change.banner.into(), sees(&change.before), sees(&change.after)]
         });
         let columns = [words.record, words.marking, words.sees_now, words.sees_then];

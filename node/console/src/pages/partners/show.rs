@@ -5,7 +5,8 @@ use comity_client::wire::instant;
 use comity_core::Role;
 use comity_proto::v1;
 
-use super::{InForce, Standing, nothing};
+use super::describe::nothing;
+use super::policy::{InForce, Standing};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Fact, NextPage, Table};
@@ -102,9 +103,9 @@ async fn sees_now(visit: &Visit, party: &str) -> Result<(Sees, HighestMarking), 
     let (changes, pages) = visit.part_of(simulated.changes);
     let rows = changes.into_iter().map(|change| {
         vec![
-            super::record(language, &change.record),
+            super::describe::record(language, &change.record),
             change.banner.into(),
-            super::sees(language, &change.record, &change.before).into(),
+            super::describe::sees(language, &change.record, &change.before).into(),
         ]
     });
     let columns = [words.record, words.marking, words.sees];

@@ -12,7 +12,7 @@ use comity_proto::v1;
 use futures::future::try_join_all;
 use serde_json::Value;
 
-use super::record_of;
+use super::record::record_of;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, Item};

@@ -7,7 +7,8 @@ use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::subject::{Subject, SubjectKind};
 use comity_proto::v1;
 
-use super::{form, official, own_proposal, read};
+use super::record::own_proposal;
+use super::{form, official, read};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Confirm, Form, Item, Section};

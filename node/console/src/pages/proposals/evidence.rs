@@ -7,7 +7,8 @@ use comity_core::proposal::Proposal;
 use comity_core::{RecordId, canonical};
 use comity_proto::v1;
 
-use super::{form, own_proposal, read};
+use super::record::own_proposal;
+use super::{form, read};
 use crate::hashed_files::{self, HashedFile};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};

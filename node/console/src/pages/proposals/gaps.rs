@@ -12,7 +12,7 @@ use super::official;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::pages::Task;
+use crate::pages::subject::Task;
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item, NextPage, Search, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
@@ -196,8 +196,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         if tier == Tier::Restricted { choice.chosen() } else { choice }
     });
     let entry = (!gap.entry.is_empty()).then(|| Cell::link(&gap.entry, format!("/list/{}", gap.entry)));
-    let about =
-        [Fact::several(words.what, [missing(language, &gap)]), Fact::several(super::Words::of(language).entry, entry)];
+    let about = [
+        Fact::several(words.what, [missing(language, &gap)]),
+        Fact::several(super::words::Words::of(language).entry, entry),
+    ];
     let page = One {
         words,
         about: about.into_iter().flatten().collect(),

@@ -9,7 +9,7 @@ use comity_proto::v1;
 use futures::future::try_join_all;
 
 use super::common_words::{common_words, in_public};
-use super::own_proposal;
+use super::record::own_proposal;
 use crate::case::Case;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};

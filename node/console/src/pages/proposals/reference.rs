@@ -6,7 +6,8 @@ use comity_core::view::{ReadSourcesView, ReadView};
 use comity_core::{RecordKind, Role, canonical};
 use comity_proto::v1;
 
-use super::{record_of, share};
+use super::record::record_of;
+use super::share;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};

@@ -6,7 +6,7 @@ use comity_core::proposal::Proposal;
 use comity_proto::v1;
 
 use super::common_words::{common_words, in_public};
-use super::own_proposal;
+use super::record::own_proposal;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};

@@ -11,7 +11,7 @@ use comity_proto::v1;
 
 use super::common_words::{common_words, in_public};
 use super::conversation::{Conversation, conversation};
-use super::{record_of, state};
+use super::record::{record_of, state};
 use crate::case::Case;
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -107,7 +107,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         conversation,
         about: about(visit, &record, &answer, proposal.as_ref().map(|proposal| &proposal.marking)),
     };
-    let title = if record.title.is_empty() { super::Words::of(language).no_title.to_owned() } else { record.title };
+    let title =
+        if record.title.is_empty() { super::words::Words::of(language).no_title.to_owned() } else { record.title };
     PageContent::new(title, marking, &page)?.with_undecided(visit, &answer.id).await
 }
 

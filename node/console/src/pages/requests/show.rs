@@ -5,7 +5,7 @@ use comity_client::answer::DelistingRequest;
 use comity_core::Role;
 use comity_proto::v1;
 
-use super::{is_held_back, is_to_answer, name_of, requests, standing};
+use super::status::{is_held_back, is_to_answer, name_of, requests, standing};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
@@ -69,7 +69,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         refuse: CompleteForm::new(visit.form(), vec![reason], Confirm::new(language, sentence, words.send)),
         delist: Cell::link(words.delist_link, format!("/list/{}/delist", request.entry)),
     });
-    let why = if is_held_back(visit, &request).await { super::Words::of(language).held_back_note } else { "" };
+    let why = if is_held_back(visit, &request).await { super::words::Words::of(language).held_back_note } else { "" };
     let page = One { words, about: about(visit, &request, why), answer };
     PageContent::new(
         fill(words.title, &[&name_of(visit, &request.entry).await]),

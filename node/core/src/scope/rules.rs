@@ -1,11 +1,52 @@
-//! The text form of the rules of a scope.
+//! The rules of a scope, and their text form.
 
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use super::{Concern, Include};
 use crate::subject::{Programme, SourceRecord};
+
+/// A rule that includes subjects. In its text form it has exactly one of `programme`, `legal_basis`, `linked_to` and `record`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "Rule", into = "Rule")]
+pub struct Include {
+    pub concern: Concern,
+    pub because: String,
+}
+
+/// The subjects that a rule includes.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Concern {
+    /// All subjects under a sanctions programme.
+    Programme(Programme),
+    /// All subjects whose legal act has this text in its title. Upper and lower case are the same.
+    LegalBasis(String),
+    /// All subjects with a direct link to or from this one, but not the subject itself.
+    LinkedTo(SourceRecord),
+    /// One subject.
+    Record(SourceRecord),
+}
+
+impl fmt::Display for Concern {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Programme(programme) => write!(f, "programme {} {}", programme.authority, programme.code),
+            Self::LegalBasis(text) => write!(f, "legal_basis {text}"),
+            Self::LinkedTo(record) => write!(f, "linked_to {record}"),
+            Self::Record(record) => write!(f, "record {record}"),
+        }
+    }
+}
+
+/// A subject that a person has excluded.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Exclude {
+    /// Any of its records.
+    #[serde(with = "text")]
+    pub record: SourceRecord,
+    pub because: String,
+}
 
 /// The text form of an [`Include`].
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -67,16 +108,16 @@ impl From<Include> for Rule {
 #[derive(Clone, Serialize, Deserialize)]
 struct Text(#[serde(with = "text")] SourceRecord);
 
-pub(super) mod text {
+mod text {
     use serde::{Deserializer, Serializer};
 
     use crate::subject::SourceRecord;
 
-    pub(in crate::scope) fn serialize<S: Serializer>(record: &SourceRecord, s: S) -> Result<S::Ok, S::Error> {
+    pub(super) fn serialize<S: Serializer>(record: &SourceRecord, s: S) -> Result<S::Ok, S::Error> {
         s.collect_str(record)
     }
 
-    pub(in crate::scope) fn deserialize<'de, D: Deserializer<'de>>(d: D) -> Result<SourceRecord, D::Error> {
+    pub(super) fn deserialize<'de, D: Deserializer<'de>>(d: D) -> Result<SourceRecord, D::Error> {
         crate::canonical::parse_str(d)
     }
 }

@@ -1,0 +1,56 @@
+//! The options that select gaps.
+
+use clap::Args;
+use comity_core::MemberId;
+use comity_core::gaps::{GapId, GapKind};
+use comity_core::list::EntryId;
+use comity_proto::v1;
+
+/// Which gaps.
+#[derive(Debug, Clone, Args)]
+pub(super) struct FilterOptions {
+    /// This one; may be repeated
+    #[arg(long, value_name = "GAP", value_delimiter = ',')]
+    gap: Vec<GapId>,
+    /// Of subjects under this sanctions programme, of any authority; may be repeated
+    #[arg(long, value_name = "CODE")]
+    programme: Vec<String>,
+    /// About this member's list or measures; may be repeated
+    #[arg(long, value_name = "CODE", value_delimiter = ',')]
+    member: Vec<MemberId>,
+    /// Of this entry; may be repeated
+    #[arg(long, value_name = "ENTRY", value_delimiter = ',')]
+    entry: Vec<EntryId>,
+    /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution or review_due; may be repeated
+    #[arg(long, value_name = "KIND", value_delimiter = ',')]
+    kind: Vec<GapKind>,
+    /// Of subjects that are called so, or in part, in any script and spelling
+    #[arg(long, value_name = "NAME")]
+    name: Option<String>,
+}
+
+impl FilterOptions {
+    pub(super) fn to_proto(&self) -> v1::GapFilter {
+        fn all(items: &[impl ToString]) -> Vec<String> {
+            items.iter().map(ToString::to_string).collect()
+        }
+        v1::GapFilter {
+            ids: all(&self.gap),
+            kinds: all(&self.kind),
+            members: all(&self.member),
+            entries: all(&self.entry),
+            programmes: self.programme.clone(),
+            name: self.name.clone().unwrap_or_default(),
+        }
+    }
+}
+
+/// A gap, and why.
+#[derive(Debug, Clone, Args)]
+pub(super) struct JudgeOptions {
+    /// The gap, as the report names it
+    pub(super) gap: GapId,
+    /// Why, for whoever asks later
+    #[arg(long, value_name = "TEXT")]
+    pub(super) because: String,
+}

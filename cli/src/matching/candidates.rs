@@ -1,0 +1,31 @@
+//! Asks the node for pairs of records that may be one subject, and sends it decisions on them.
+
+use clap::Args;
+use comity_client::Node;
+use comity_proto::v1;
+
+use crate::failure::Failure;
+use crate::refusal::Asked;
+
+/// What may be one subject.
+#[derive(Debug, Clone, Args)]
+pub(crate) struct CandidateOptions {
+    /// Those too that concern neither the coalition nor its list
+    #[arg(long)]
+    pub(super) all: bool,
+    /// Show at most this many
+    #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(i32).range(1..=1_000), value_name = "N")]
+    pub(super) limit: i32,
+}
+
+pub(super) async fn candidates(node: &Node, options: &CandidateOptions) -> Result<Vec<v1::Candidate>, Failure> {
+    let asked = Asked::about("candidates", "comity import lists");
+    let request = v1::ListCandidatesRequest { limit: options.limit, all: options.all, ..Default::default() };
+    Ok(node.matches().list_candidates(request).await.map_err(|s| asked.refused(s))?.into_inner().candidates)
+}
+
+pub(super) async fn decide(node: &Node, request: v1::DecideMatchRequest) -> Result<v1::MatchDecision, Failure> {
+    // One of them may be in no list.
+    let asked = Asked::about(format!("{} and {}", request.a, request.b), "comity match list");
+    Ok(node.matches().decide_match(request).await.map_err(|s| asked.refused(s))?.into_inner())
+}
