@@ -40,7 +40,7 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ),
     ("comity-import", &["comity-core"]),
     ("comity-publish", &["comity-core"]),
-    ("comity-client", &["comity-core", "comity-identity", "comity-import", "comity-proto"]),
+    ("comity-client", &["comity-core", "comity-identity", "comity-proto"]),
     ("comity-console", &["comity-core", "comity-proto", "comity-client"]),
     (
         "comity-cli",

@@ -8,6 +8,7 @@ mod unicode;
 
 use std::borrow::Cow;
 
+use comity_core::unicode::{Form, form_of};
 use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE};
 
 pub(crate) use self::code_page::Recognition;
@@ -47,44 +48,20 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     Ok(lines.join("\n"))
 }
 
-/// The bytes of a text as UTF-8 without a mark, where they show that they are in another form of Unicode; any others stay as they are.
-pub fn in_utf_8(mut bytes: Vec<u8>) -> Vec<u8> {
-    match unicode_of(&bytes) {
-        None => bytes,
-        Some((encoding, mark_bytes)) if is_utf_8(encoding) => {
-            bytes.drain(..mark_bytes.min(bytes.len()));
-            bytes
-        }
-        Some((encoding, mark_bytes)) => {
-            let text = encoding.decode_without_bom_handling(bytes.get(mark_bytes..).unwrap_or_default()).0;
-            text.into_owned().into_bytes()
-        }
-    }
-}
-
 /// Whether a file begins with the mark of UTF-32, which begins like that of UTF-16. Few programs read or write it.
 pub(crate) fn is_utf_32(start: &[u8]) -> bool {
     [[0xFF, 0xFE, 0, 0], [0, 0, 0xFE, 0xFF]].iter().any(|mark| start.starts_with(mark))
 }
 
-/// The form of Unicode that a file is in where its first bytes show it, and how long the mark before the text is. UTF-16 without a mark is
-/// known by every other byte being 0, which no other text has.
+/// The encoding that the first bytes of a file show, if it is a form of Unicode, and the length of its byte order mark.
 pub(crate) fn unicode_of(start: &[u8]) -> Option<(&'static Encoding, usize)> {
-    const LOOKED_AT: usize = 4096;
-    if let Some(marked) = Encoding::for_bom(start) {
-        return Some(marked);
-    }
-    let start = start.get(..LOOKED_AT).unwrap_or(start);
-    let zeros = |first: usize| start.iter().skip(first).step_by(2).filter(|byte| **byte == 0).count();
-    let (even, odd, pairs) = (zeros(0), zeros(1), start.len() / 2);
-    let is_every_other = |these: usize, others: usize| pairs > 1 && these * 4 >= pairs && others * 50 <= pairs;
-    if is_every_other(odd, even) {
-        Some((UTF_16LE, 0))
-    } else if is_every_other(even, odd) {
-        Some((UTF_16BE, 0))
-    } else {
-        None
-    }
+    let (form, mark_bytes) = form_of(start)?;
+    let encoding = match form {
+        Form::Utf8 => UTF_8,
+        Form::Utf16LittleEndian => UTF_16LE,
+        Form::Utf16BigEndian => UTF_16BE,
+    };
+    Some((encoding, mark_bytes))
 }
 
 /// Whether that is plain UTF-8 behind its mark.

@@ -4,7 +4,7 @@ use std::fs;
 use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 
-use comity_import::text;
+use comity_core::unicode::in_utf_8;
 
 #[derive(Debug, thiserror::Error)]
 #[error("{}: cannot be read: {source}", path.display())]
@@ -23,7 +23,7 @@ pub fn read_bounded(path: &Path, max_bytes: u64) -> Result<Vec<u8>, Unreadable> 
     if bytes.len() as u64 > max_bytes {
         return Ok(bytes);
     }
-    Ok(text::in_utf_8(bytes))
+    Ok(in_utf_8(bytes))
 }
 
 /// Replaces a file completely and syncs it, or leaves the old one.

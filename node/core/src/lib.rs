@@ -43,6 +43,7 @@ pub mod subject;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod timestamp;
+pub mod unicode;
 pub mod view;
 pub mod violation;
 

@@ -21,8 +21,6 @@ fn a_file_is_one_text_in_whichever_encoding_it_is() {
     }
     assert_eq!(decode(b"a\nb\xC9b\xC9b"), Err(NotText { line: 2 }));
     assert_eq!(decode(b"\xFF\xFE\0\0a\0\0\0"), Err(NotText { line: 1 }));
-    assert_eq!(in_utf_8(b"\xEF\xBB\xBF{}".to_vec()), b"{}");
-    assert_eq!(in_utf_8(b"\xE9".to_vec()), b"\xE9");
 }
 
 #[test]
@@ -64,6 +62,16 @@ proptest! {
         if let Ok(text) = decode(&bytes) {
             clean(&text, true);
         }
+    }
+
+    #[test]
+    fn the_core_converts_utf_16_as_the_importer_does(
+        mark in prop::sample::select(vec![[0xFF_u8, 0xFE], [0xFE, 0xFF]]),
+        text in prop::collection::vec(prop::sample::select(vec![0_u8, b'a', 0xD8, 0xDC, 0xFE, 0xFF]), 0..12),
+    ) {
+        let bytes = [&mark[..], &text[..]].concat();
+        let expected = UTF_8.decode(&bytes).0.into_owned();
+        prop_assert_eq!(comity_core::unicode::in_utf_8(bytes), expected.into_bytes());
     }
 
     #[test]
