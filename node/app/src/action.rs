@@ -2,12 +2,14 @@
 //! further effect.
 //!
 //! Kinds are grouped by the room that carries them out. A new kind needs a variant in its group, a line in the group's
-//! `about`, one in its room's `carry_out`, and one in `approvals/act.rs`. The compiler reports what is missing in this crate.
+//! `about` and `act`, an `ActionName` in the core, and a line in its room's `carry_out`. The compiler reports what is
+//! missing, here and in the console.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub(crate) mod about;
 pub(crate) mod access_log;
+pub(crate) mod act;
 pub(crate) mod commands;
 pub(crate) mod policies;
 pub(crate) mod recalls;
@@ -18,6 +20,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::action::about::About;
 use crate::action::access_log::LogAction;
+use crate::action::act::Act;
 use crate::action::commands::CommandAction;
 use crate::action::policies::PolicyAction;
 use crate::action::recalls::RecallAction;
@@ -112,6 +115,17 @@ impl Action {
             Self::Log(action) => action.about(),
         }
     }
+
+    /// The fields that describe it and need no lookup.
+    pub(crate) fn act(&self) -> Act {
+        match self {
+            Self::Command(action) => action.act(),
+            Self::Record(action) => action.act(),
+            Self::Recall(action) => action.act(),
+            Self::Policy(action) => action.act(),
+            Self::Log(action) => action.act(),
+        }
+    }
 }
 
 #[cfg(test)]
@@ -156,6 +170,7 @@ mod tests {
         for (kind, resource, text) in stored {
             let action: Action = comity_core::canonical::from_slice(text.as_bytes()).unwrap();
             assert_eq!(String::from_utf8(comity_core::canonical::to_vec(&action)).unwrap(), text);
+            assert!(text.starts_with(&format!(r#"{{"{}":"#, action.act().kind)), "{text}");
             let about = action.about();
             assert_eq!((about.kind, about.resource.as_str()), (kind, resource));
         }

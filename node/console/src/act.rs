@@ -3,6 +3,7 @@
 use comity_client::answer::{Act, Approval};
 use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
+use comity_core::action_name::ActionName;
 use comity_core::delisting::{DelistingRefusal, DelistingRequest};
 use comity_core::document::Stance;
 use comity_core::list::{Command, Measure, Motion};
@@ -80,36 +81,34 @@ impl Language {
             },
             None => (None, String::new()),
         };
-        let act = |kind: &str| Act {
-            kind: kind.to_owned(),
-            subject: subject.clone(),
-            motion: motion.clone(),
-            ..Act::default()
-        };
+        let about = Act { subject, motion, ..Act::default() };
+        let act = |name: ActionName| Act { kind: name.as_str().to_owned(), ..about.clone() };
         let (act, reason) = match &to_sign.command {
             Command::Table(table) => match &table.motion {
-                Motion::List { .. } => (act("table"), None),
-                Motion::Amend { entry, .. } => (Act { entry: entry.to_string(), ..act("table") }, None),
-                _ => (act("motion"), None),
+                Motion::List { .. } => (act(ActionName::Table), None),
+                Motion::Amend { entry, .. } => (Act { entry: entry.to_string(), ..act(ActionName::Table) }, None),
+                _ => (act(ActionName::Motion), None),
             },
-            Command::Vote(vote) => (Act { word: vote.choice.as_str().to_owned(), ..act("vote") }, vote.reason.as_ref()),
-            Command::Withdraw(_) => (act("withdraw"), None),
-            Command::Acknowledge(_) => (act("notice"), None),
-            Command::Hold(hold) => (act("hold"), Some(&hold.reason)),
-            Command::ExtendHold(extend) => {
-                (Act { parties: vec![extend.holder.to_string()], ..act("extend_hold") }, None)
+            Command::Vote(vote) => {
+                (Act { word: vote.choice.as_str().to_owned(), ..act(ActionName::Vote) }, vote.reason.as_ref())
             }
-            Command::LiftHold(_) => (act("lift_hold"), None),
-            Command::Object(object) => (act("object"), Some(&object.reason)),
+            Command::Withdraw(_) => (act(ActionName::Withdraw), None),
+            Command::Acknowledge(_) => return fill(Words::of(self).notice, &[&ballot(self, &about, "")]),
+            Command::Hold(hold) => (act(ActionName::Hold), Some(&hold.reason)),
+            Command::ExtendHold(extend) => {
+                (Act { parties: vec![extend.holder.to_string()], ..act(ActionName::ExtendHold) }, None)
+            }
+            Command::LiftHold(_) => (act(ActionName::LiftHold), None),
+            Command::Object(object) => (act(ActionName::Object), Some(&object.reason)),
             Command::AttachMeasure(attach) => {
                 let word = self.measure(&attach.measure);
-                (Act { entry: attach.entry.to_string(), word, ..act("attach_measure") }, None)
+                (Act { entry: attach.entry.to_string(), word, ..act(ActionName::AttachMeasure) }, None)
             }
             Command::EndMeasure(end) => {
                 let values = [end.measure.to_string(), end.entry.to_string(), self.date(end.ended)];
                 return fill(Words::of(self).signed_end, &values.each_ref().map(String::as_str));
             }
-            Command::Review(review) => (Act { entry: review.entry.to_string(), ..act("review") }, None),
+            Command::Review(review) => (Act { entry: review.entry.to_string(), ..act(ActionName::Review) }, None),
             // Keys are shown with all details, which do not fit into a sentence.
             _ => return to_sign.in_words(),
         };
@@ -173,45 +172,53 @@ fn record(language: Language, title: &str) -> String {
     }
 }
 
+/// What an action is about.
+fn name<'a>(act: &'a Act, resource: &'a str) -> &'a str {
+    if act.subject.is_empty() { if act.entry.is_empty() { resource } else { &act.entry } } else { &act.subject }
+}
+
+/// What the ballot of an action decides.
+fn ballot(language: Language, act: &Act, resource: &str) -> String {
+    act.motion
+        .as_ref()
+        .map_or_else(|| name(act, resource).to_owned(), |it| motion::in_words(language, it, &act.subject))
+}
+
 /// `None` for kinds that this version does not know.
 fn said(language: Language, act: &Act, resource: &str) -> Option<String> {
     let words = Words::of(language);
-    let name =
-        if act.subject.is_empty() { if act.entry.is_empty() { resource } else { &act.entry } } else { &act.subject };
+    let (name, ballot) = (name(act, resource), ballot(language, act, resource));
     let parties = act.parties.iter().map(|party| language.member(party)).collect::<Vec<_>>().join(", ");
-    let ballot = act.motion.as_ref().map_or_else(|| name.to_owned(), |it| motion::in_words(language, it, &act.subject));
-    let said = match act.kind.as_str() {
-        "share" if act.records > 1 => fill(words.share_many, &[&act.records.to_string(), &parties]),
-        "share" => fill(words.share, &[&record(language, name), &parties]),
-        "grant" if act.word == "refused" => fill(words.refuse_grant, &[&parties, name]),
-        "grant" => fill(words.grant, &[&parties, name]),
-        "table" if act.entry.is_empty() => fill(words.table, &[name]),
-        "table" => fill(words.amend, &[name, &act.entry]),
-        "motion" => fill(words.motion, &[&ballot]),
-        "vote" => match act.word.as_str() {
+    let said = match ActionName::from_text(&act.kind)? {
+        ActionName::Share if act.records > 1 => fill(words.share_many, &[&act.records.to_string(), &parties]),
+        ActionName::Share => fill(words.share, &[&record(language, name), &parties]),
+        ActionName::Grant if act.word == "refused" => fill(words.refuse_grant, &[&parties, name]),
+        ActionName::Grant => fill(words.grant, &[&parties, name]),
+        ActionName::Table if act.entry.is_empty() => fill(words.table, &[name]),
+        ActionName::Table => fill(words.amend, &[name, &act.entry]),
+        ActionName::Motion => fill(words.motion, &[&ballot]),
+        ActionName::Vote => match act.word.as_str() {
             "yes" => fill(words.vote_yes, &[&ballot]),
             "no" => fill(words.vote_no, &[&ballot]),
             _ => fill(words.abstain, &[&ballot]),
         },
-        "withdraw" => fill(words.withdraw, &[&ballot]),
-        "hold" => fill(words.hold, &[&ballot]),
-        "extend_hold" => fill(words.extend_hold, &[&parties, &ballot]),
-        "lift_hold" => fill(words.lift_hold, &[&ballot]),
-        "object" => fill(words.object, &[&ballot]),
-        "notice" => fill(words.notice, &[&ballot]),
-        "attach_measure" => fill(words.attach_measure, &[name, &act.word]),
-        "end_measure" => fill(words.end_measure, &[name]),
-        "review" => fill(words.review, &[name]),
-        "keys" => words.keys.to_owned(),
-        "recall" => fill(words.recall, &[name]),
-        "recall_lost" => words.recall_lost.to_owned(),
-        "hold_copy" if act.word == "retain" => fill(words.retain, &[resource]),
-        "hold_copy" => fill(words.give_up, &[resource]),
-        "cannot_comply" => fill(words.cannot_comply, &[resource]),
-        "policy" => fill(words.policy, &[&parties]),
-        "people" => words.people.to_owned(),
-        "declare_loss" => words.declare_loss.to_owned(),
-        _ => return None,
+        ActionName::Withdraw => fill(words.withdraw, &[&ballot]),
+        ActionName::Hold => fill(words.hold, &[&ballot]),
+        ActionName::ExtendHold => fill(words.extend_hold, &[&parties, &ballot]),
+        ActionName::LiftHold => fill(words.lift_hold, &[&ballot]),
+        ActionName::Object => fill(words.object, &[&ballot]),
+        ActionName::AttachMeasure => fill(words.attach_measure, &[name, &act.word]),
+        ActionName::EndMeasure => fill(words.end_measure, &[name]),
+        ActionName::Review => fill(words.review, &[name]),
+        ActionName::Keys => words.keys.to_owned(),
+        ActionName::Recall => fill(words.recall, &[name]),
+        ActionName::RecallLost => words.recall_lost.to_owned(),
+        ActionName::HoldCopy if act.word == "retain" => fill(words.retain, &[resource]),
+        ActionName::HoldCopy => fill(words.give_up, &[resource]),
+        ActionName::CannotComply => fill(words.cannot_comply, &[resource]),
+        ActionName::Policy => fill(words.policy, &[&parties]),
+        ActionName::People => words.people.to_owned(),
+        ActionName::DeclareLoss => words.declare_loss.to_owned(),
     };
     Some(said)
 }
@@ -222,30 +229,7 @@ mod tests {
 
     #[test]
     fn each_kind_of_approval_is_said_in_either_language() {
-        let kinds = [
-            "share",
-            "grant",
-            "table",
-            "motion",
-            "vote",
-            "withdraw",
-            "hold",
-            "extend_hold",
-            "lift_hold",
-            "object",
-            "attach_measure",
-            "end_measure",
-            "review",
-            "keys",
-            "recall",
-            "recall_lost",
-            "hold_copy",
-            "cannot_comply",
-            "policy",
-            "people",
-            "declare_loss",
-        ];
-        for kind in kinds {
+        for kind in ActionName::ALL.iter().map(|name| name.as_str()) {
             let act = Act { kind: kind.to_owned(), subject: "X".into(), parties: vec!["DE".into()], ..Act::default() };
             let [english, french] = Language::ALL.map(|language| said(language, &act, "FR-P-1").unwrap());
             assert!(english != french && !english.contains("{}") && !french.contains("{}"), "{english} {french}");

@@ -5,6 +5,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod access;
+pub mod action_name;
 pub mod anomaly;
 pub mod calendar;
 pub mod canonical;

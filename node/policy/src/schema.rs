@@ -126,6 +126,13 @@ mod tests {
     }
 
     #[test]
+    fn the_schema_names_every_kind_of_record() {
+        for kind in RecordKind::ALL.map(RecordKind::as_str) {
+            assert!(SCHEMA.contains(&format!("\"{kind}\"")), "the comment on `kind` does not name {kind}");
+        }
+    }
+
+    #[test]
     fn what_is_decided_on_fits_the_schema() {
         let model = model().expect("the schema parses");
         let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());

@@ -2,10 +2,12 @@
 
 use comity_core::Role;
 use comity_core::access::LostRange;
+use comity_core::action_name::ActionName;
 use comity_store::approvals::ApprovalKind;
 use serde::{Deserialize, Serialize};
 
 use crate::action::about::About;
+use crate::action::act::Act;
 
 /// An action on the access log that needs two people.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -26,6 +28,12 @@ impl LogAction {
             Self::DeclareLoss { .. } => {
                 About { also_for: Some(Role::Admin), ..About::new(ApprovalKind::Restore, "access-log") }
             }
+        }
+    }
+
+    pub(super) fn act(&self) -> Act {
+        match self {
+            Self::DeclareLoss { .. } => Act::named(ActionName::DeclareLoss),
         }
     }
 }

@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use comity_core::action_name::ActionName;
 use comity_core::canonical::Hex32;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{BallotId, Choice, CommandId, EntryId, Measure, MeasureId, Motion};
@@ -10,6 +11,7 @@ use comity_store::approvals::ApprovalKind;
 use serde::{Deserialize, Serialize};
 
 use crate::action::about::About;
+use crate::action::act::Act;
 
 /// A command that two people give.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -121,6 +123,25 @@ impl CommandAction {
             }
             Self::Review { entry, .. } => About::entry(ApprovalKind::Review, entry),
             Self::Keys { .. } => About { also_for: Some(Role::Admin), ..About::new(ApprovalKind::Keys, "keys") },
+        }
+    }
+
+    pub(super) fn act(&self) -> Act {
+        match self {
+            Self::Table { .. } => Act::named(ActionName::Table),
+            Self::Motion { motion, .. } => Act { motion: Some(motion.clone()), ..Act::named(ActionName::Motion) },
+            Self::Vote { choice, .. } => Act { word: choice.as_str().to_owned(), ..Act::named(ActionName::Vote) },
+            Self::Withdraw { .. } => Act::named(ActionName::Withdraw),
+            Self::Hold { .. } => Act::named(ActionName::Hold),
+            Self::ExtendHold { holder, .. } => Act { parties: vec![*holder], ..Act::named(ActionName::ExtendHold) },
+            Self::LiftHold { .. } => Act::named(ActionName::LiftHold),
+            Self::Object { .. } => Act::named(ActionName::Object),
+            Self::AttachMeasure { measure, .. } => {
+                Act { word: measure.legal_act.clone(), ..Act::named(ActionName::AttachMeasure) }
+            }
+            Self::EndMeasure { measure, .. } => Act { word: measure.to_string(), ..Act::named(ActionName::EndMeasure) },
+            Self::Review { .. } => Act::named(ActionName::Review),
+            Self::Keys { .. } => Act::named(ActionName::Keys),
         }
     }
 }

@@ -2,11 +2,13 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use comity_core::action_name::ActionName;
 use comity_core::{MemberId, Role};
 use comity_store::approvals::ApprovalKind;
 use serde::{Deserialize, Serialize};
 
 use crate::action::about::About;
+use crate::action::act::Act;
 
 /// A change of who may see what.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -32,5 +34,12 @@ impl PolicyAction {
             Self::People { .. } => "people".to_owned(),
         };
         About { also_for: Some(Role::Policy), ..About::new(ApprovalKind::Policy, resource) }
+    }
+
+    pub(super) fn act(&self) -> Act {
+        match self {
+            Self::Policy { party, .. } => Act { parties: vec![*party], ..Act::named(ActionName::Policy) },
+            Self::People { .. } => Act::named(ActionName::People),
+        }
     }
 }

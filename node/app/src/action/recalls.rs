@@ -2,6 +2,7 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use comity_core::action_name::ActionName;
 use comity_core::canonical::Hex32;
 use comity_core::document::Recall;
 use comity_core::{RecordId, Timestamp, VersionId};
@@ -9,6 +10,7 @@ use comity_store::approvals::ApprovalKind;
 use serde::{Deserialize, Serialize};
 
 use crate::action::about::About;
+use crate::action::act::Act;
 
 /// An action on released or received copies.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,6 +57,18 @@ impl RecallAction {
                 About::record(ApprovalKind::Recall, *record)
             }
             Self::CannotComply { recall, .. } => About::record(ApprovalKind::Recall, *recall),
+        }
+    }
+
+    pub(super) fn act(&self) -> Act {
+        match self {
+            Self::Recall { .. } => Act::named(ActionName::Recall),
+            Self::RecallLost { .. } => Act::named(ActionName::RecallLost),
+            Self::HoldCopy { because, .. } => {
+                let word = if because.is_some() { "retain" } else { "give_up" };
+                Act { word: word.to_owned(), ..Act::named(ActionName::HoldCopy) }
+            }
+            Self::CannotComply { .. } => Act::named(ActionName::CannotComply),
         }
     }
 }

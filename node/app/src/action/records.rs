@@ -2,13 +2,15 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use comity_core::action_name::ActionName;
 use comity_core::canonical::Hex32;
-use comity_core::document::Grant;
+use comity_core::document::{Grant, GrantDecision};
 use comity_core::{MemberId, RecordId, Timestamp, VersionId};
 use comity_store::approvals::ApprovalKind;
 use serde::{Deserialize, Serialize};
 
 use crate::action::about::About;
+use crate::action::act::Act;
 
 /// A decision on who gets a record.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -55,6 +57,16 @@ impl RecordAction {
                 },
             },
             Self::Grant { grant, .. } => About::record(ApprovalKind::Grant, grant.about),
+        }
+    }
+
+    pub(super) fn act(&self) -> Act {
+        match self {
+            Self::Share { parties, .. } => Act { parties: parties.clone(), ..Act::named(ActionName::Share) },
+            Self::Grant { grant, .. } => {
+                let word = if grant.decision == GrantDecision::Granted { "granted" } else { "refused" };
+                Act { parties: vec![grant.to], word: word.to_owned(), ..Act::named(ActionName::Grant) }
+            }
         }
     }
 }

@@ -2,17 +2,12 @@
 
 use comity_core::RecordId;
 use comity_core::canonical::Hex32;
-use comity_core::document::GrantDecision;
 use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
 
 use crate::action::Action;
-use crate::action::commands::CommandAction;
-use crate::action::policies::PolicyAction;
-use crate::action::recalls::RecallAction;
-use crate::action::records::RecordAction;
+use crate::action::act::Act;
 use crate::approvals::Approvals;
-use crate::approvals::view::Act;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
@@ -20,7 +15,7 @@ impl Approvals {
     pub(super) async fn act(&self, action: &Action) -> Result<Act, AppError> {
         let about = action.about();
         let (entry, records) = (about.entry.clone(), about.records.len());
-        let mut act = Act { entry, records, ..parts_of(action) };
+        let mut act = Act { entry, records, ..action.act() };
         let list = self.agreed_list.consensus();
         let ballot = about.ballot.and_then(|id| {
             list.read(|list| list.ballot(&id).map(|ballot| (ballot.motion.clone(), ballot.public_part)))
@@ -53,43 +48,5 @@ impl Approvals {
     async fn title_of(&self, record: RecordId) -> Result<(String, String), AppError> {
         let row = self.store.records().get(record).await.map_err(InternalError::Store)?;
         Ok(row.map(|row| (row.document.title(), row.document.marking().to_string())).unwrap_or_default())
-    }
-}
-
-/// The fields that need no lookup.
-fn parts_of(action: &Action) -> Act {
-    let act = |kind| Act { kind, ..Act::default() };
-    match action {
-        Action::Command(command) => match command {
-            CommandAction::Table { .. } => act("table"),
-            CommandAction::Motion { motion, .. } => Act { motion: Some(motion.clone()), ..act("motion") },
-            CommandAction::Vote { choice, .. } => Act { word: choice.as_str().to_owned(), ..act("vote") },
-            CommandAction::Withdraw { .. } => act("withdraw"),
-            CommandAction::Hold { .. } => act("hold"),
-            CommandAction::ExtendHold { holder, .. } => Act { parties: vec![*holder], ..act("extend_hold") },
-            CommandAction::LiftHold { .. } => act("lift_hold"),
-            CommandAction::Object { .. } => act("object"),
-            CommandAction::AttachMeasure { measure, .. } => {
-                Act { word: measure.legal_act.clone(), ..act("attach_measure") }
-            }
-            CommandAction::EndMeasure { measure, .. } => Act { word: measure.to_string(), ..act("end_measure") },
-            CommandAction::Review { .. } => act("review"),
-            CommandAction::Keys { .. } => act("keys"),
-        },
-        Action::Record(RecordAction::Share { parties, .. }) => Act { parties: parties.clone(), ..act("share") },
-        Action::Record(RecordAction::Grant { grant, .. }) => {
-            let word = if grant.decision == GrantDecision::Granted { "granted" } else { "refused" };
-            Act { parties: vec![grant.to], word: word.to_owned(), ..act("grant") }
-        }
-        Action::Recall(RecallAction::Recall { .. }) => act("recall"),
-        Action::Recall(RecallAction::RecallLost { .. }) => act("recall_lost"),
-        Action::Recall(RecallAction::HoldCopy { because, .. }) => {
-            let word = if because.is_some() { "retain" } else { "give_up" };
-            Act { word: word.to_owned(), ..act("hold_copy") }
-        }
-        Action::Recall(RecallAction::CannotComply { .. }) => act("cannot_comply"),
-        Action::Policy(PolicyAction::Policy { party, .. }) => Act { parties: vec![*party], ..act("policy") },
-        Action::Policy(PolicyAction::People { .. }) => act("people"),
-        Action::Log(_) => act("declare_loss"),
     }
 }

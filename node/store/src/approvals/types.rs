@@ -8,84 +8,63 @@ use comity_core::{KeyId, SpiffeId, Timestamp, VersionId};
 
 use crate::error::StoreError;
 
-/// The kinds of actions that need a second person.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub enum ApprovalKind {
-    /// Share records with parties.
-    Share,
-    /// Table a proposal for a decision by the members.
-    Table,
-    /// Vote.
-    Vote,
-    /// Put a policy for a partner into force.
-    Policy,
-    /// Withdraw a proposal or a motion.
-    Withdraw,
-    /// Table a motion that comes from no proposal.
-    Motion,
-    /// Place a hold: silence does not count as consent while it lasts.
-    Hold,
-    /// Agree to extend another member's hold.
-    ExtendHold,
-    /// Lift the member's own hold.
-    LiftHold,
-    /// Object to a ballot by silence.
-    Object,
-    /// Attach or end a national measure.
-    Measure,
-    /// Record that an entry was reviewed.
-    Review,
-    /// Change the member's own keys and people.
-    Keys,
-    /// Allow or refuse the onward release of a record.
-    Grant,
-    /// Recall a record, or decide how this member answers recalls.
-    Recall,
-    /// Declare what the access log lost.
-    Restore,
+/// Makes [`ApprovalKind`] from its variants and their texts.
+macro_rules! approval_kinds {
+    ($($(#[$description:meta])* $kind:ident = $text:literal,)*) => {
+        /// The kinds of actions that need a second person.
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+        pub enum ApprovalKind {
+            $($(#[$description])* $kind,)*
+        }
+
+        impl ApprovalKind {
+            pub const ALL: [Self; [$($text),*].len()] = [$(Self::$kind),*];
+            /// All texts, with commas between them.
+            const TEXTS: &str = concat!($(", ", $text),*).split_at(", ".len()).1;
+
+            /// The text that is stored and shown.
+            pub const fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$kind => $text,)*
+                }
+            }
+        }
+    };
 }
 
-impl ApprovalKind {
-    pub const ALL: [Self; 16] = [
-        Self::Share,
-        Self::Table,
-        Self::Vote,
-        Self::Policy,
-        Self::Withdraw,
-        Self::Motion,
-        Self::Hold,
-        Self::ExtendHold,
-        Self::LiftHold,
-        Self::Object,
-        Self::Measure,
-        Self::Review,
-        Self::Keys,
-        Self::Grant,
-        Self::Recall,
-        Self::Restore,
-    ];
-
-    /// The text that is stored and shown.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Share => "share",
-            Self::Table => "table",
-            Self::Vote => "vote",
-            Self::Policy => "policy",
-            Self::Withdraw => "withdraw",
-            Self::Motion => "motion",
-            Self::Hold => "hold",
-            Self::ExtendHold => "extend_hold",
-            Self::LiftHold => "lift_hold",
-            Self::Object => "object",
-            Self::Measure => "measure",
-            Self::Review => "review",
-            Self::Keys => "keys",
-            Self::Grant => "grant",
-            Self::Recall => "recall",
-            Self::Restore => "restore",
-        }
-    }
+approval_kinds! {
+    /// Share records with parties.
+    Share = "share",
+    /// Table a proposal for a decision by the members.
+    Table = "table",
+    /// Vote.
+    Vote = "vote",
+    /// Put a policy for a partner into force.
+    Policy = "policy",
+    /// Withdraw a proposal or a motion.
+    Withdraw = "withdraw",
+    /// Table a motion that comes from no proposal.
+    Motion = "motion",
+    /// Place a hold: silence does not count as consent while it lasts.
+    Hold = "hold",
+    /// Agree to extend another member's hold.
+    ExtendHold = "extend_hold",
+    /// Lift the member's own hold.
+    LiftHold = "lift_hold",
+    /// Object to a ballot by silence.
+    Object = "object",
+    /// Attach or end a national measure.
+    Measure = "measure",
+    /// Record that an entry was reviewed.
+    Review = "review",
+    /// Change the member's own keys and people.
+    Keys = "keys",
+    /// Allow or refuse the onward release of a record.
+    Grant = "grant",
+    /// Recall a record, or decide how this member answers recalls.
+    Recall = "recall",
+    /// Declare what the access log lost.
+    Restore = "restore",
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -122,14 +101,11 @@ pub struct InvalidApprovalWord {
     expected: &'static str,
 }
 
-const KINDS: &str = "share, table, vote, policy, withdraw, motion, hold, extend_hold, lift_hold, object, measure, review, keys, \
-                     grant, recall, restore";
-
 impl FromStr for ApprovalKind {
     type Err = InvalidApprovalWord;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let invalid = InvalidApprovalWord { expected: KINDS };
+        let invalid = InvalidApprovalWord { expected: Self::TEXTS };
         Self::ALL.into_iter().find(|kind| kind.as_str() == text).ok_or(invalid)
     }
 }
@@ -248,4 +224,15 @@ pub enum ApprovalError {
 
 fn by(decided_by: &Option<SpiffeId>) -> String {
     decided_by.as_ref().map(|who| format!(", by {who}")).unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_unknown_kind_is_refused_with_the_known_ones() {
+        let known = ApprovalKind::ALL.map(ApprovalKind::as_str).join(", ");
+        assert_eq!("dance".parse::<ApprovalKind>().unwrap_err().to_string(), format!("expected one of {known}"));
+    }
 }

@@ -1,5 +1,6 @@
 //! Says what an approval does at once, and what cannot be undone.
 
+use comity_core::action_name::ActionName;
 use serde_json::Value;
 
 use crate::language::Language;
@@ -30,7 +31,8 @@ texts! { struct Words {
 pub(super) fn sentence(language: Language, title: &str, details: Option<&Value>) -> String {
     let words = Words::of(language);
     let action = details.and_then(|details| details.get("action")?.as_object()?.iter().next());
-    let Some((kind, action)) = action else { return fill(words.other, &[title]) };
+    let action = action.and_then(|(name, action)| Some((ActionName::from_text(name)?, action)));
+    let Some((name, action)) = action else { return fill(words.other, &[title]) };
     let named = |field: &str| {
         let parties = details.and_then(|details| details.get(field)?.as_array()).into_iter().flatten();
         let mut names: Vec<&str> =
@@ -38,30 +40,30 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Value>)
         names.dedup();
         names.join(", ")
     };
-    match kind.as_str() {
-        "share" => match receivers(language, details).as_str() {
+    match name {
+        ActionName::Share => match receivers(language, details).as_str() {
             "" => words.share_nobody.to_owned(),
             receivers => fill(words.share, &[receivers]),
         },
-        "grant" => words.grant.to_owned(),
-        "table" | "motion" => fill(words.table, &[&named("parties")]),
-        "vote" => words.vote.to_owned(),
-        "withdraw" => words.withdraw.to_owned(),
-        "hold" => words.hold.to_owned(),
-        "extend_hold" => words.extend_hold.to_owned(),
-        "lift_hold" => words.lift_hold.to_owned(),
-        "object" => words.object.to_owned(),
-        "attach_measure" => words.measure.to_owned(),
-        "end_measure" | "review" => words.publish.to_owned(),
-        "recall" | "recall_lost" => words.recall.to_owned(),
-        "policy" => {
+        ActionName::Grant => words.grant.to_owned(),
+        ActionName::Table | ActionName::Motion => fill(words.table, &[&named("parties")]),
+        ActionName::Vote => words.vote.to_owned(),
+        ActionName::Withdraw => words.withdraw.to_owned(),
+        ActionName::Hold => words.hold.to_owned(),
+        ActionName::ExtendHold => words.extend_hold.to_owned(),
+        ActionName::LiftHold => words.lift_hold.to_owned(),
+        ActionName::Object => words.object.to_owned(),
+        ActionName::AttachMeasure => words.measure.to_owned(),
+        ActionName::EndMeasure | ActionName::Review => words.publish.to_owned(),
+        ActionName::Recall | ActionName::RecallLost => words.recall.to_owned(),
+        ActionName::Policy => {
             let party = action.get("party").and_then(Value::as_str).unwrap_or_default();
             fill(words.policy, &[language.member(party)])
         }
-        "people" => words.people.to_owned(),
-        "keys" => words.keys.to_owned(),
-        "declare_loss" => words.declare_loss.to_owned(),
-        _ => fill(words.other, &[title]),
+        ActionName::People => words.people.to_owned(),
+        ActionName::Keys => words.keys.to_owned(),
+        ActionName::DeclareLoss => words.declare_loss.to_owned(),
+        ActionName::HoldCopy | ActionName::CannotComply => fill(words.other, &[title]),
     }
 }
 
