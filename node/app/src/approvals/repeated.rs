@@ -121,3 +121,16 @@ fn reused(what_it_made: &str) -> AppError {
         problem: format!("this request id was used for another request{what_it_made}: use a fresh one"),
     }
 }
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    #[test]
+    fn only_the_same_request_gets_the_stored_answer() {
+        let before = || AnsweredBefore(AnsweredCall { digest: Hex32([1; 32]), answer: b"done".to_vec() });
+        assert_eq!(before().answer(Hex32([1; 32])).unwrap(), b"done");
+        assert!(matches!(before().answer(Hex32([2; 32])), Err(AppError::Conflict { reason: "REQUEST_ID_REUSED", .. })));
+    }
+}

@@ -138,3 +138,35 @@ impl Ticks {
         tokio::time::sleep_until(self.start + Duration::from_millis(next)).await;
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use comity_core::testing::{member, proposal_id};
+
+    use super::*;
+
+    #[test]
+    fn pages_shrink_to_what_fitted_and_grow_again() {
+        let mut paging = PagingState::default();
+        let mut after = |count, fitted| {
+            paging.update_page_size(count, fitted);
+            paging.fits
+        };
+        assert_eq!([after(100, 0), after(1, 1)], [1, 2]);
+        assert_eq!([after(PAGE_MAX_ITEMS, PAGE_MAX_ITEMS - 1), after(5, 5)], [PAGE_MAX_ITEMS - 1, PAGE_MAX_ITEMS]);
+    }
+
+    #[test]
+    fn a_record_that_is_refused_again_while_it_is_recorded_still_waits() {
+        let [once, twice] = [1, 2].map(|serial| proposal_id(member("FR"), serial));
+        let version = "cd".repeat(16).parse().unwrap();
+        let refused = |ticket| Refused { ticket, version, because: Vec::new(), told: false };
+        let refusals = Refusals::default();
+        refusals.waiting().extend([(once, refused(1)), (twice, refused(2))]);
+        let recorded = refusals.first();
+        refusals.waiting().insert(twice, refused(3));
+        refusals.done(&recorded);
+        let left: Vec<_> = refusals.first().into_iter().map(|(record, refused)| (record, refused.ticket)).collect();
+        assert_eq!(left, [(twice, 3)]);
+    }
+}

@@ -90,3 +90,18 @@ fn in_records(touched: Vec<Touched>) -> Vec<Vec<Touched>> {
     }
     parts
 }
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    #[test]
+    fn refusals_fill_as_few_access_records_as_their_limit_allows() {
+        let touched: Vec<Touched> = (0..3_000).map(|n| Touched::resource(format!("{n:020}"))).collect();
+        let fit = RECORD_FULL_BYTES / size_in_record(&touched[0]);
+        assert!(fit < touched.len());
+        assert_eq!(in_records(touched.clone()), touched.chunks(fit).collect::<Vec<_>>());
+        assert!(in_records(Vec::new()).is_empty());
+    }
+}

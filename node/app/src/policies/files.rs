@@ -105,3 +105,51 @@ pub(super) fn write_atomically(path: &Path, text: &str) -> Result<(), InternalEr
     let folder = path.parent().unwrap_or(Path::new("."));
     fs::File::open(folder).and_then(|f| f.sync_all()).map_err(fail)
 }
+
+#[cfg(test)]
+mod tests {
+    use comity_core::canonical::Hex32;
+    use comity_core::testing::member;
+    use comity_store::policies::NewPolicy;
+    use comity_store::{KeyFile, StoreLocation};
+
+    use super::*;
+
+    const POLICY: &str =
+        r#"@id("read") permit(principal, action == Action::"read", resource) when { resource.tier <= 1 };"#;
+
+    #[tokio::test]
+    async fn a_node_starts_only_with_the_files_that_were_approved() {
+        let temporary = tempfile::tempdir().unwrap();
+        let at = |name: &str| temporary.path().join(name);
+        let (location, key) = (StoreLocation::File(at("store.db")), KeyFile::at(at("store.key")));
+        let store = NationalStore::open(&location, key, at("erasures"), member("FR"), Hex32([1; 32])).await.unwrap();
+        let approved = NewPolicy {
+            party: member("DE"),
+            text: POLICY.to_owned(),
+            author: "spiffe://fr.comity.example/policy/legal-1".parse().unwrap(),
+            approver: "spiffe://fr.comity.example/approver/desk-2".parse().unwrap(),
+            at: crate::fresh::now(),
+        };
+        store.policies().apply(approved).await.unwrap();
+
+        // A file that is missing is written again.
+        let folder = at("policies");
+        let (policies, _) = load_policies(&store, &folder).await.unwrap();
+        assert!(policies.get(member("DE")).is_some());
+        assert_eq!(fs::read_to_string(folder.join("DE.cedar")).unwrap(), POLICY);
+
+        let refusal = async |name: &str, text: &str| {
+            fs::write(folder.join(name), text).unwrap();
+            let loaded = load_policies(&store, &folder).await;
+            fs::remove_file(folder.join(name)).unwrap();
+            loaded.err()
+        };
+        let changed = refusal("DE.cedar", &POLICY.replace("<= 1", "<= 2")).await;
+        assert!(matches!(changed, Some(PolicyStartError::Changed { version: 1, .. })), "{changed:?}");
+        assert!(matches!(refusal("DE.cedar", "permit(").await, Some(PolicyStartError::Invalid { .. })));
+        assert!(matches!(refusal("CA.cedar", POLICY).await, Some(PolicyStartError::Unapproved { .. })));
+        assert!(matches!(refusal("old copy.cedar", POLICY).await, Some(PolicyStartError::Name { .. })));
+        assert!(refusal("notes.txt", "not a policy").await.is_none());
+    }
+}

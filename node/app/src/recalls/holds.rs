@@ -100,3 +100,16 @@ fn ensure_reason(because: &str) -> Result<(), AppError> {
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests {
+
+    use super::*;
+
+    #[test]
+    fn a_reason_is_not_blank_and_is_limited_in_characters() {
+        assert!(ensure_reason(&"é".repeat(BECAUSE_MAX_CHARS)).is_ok());
+        assert!(ensure_reason(&"e".repeat(BECAUSE_MAX_CHARS + 1)).is_err());
+        assert!(ensure_reason(" \n").is_err());
+    }
+}
