@@ -121,21 +121,12 @@ impl Output {
         data: &T,
         readable: impl FnOnce(&Style) -> String,
     ) -> Result<(), Failure> {
-        match self.format {
-            Format::Table => {
-                let text = readable(&self.style());
-                self.line(&text)
-            }
-            Format::Json => {
-                let json = serde_json::to_string_pretty(data)
-                    .map_err(|e| Failure::error(format!("the answer cannot be written as JSON: {e}")))?;
-                self.line(&clean_json(&json))
-            }
-            Format::Yaml => {
-                let yaml = yaml(data)?;
-                self.line(&yaml)
-            }
-        }
+        let text = match self.format {
+            Format::Table => readable(&self.style()),
+            Format::Json => json(data)?,
+            Format::Yaml => yaml(data)?,
+        };
+        self.line(&text)
     }
 
     /// Writes a text to stdout, and adds a newline if it has none.
@@ -222,9 +213,16 @@ pub fn in_shell(word: &str) -> String {
     }
 }
 
+// These two take a trait object, so that the writers are not compiled again for each answer.
+fn json(data: &dyn erased_serde::Serialize) -> Result<String, Failure> {
+    let json = serde_json::to_string_pretty(data)
+        .map_err(|e| Failure::error(format!("the answer cannot be written as JSON: {e}")))?;
+    Ok(clean_json(&json))
+}
+
 /// YAML as `-o yaml` writes it.
-pub(crate) fn yaml<T: Serialize>(data: &T) -> Result<String, Failure> {
-    serde_saphyr::to_string(data).map_err(|e| Failure::error(format!("the answer cannot be written as YAML: {e}")))
+pub(crate) fn yaml(data: &dyn erased_serde::Serialize) -> Result<String, Failure> {
+    serde_saphyr::to_string(&data).map_err(|e| Failure::error(format!("the answer cannot be written as YAML: {e}")))
 }
 
 /// What a command wrote, kept in memory.

@@ -91,7 +91,8 @@ impl Method {
     {
         Self(Box::new(move |request| {
             let (metadata, extensions, bytes) = request.into_parts();
-            let answering = decoded(bytes).map(|message| method.call(Request::from_parts(metadata, extensions, message)));
+            let answering =
+                decoded(bytes).map(|message| method.call(Request::from_parts(metadata, extensions, message)));
             Box::pin(async move { Ok(answering?.await?.map(Outgoing::new)) })
         }))
     }

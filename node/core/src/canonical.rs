@@ -38,25 +38,23 @@ pub fn from_slice<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, InvalidJson> {
         return Ok(value);
     }
     let mut json = serde_json::Deserializer::from_slice(bytes);
-    let value = at_path(serde_path_to_error::deserialize(Strict(&mut json)))?;
+    let value = with_path(Strict(&mut json))?;
     json.end().map_err(|e| InvalidJson { path: "document".into(), problem: e.to_string() })?;
     Ok(value)
 }
 
-/// Reads a document from a parsed value. Problems have the same paths.
-///
-/// # Errors
-/// The field and the problem.
-pub fn from_value<T: DeserializeOwned>(value: serde_json::Value) -> Result<T, InvalidJson> {
-    at_path(serde_path_to_error::deserialize(Strict(value)))
+/// Reads through a trait object. That is slower, but the parser and the tracking of paths are not compiled again for each type.
+fn with_path<'de, T: Deserialize<'de>>(json: impl Deserializer<'de>) -> Result<T, InvalidJson> {
+    let mut track = serde_path_to_error::Track::new();
+    let tracked = serde_path_to_error::Deserializer::new(json, &mut track);
+    let read = erased_serde::deserialize(&mut <dyn erased_serde::Deserializer>::erase(tracked));
+    read.map_err(|error| at_path(track.path(), &error))
 }
 
-fn at_path<T, E: fmt::Display>(result: Result<T, serde_path_to_error::Error<E>>) -> Result<T, InvalidJson> {
-    result.map_err(|e| {
-        let path = e.path().to_string();
-        let path = if path == "." || path == "?" { "document".to_owned() } else { path };
-        InvalidJson { path, problem: e.inner().to_string() }
-    })
+fn at_path(path: serde_path_to_error::Path, problem: &dyn fmt::Display) -> InvalidJson {
+    let path = path.to_string();
+    let path = if path == "." || path == "?" { "document".to_owned() } else { path };
+    InvalidJson { path, problem: problem.to_string() }
 }
 
 /// Writes a document compactly. Fields have the order of their declaration.
@@ -231,8 +229,6 @@ mod tests {
             number: -(MAX_INTEGER as i64),
         };
         assert_eq!(from_slice::<Plain>(&to_vec(&good)).unwrap(), good);
-        let value = serde_json::to_value(&good).unwrap();
-        assert_eq!(from_value::<Plain>(value).unwrap(), good);
         for bad in [
             r#"{"items":[],"number":9007199254740992}"#,
             r#"{"items":[],"number":-9007199254740992}"#,
@@ -247,10 +243,22 @@ mod tests {
             r#"[[],1]"#,
         ] {
             assert!(from_slice::<Plain>(bad.as_bytes()).is_err(), "{bad}");
-            // A parsed value has no duplicates any more.
-            if !bad.contains(r#""size":1,"size""#) && !bad.contains(r#""New":1,"New""#) {
-                assert!(from_value::<Plain>(serde_json::from_str(bad).unwrap()).is_err(), "{bad}");
-            }
         }
+    }
+
+    #[test]
+    fn a_problem_has_the_same_words_as_without_the_trait_object() {
+        let good = crate::hostile_tests::PROPOSAL.as_bytes();
+        let others: [&[u8]; 8] = [b"", b"x", b"\"", b"[", b"}", b"1.5", b"null,\"a\":", b"9007199254740992"];
+        let mut problems = 0;
+        for (at, other) in (0..good.len()).flat_map(|at| others.map(|other| (at, other))) {
+            let bytes = [&good[..at], other, &good[at + 1..]].concat();
+            let json = || serde_json::Deserializer::from_slice(&bytes);
+            let direct: Result<crate::proposal::Proposal, _> = serde_path_to_error::deserialize(Strict(&mut json()));
+            let direct = direct.map_err(|error| at_path(error.path().clone(), error.inner()));
+            problems += usize::from(direct.is_err());
+            assert_eq!(with_path(Strict(&mut json())), direct);
+        }
+        assert!(problems > 4 * good.len(), "{problems}");
     }
 }

@@ -20,7 +20,7 @@ use crate::release::Action;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text};
 use crate::view::{Change, PAGE_TYPE, PageItem, PageStatement, SealedItem, Views, verify_page};
 
-const PROPOSAL: &str = r#"{"title":"Case of Ada","marking":{"tier":"confidential","caveats":["orcon"],"releasable_to":["DE","OPCW"],
+pub(crate) const PROPOSAL: &str = r#"{"title":"Case of Ada","marking":{"tier":"confidential","caveats":["orcon"],"releasable_to":["DE","OPCW"],
 "compartments":["ALPHA"],"handling":"with_consent","national":"CONFIDENTIEL"},"subject":{"kind":"person","names":[
 {"full":"DOE, Ada","kind":"primary","script":"Latn","language":"en"},{"full":"ديو","script":"Arab","quality":"weak"}],
 "birth_dates":["1961~","1960/1962-02"],"nationalities":["SY"],"identifiers":[{"kind":"passport","value":"A 1","country":"SY"}],

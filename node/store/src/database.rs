@@ -142,7 +142,7 @@ impl Database {
     pub(crate) async fn writer(&self) -> Result<Connection, StoreError> {
         Ok(match &*self.pools {
             Pools::Sqlite { writer, .. } => writer.acquire().await?.into(),
-            Pools::Postgres { writer, server, .. } => server.unless_away(writer.acquire()).await?.into(),
+            Pools::Postgres { writer, server, .. } => server.unless_away(Box::pin(writer.acquire())).await?.into(),
         })
     }
 
@@ -156,7 +156,7 @@ impl Database {
         match &*self.pools {
             Pools::Sqlite { reader, .. } => Ok(reader.begin().await?.into()),
             Pools::Postgres { reader, server, .. } => {
-                let connection = server.unless_away(reader.acquire()).await?;
+                let connection = server.unless_away(Box::pin(reader.acquire())).await?;
                 // In a task that cannot be cancelled: a BEGIN that is interrupted would return a connection with an open transaction.
                 let begin = SqlStr::from_static("BEGIN ISOLATION LEVEL REPEATABLE READ");
                 let begun = tokio::spawn(Transaction::<Postgres>::begin(connection, Some(begin)));
