@@ -103,7 +103,12 @@ fn deliberate_faults_are_found() {
             Fault::AnswerBeforeSync => 57,
             _ => 1,
         };
-        let found = run_seeds(first..first + 60, |seed| plan(seed).with_fault(Some(*fault)), true, |_, _, _| {});
+        let search = |seeds| run_seeds(seeds, |seed| plan(seed).with_fault(Some(*fault)), true, |_, _, _| {});
+        // That seed alone first: a search runs as many seeds at once as there are cores.
+        let mut found = search(first..first + 1);
+        if found.is_empty() {
+            found = search(first + 1..first + 60);
+        }
         let (seed, failure) = found.first().unwrap_or_else(|| panic!("{fault} was not found"));
         println!("{fault}: seed {seed}: {failure}");
         assert_eq!(run(&plan(*seed)).err(), None, "{fault}: seed {seed} breaks something without it, too");
