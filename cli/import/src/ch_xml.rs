@@ -1,8 +1,8 @@
 //! Switzerland's list of sanctioned subjects (SECO), XML in the form that came in December 2023.
 //!
-//! Programmes, places and other subjects are referred to by number, and the places stand at the end: so the file is read twice. Subjects
-//! that were taken off stay in it, and each change repeats what the record was before; that history is not taken over, for snapshots keep
-//! it. A file of amendments alone is refused: taken for the list, it would seem to take all others off.
+//! Programmes, places and other subjects are referred to by number, and the places are at the end. So the file is read twice. It also has
+//! delisted subjects and earlier versions of records. These are not imported, because snapshots keep the history. A file with only
+//! amendments is refused, because all other subjects would look delisted.
 
 mod details;
 mod names;
@@ -15,7 +15,7 @@ use comity_core::subject::{Subject, SubjectKind};
 use self::tables::Tables;
 use crate::element::Element;
 use crate::error::ImportError;
-use crate::sink::Sink;
+use crate::sink::{Sink, Unread};
 use crate::source::{Source, Spec};
 use crate::tidy::push_within;
 use crate::un_reference;
@@ -33,9 +33,6 @@ pub(crate) const SPEC: Spec = Spec {
     looks_like: |start| crate::xml::has_root(start, "swiss-sanctions-list"),
     read,
 };
-
-/// Something in the source that no field holds: its place, and the text.
-type Unread = Vec<(String, String)>;
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
     let tables = Tables::read(source)?;
@@ -125,7 +122,7 @@ fn designation(
     }
 }
 
-/// When the authority listed, changed and took off a subject.
+/// When the authority listed, changed and delisted a subject.
 #[derive(Default)]
 struct History {
     listed_on: Option<PartialDate>,
@@ -134,7 +131,7 @@ struct History {
 }
 
 impl History {
-    /// The last change decides whether the subject is on the list: one that was taken off may have come back.
+    /// The last change decides whether the subject is on the list, because a delisted subject may be listed again.
     fn of(record: &Element, published: PartialDate) -> Self {
         let mut history = Self::default();
         let mut last: Option<(Option<PartialDate>, bool)> = None;
@@ -147,7 +144,7 @@ impl History {
                 Some("listed") => history.listed_on = [history.listed_on, day].into_iter().flatten().min(),
                 _ => history.amended_on = history.amended_on.max(day),
             }
-            // The newest stands first, which decides between changes of one day.
+            // The newest change comes first. This decides between changes of the same day.
             if last.is_none_or(|(known, _)| day > known) {
                 last = Some((day, kind == Some("de-listed")));
             }

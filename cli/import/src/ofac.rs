@@ -4,6 +4,7 @@ mod document;
 mod features;
 mod identifiers;
 mod listed;
+mod names;
 mod statements;
 #[cfg(test)]
 pub(crate) mod testing;
@@ -11,14 +12,15 @@ pub(crate) mod testing;
 use std::ffi::{OsStr, OsString};
 use std::path::Path;
 
-use comity_core::subject::{Address, Name, NameKind, NameQuality, Programme, Slug, SubjectKind};
+use comity_core::subject::{Address, Programme, Slug, SubjectKind};
 
 pub(crate) use self::document::Document;
 pub(crate) use self::features::period;
 pub(crate) use self::listed::Listed;
+pub(crate) use self::names::{full_name, name, name_kind};
 pub(crate) use self::statements::{Profile, is_label, split};
+use crate::countries;
 use crate::text::word;
-use crate::{countries, script};
 
 /// The list of specially designated nationals, as source records name it.
 pub(crate) const SDN: &str = "us-ofac-sdn";
@@ -26,10 +28,10 @@ pub(crate) const SDN: &str = "us-ofac-sdn";
 pub(crate) const CONSOLIDATED: &str = "us-ofac-consolidated";
 /// The authority, as [`Programme`]s name it.
 pub(crate) const AUTHORITY: &str = "US-OFAC";
-/// Whose measures they are.
+/// The member whose measures the lists contain.
 pub(crate) const MEMBER: Option<&str> = Some("US");
 
-/// Which of the two lists a file holds, or a folder: OFAC publishes both in the same formats, and only the names of the files tell
+/// Which of the two lists is in a file or folder. OFAC publishes both in the same formats, and only the names of the files differ
 /// (`cons_prim.csv`, `CONSOLIDATED.XML`, `CONS_ADVANCED.ZIP`).
 pub(crate) fn list_in(file: &Path) -> &'static str {
     let is_of_rest = |name: &OsStr| name.to_string_lossy().to_ascii_lowercase().starts_with("cons");
@@ -43,7 +45,7 @@ pub(crate) fn list_in(file: &Path) -> &'static str {
     if holds_rest { CONSOLIDATED } else { SDN }
 }
 
-/// What a word for the type stands for.
+/// The kind of subject for OFAC's name of a type.
 pub(crate) fn kind(stated: &str) -> Option<SubjectKind> {
     let stated = word(stated);
     let kinds = [
@@ -55,35 +57,11 @@ pub(crate) fn kind(stated: &str) -> Option<SubjectKind> {
     kinds.into_iter().find(|(known, _)| *known == stated).map(|(_, kind)| kind)
 }
 
-/// `a.k.a.`, `aka`, `F.K.A.`: which name it is.
-pub(crate) fn name_kind(word: &str) -> Option<NameKind> {
-    let letters = word.bytes().filter(u8::is_ascii_alphabetic).map(|letter| letter.to_ascii_lowercase());
-    match letters.take(4).collect::<Vec<u8>>().as_slice() {
-        b"aka" | b"dba" => Some(NameKind::Alias),
-        b"fka" => Some(NameKind::Former),
-        b"nka" => Some(NameKind::Current),
-        _ => None,
-    }
-}
-
-/// `SURNAME, Given`: names as OFAC writes them whole. Where there is no given name, the surname is all of it.
-pub(crate) fn full_name(last: Option<&str>, first: Option<&str>) -> Option<String> {
-    match (last, first) {
-        (Some(last), Some(first)) => Some(format!("{last}, {first}")),
-        (one, other) => one.or(other).map(str::to_owned),
-    }
-}
-
-pub(crate) fn name(full: String, kind: NameKind, quality: NameQuality) -> Name {
-    let script = script::of(&full);
-    Name { full, kind, quality, script, language: None }
-}
-
 pub(crate) fn programme(code: &str) -> Programme {
     Programme { authority: AUTHORITY.to_owned(), code: code.to_owned() }
 }
 
-/// A word of OFAC's as a term: `Acting for or on behalf of` is `acting_for_or_on_behalf_of`. Nothing where it begins with no letter.
+/// `Acting for or on behalf of` becomes `acting_for_or_on_behalf_of`. `None` if the text does not begin with a letter.
 pub(crate) fn slug(words: &str) -> Option<Slug> {
     let words: Vec<String> = words
         .split(|c: char| !c.is_ascii_alphanumeric())
@@ -93,12 +71,12 @@ pub(crate) fn slug(words: &str) -> Option<Slug> {
     words.join("_").parse().ok()
 }
 
-/// What is imposed, by OFAC's name for the type of the sanctions.
+/// The measure for OFAC's name of a type of sanctions.
 pub(crate) fn measure(kind: &str) -> Option<Slug> {
     if kind == "Block" { "asset_freeze".parse().ok() } else { slug(kind) }
 }
 
-/// An address of parts, each with its type as OFAC's newer formats name it; nothing where there are none, and no country.
+/// Makes an address from parts with their types, as OFAC's newer formats name them. `None` without parts and country.
 pub(crate) fn address<'a>(parts: impl Iterator<Item = (&'a str, &'a str)>, country: Option<&str>) -> Option<Address> {
     let mut address = Address::default();
     let (mut street, mut remarks) = (Vec::new(), Vec::new());
@@ -129,7 +107,7 @@ pub(crate) fn address<'a>(parts: impl Iterator<Item = (&'a str, &'a str)>, count
     (address != Address::default()).then_some(address)
 }
 
-/// Puts a country into an address. Regions that are no country, such as `Region: Crimea`, are kept as what they are.
+/// Sets the country of an address. A region that is not a country, such as `Region: Crimea`, is kept as a region.
 pub(crate) fn locate(address: &mut Address, country: &str) {
     match (countries::code(country), country.strip_prefix("Region: ")) {
         (Some(code), _) => address.country = Some(code),

@@ -5,6 +5,7 @@
 //! them together. Several values of one cell are numbered. The layout of 2022 has columns for names in other scripts and for the numbers
 //! of documents, and writes the rest as labelled remarks.
 
+mod cells;
 mod documents;
 mod remarks;
 
@@ -14,16 +15,17 @@ use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Address, Name, NameKind, NameQuality, Programme, SourceRecord, Subject, SubjectKind};
 
+use self::cells::values;
 use crate::dates::DayOrder;
 use crate::element::Element;
 use crate::error::ImportError;
 use crate::layout::{Columns, Layout, has_columns};
-use crate::sink::Sink;
+use crate::sink::{Sink, Unread};
 use crate::source::{Source, Spec};
 use crate::table::{Groups, Table};
 use crate::text::{record_number, word};
 use crate::tidy::push_once;
-use crate::{countries, dates, languages, numbered, script, uk_reference};
+use crate::{countries, dates, languages, script, uk_reference};
 use comity_core::subject::is_rounded;
 
 pub(crate) const SPEC: Spec = Spec {
@@ -84,11 +86,8 @@ const COLUMNS: Columns = Columns {
     order: Some(DayOrder::DayFirst),
 };
 
-/// Something in the source that no field holds: its place, and the text.
-type Unread = Vec<(String, String)>;
-
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {
-    let layout = Layout::of(source.look_first()?, &COLUMNS, source.hints)?;
+    let layout = Layout::of(source.open_first_pass()?, &COLUMNS, source.hints)?;
     let mut table = Table::open(source.open_only()?, &layout)?;
     let published = table.above().iter().flatten().find_map(|cell| layout.day_above(cell));
     let mut groups = Groups::default();
@@ -146,7 +145,7 @@ fn designation(record: SourceRecord, rows: &[Element]) -> (Designation, Unread) 
         subject.programmes.extend(regime.map(|code| Programme { authority: "GB-OFSI".to_owned(), code }));
     }
     let mut reasons = Vec::new();
-    // The remarks are those of the subject, and stand in each of its rows.
+    // Each row of a subject repeats its remarks.
     let mut seen: HashSet<&str> = HashSet::new();
     for text in rows.iter().filter_map(|row| row.child_text("Other Information")) {
         if seen.insert(text) {
@@ -172,10 +171,6 @@ fn designation(record: SourceRecord, rows: &[Element]) -> (Designation, Unread) 
     (designation, unread)
 }
 
-fn values<'a>(row: &'a Element, column: &str) -> Vec<&'a str> {
-    row.child_text(column).map(numbered::split).unwrap_or_default()
-}
-
 fn kind(rows: &[Element], unread: &mut Unread) -> SubjectKind {
     let mut stated = rows.iter().filter_map(|row| row.child_text("Group Type"));
     let first = stated.next();
@@ -190,7 +185,7 @@ fn kind(rows: &[Element], unread: &mut Unread) -> SubjectKind {
     SubjectKind::Organization
 }
 
-/// Of several primary names, which are spellings of one, the first is that under which the subject is listed.
+/// Several primary names are spellings of one name. Only the first stays primary.
 fn names(rows: &[Element], names: &mut Vec<Name>, unread: &mut Unread) {
     for row in rows {
         // Name 6 is the surname, or the whole name of an organisation, and the others come before it.
@@ -212,7 +207,7 @@ fn names(rows: &[Element], names: &mut Vec<Name>, unread: &mut Unread) {
         names.push(Name { script: script::of(&full), full, kind, quality, language: None });
         if let Some(original) = row.child_text("Name Non-Latin Script") {
             let language = row.child_text("Non-Latin Script Language").and_then(languages::code);
-            // The letters themselves say of which script they are.
+            // The script is detected from the letters.
             row.children("Non-Latin Script Type").for_each(Element::skip);
             names.push(Name {
                 full: original.to_owned(),

@@ -1,4 +1,4 @@
-//! What a folder held before: whose files it has, and whether somebody changed them.
+//! Reads the folder that is about to be replaced, and checks that nobody changed its files.
 
 use std::fs::{self, File};
 use std::io;
@@ -12,31 +12,30 @@ use crate::index::Index;
 use crate::known::{KnownFolder, Time, modified};
 use crate::measured::Measured;
 use crate::pages::{PAGES, PAGES_MAX_BYTES, SitePages};
+use crate::parallel::map_in_parallel;
 use crate::proven::Proven;
-use crate::side_by_side::side_by_side;
 use crate::site::Site;
 
-/// The largest index that is read, in bytes.
 pub(crate) const INDEX_MAX_BYTES: u64 = 64 * 1024 * 1024;
 
-/// What a folder held before.
+/// The contents of a folder before it is replaced.
 #[derive(Debug)]
-pub(crate) struct Before {
+pub(crate) struct OldFolder {
     pub(crate) index: Index,
-    /// Nothing where it has no site.
+    /// `None` if it has no site.
     pub(crate) pages: Option<SitePages>,
-    /// When its index was written, the last of its files.
+    /// When its index was written. The index is written last.
     pub(crate) written: Time,
-    /// Whether it still is what this machine published.
+    /// Whether it is unchanged since this machine published it.
     pub(crate) is_known: bool,
 }
 
-impl Before {
-    /// The folder as it is; nothing where it is empty or not there. `replaces_edited` takes a damaged index or list of pages, too. What was `published`
-    /// last is not read again where the folder still is that.
+impl OldFolder {
+    /// Reads the folder. `None` if it is empty or missing. With `replaces_edited`, a damaged index or list of pages is accepted. If the
+    /// folder is unchanged, `published` is used instead of reading it again.
     ///
     /// # Errors
-    /// It holds anything that no published list has.
+    /// The folder has a file that does not belong to a published list.
     pub(crate) fn read(
         dir: &Path,
         proven: &Proven,
@@ -47,7 +46,7 @@ impl Before {
         let failed = |source| PublishError::Io { path: dir.to_owned(), source };
         let written = || fs::symlink_metadata(dir.join(INDEX)).map(|index| modified(&index)).map_err(failed);
         if let Some((index, pages)) = published
-            && known.is_some_and(|known| known.is_still(dir, &index, pages.as_ref()))
+            && known.is_some_and(|known| known.is_unchanged(dir, &index, pages.as_ref()))
         {
             return Ok(Some(Self { index, pages, written: written()?, is_known: true }));
         }
@@ -75,20 +74,20 @@ impl Before {
         let pages = pages(dir, proven, replaces_edited)?;
         let is_page = |name: &str| pages.as_ref().is_some_and(|pages| name == PAGES || pages.has_at_top(name));
         let is_ours = |name: &str| index.names(name) || is_page(name);
-        if let Some(stranger) = files.iter().find(|file| !file.file_name().to_str().is_some_and(is_ours)) {
-            return Err(PublishError::Stranger(stranger.path()));
+        if let Some(unknown_file) = files.iter().find(|file| !file.file_name().to_str().is_some_and(is_ours)) {
+            return Err(PublishError::Stranger(unknown_file.path()));
         }
-        let is_known = known.is_some_and(|known| known.is_still(dir, &index, pages.as_ref()));
-        // Whoever adds a file changes the times of its folder.
+        let is_known = known.is_some_and(|known| known.is_unchanged(dir, &index, pages.as_ref()));
+        // Adding a file changes the times of its folder.
         if let Some(pages) = pages.as_ref().filter(|_| !is_known)
-            && let Some(stranger) = pages.stranger(dir).map_err(failed)?
+            && let Some(unknown_file) = pages.unknown_file(dir).map_err(failed)?
         {
-            return Err(PublishError::Stranger(dir.join(stranger)));
+            return Err(PublishError::Stranger(dir.join(unknown_file)));
         }
         Ok(Some(Self { index, pages, written, is_known }))
     }
 
-    /// Nobody changed a file since it was published.
+    /// Checks that nobody changed a file since it was published.
     pub(crate) fn check_unchanged(&self, dir: &Path) -> Result<(), PublishError> {
         let files = self.index.files.iter().map(|file| (file.name.as_str(), file.sha256));
         let deltas = self.index.deltas.iter().map(|delta| (delta.name.as_str(), delta.sha256));
@@ -109,7 +108,7 @@ impl Before {
                 _ => Err(PublishError::Edited(path)),
             }
         };
-        side_by_side(&said, check)?;
+        map_in_parallel(&said, check)?;
         let path = dir.join(INDEX);
         match read(&path, INDEX_MAX_BYTES) {
             Ok(bytes) if bytes == self.index.to_bytes() => Ok(()),
@@ -119,20 +118,20 @@ impl Before {
     }
 }
 
-/// The pages that the folder says it has; nothing where it has no site.
+/// Reads the folder's list of pages. `None` if it has no site.
 fn pages(dir: &Path, proven: &Proven, replaces_edited: bool) -> Result<Option<SitePages>, PublishError> {
     let path = dir.join(PAGES);
     let bytes = match read(&path, PAGES_MAX_BYTES) {
         Ok(bytes) => bytes,
         Err(source) if source.kind() != io::ErrorKind::NotFound => return Err(PublishError::Io { path, source }),
         Err(_) if !Site::is_in(dir) => return Ok(None),
-        // Somebody removed it, which is as if none of its lines could be read.
+        // A removed file is treated like one without a readable line.
         Err(_) if replaces_edited => Vec::new(),
         Err(_) => return Err(PublishError::Edited(path)),
     };
     match SitePages::from_bytes(&bytes) {
         Ok(pages) => Ok(Some(pages)),
-        // INVARIANT: whatever is replaced is known to be a page: by a line that can be read, or because the new site has one there.
+        // INVARIANT: only known pages are replaced: those in a readable line, and those that the new site has, too.
         Err(_) if replaces_edited => {
             let mut pages = SitePages::from_readable_lines(&bytes);
             pages.add_paths(Site::new(proven).files().into_iter().map(|file| file.path));
@@ -142,7 +141,7 @@ fn pages(dir: &Path, proven: &Proven, replaces_edited: bool) -> Result<Option<Si
     }
 }
 
-/// A whole file, unless it is larger than that.
+/// Reads a whole file, unless it is larger than `max_bytes`.
 pub(crate) fn read(path: &Path, max_bytes: u64) -> io::Result<Vec<u8>> {
     let size = fs::metadata(path)?.len();
     if size > max_bytes {

@@ -31,7 +31,7 @@ const COLUMNS: [&str; 16] = [
     "program_ids",
 ];
 
-/// Where the third edition has the last of these. Earlier ones do not have it.
+/// The position of `program_ids` in the third edition. Earlier editions do not have this column.
 const PROGRAMMES_IN_THIRD_EDITION: usize = 11;
 
 pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
@@ -47,7 +47,7 @@ pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
     writeln!(out, "{}", line(COLUMNS.map(str::to_owned)))?;
     let now = proven.list().list.list_time();
     let last_seen = second(now);
-    let renew = |rows: &mut Vec<u8>| see_last(rows, &last_seen);
+    let renew = |rows: &mut Vec<u8>| set_last_seen(rows, &last_seen);
     let add = |entry, rows: &mut Vec<u8>| match proven.now(entry) {
         Some(standing) => writeln!(rows, "{}", line(cells(proven, &standing, now))),
         None => Ok(()),
@@ -56,7 +56,7 @@ pub(crate) fn write(proven: &Proven, out: &mut Out<'_>) -> io::Result<()> {
 }
 
 /// Puts another time of the same length into the column `last_seen`.
-fn see_last(rows: &mut [u8], now: &str) {
+fn set_last_seen(rows: &mut [u8], now: &str) {
     let last_seen = COLUMNS.iter().position(|column| *column == "last_seen").unwrap_or_default();
     let (mut column, mut is_quoted, mut bytes) = (0, false, rows.iter_mut());
     while let Some(byte) = bytes.next() {
@@ -65,7 +65,7 @@ fn see_last(rows: &mut [u8], now: &str) {
                 now.bytes().zip(&mut bytes).for_each(|(digit, byte)| *byte = digit);
                 is_quoted = true;
             }
-            // Within a cell they are doubled.
+            // Quotes within a cell are doubled.
             b'"' => is_quoted = !is_quoted,
             b',' if !is_quoted => column += 1,
             b'\n' if !is_quoted => column = 0,
@@ -86,7 +86,7 @@ fn cells(proven: &Proven, standing: &Standing<'_>, now: Timestamp) -> [String; C
         let until = ended.or(measure.until).map(|until| format!(" to {until}")).unwrap_or_default();
         format!("{member} - {} - {}{until}", measure.programme, measure.from)
     });
-    // Those of the official lists that the subject stands on, then those of the measures in force.
+    // First the programmes of the subject's official lists, then those of the measures in force.
     let listed = subject.programmes.iter().map(|programme| format!("{}-{}", programme.authority, programme.code));
     let imposed = standing.in_force(now).map(|(member, measure, _)| format!("{member}-{}", measure.programme));
     [
@@ -109,7 +109,7 @@ fn cells(proven: &Proven, standing: &Standing<'_>, now: Timestamp) -> [String; C
     ]
 }
 
-/// Several values in one cell: CSV again, with semicolons, quoted where a value would be taken for several.
+/// Joins several values for one cell with semicolons. A value that would be read as several is quoted, as in CSV.
 fn joined(values: impl Iterator<Item = String>) -> String {
     joined_as(values, guarded)
 }
@@ -134,8 +134,8 @@ fn joined_as(values: impl Iterator<Item = String>, written: fn(&str) -> String) 
     cell
 }
 
-/// Telephone numbers are no formula that could do anything, and whoever reads them expects them as they are. Where one of them is something
-/// else, all are guarded: a spreadsheet reads the cell as one.
+/// Telephone numbers get no apostrophe, because they are harmless as formulas. If one value is not a telephone number, all are guarded,
+/// because a spreadsheet reads the cell as a whole.
 fn phones(values: Vec<String>) -> String {
     let is_number =
         |text: &String| !text.starts_with('-') && text.chars().all(|c| c.is_ascii_digit() || "+ ()-./".contains(c));
@@ -154,7 +154,7 @@ mod tests {
             format!("{}\n", row(cells, ',')).repeat(2).into_bytes()
         };
         let mut renewed = rows("2026");
-        see_last(&mut renewed, "2027");
+        set_last_seen(&mut renewed, "2027");
         assert_eq!(renewed, rows("2027"));
     }
 }

@@ -1,4 +1,4 @@
-//! Publishing the folder: whole or not at all.
+//! Publishes the folder, completely or not at all.
 
 use std::ffi::OsString;
 use std::fs::{self, File};
@@ -8,37 +8,37 @@ use std::thread;
 
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 
-use crate::before::Before;
+use crate::before::OldFolder;
 use crate::error::{PublishError, at};
 use crate::files::INDEX;
 use crate::index::Index;
 use crate::known::KnownFolder;
 use crate::pages::SitePages;
 use crate::part::Part;
-use crate::pieces::{Earlier, Pieces};
+use crate::pieces::{Pieces, ReusableFolder};
 use crate::proven::Proven;
-use crate::replaced::{Ready, Replaced};
+use crate::replaced::{Prepared, Replaced};
 use crate::site::Since;
 use crate::writer::{Writer, write_file};
 
-/// What a folder is to hold.
+/// The options of a publication.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct How {
-    /// Whether with pages.
+    /// Whether the site is included.
     pub pages: Pages,
     /// Whether files that somebody changed are replaced.
     pub replaces_edited: bool,
 }
 
-/// Whether a folder has the pages of the public site beside its files. Versions that know no pages prove a folder only without.
+/// Whether a folder includes the public site. Versions of comity without a site can only verify folders without one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub enum Pages {
-    /// A folder that is new has them, another as it had.
+    /// A new folder gets the site. An existing folder gets it if it had it.
     #[default]
     AsBefore,
-    /// It has them.
+    /// With the site.
     With,
-    /// It has none.
+    /// Without the site.
     Without,
 }
 
@@ -49,11 +49,11 @@ pub struct Published {
     pub index: Index,
     /// How many files the site has.
     pub pages: usize,
-    /// What was made for it, and not taken over from the folder that was there.
+    /// What was made again instead of copied from the previous folder.
     pub made: Made,
 }
 
-/// How much of a folder was made anew.
+/// How many parts of a folder were made again.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Made {
     /// Files of the site.
@@ -62,17 +62,17 @@ pub struct Made {
     pub pieces: usize,
 }
 
-/// Writes the folder, or writes it anew with one more delta. Readers see the old folder or the new one, and so does whoever looks after a
-/// crash. Waits while another process publishes beside it.
+/// Writes the folder, or replaces it with one that has one more delta. Readers see either the old folder or the new one, even after a
+/// crash. Waits while another process publishes in the same parent folder.
 ///
 /// # Errors
 /// Nothing was published.
 pub fn publish(dir: &Path, proven: &Proven, how: How) -> Result<Published, PublishError> {
-    replace(dir, proven, how, &mut Ready::default()).map(|(published, _)| published)
+    replace(dir, proven, how, &mut Prepared::default()).map(|(published, _)| published)
 }
 
-/// The same. Where the folder still is what this machine published, what did not change since is neither made nor read again. Says what it is
-/// now, for the next time; nothing where somebody else changed it meanwhile.
+/// Like [`publish`]. If nobody changed the folder since this machine published it, unchanged parts are neither made nor read again. Also
+/// returns the folder's new state for the next call, or `None` if somebody changed it meanwhile.
 ///
 /// # Errors
 /// Nothing was published.
@@ -82,16 +82,16 @@ pub fn publish_after(
     how: How,
     known: Option<KnownFolder>,
 ) -> Result<(Published, Option<KnownFolder>), PublishError> {
-    let (published, replaced) = replace(dir, proven, how, &mut Ready { known, ..Ready::default() })?;
+    let (published, replaced) = replace(dir, proven, how, &mut Prepared { known, ..Prepared::default() })?;
     Ok((published, replaced.into_known()))
 }
 
-/// The same. Readers see the new folder once this is done, and something is left to do with the one that was there.
+/// Writes the new folder and puts it in place. The caller must still remove or reuse the old one.
 pub(crate) fn replace(
     dir: &Path,
     proven: &Proven,
     how: How,
-    ready: &mut Ready,
+    ready: &mut Prepared,
 ) -> Result<(Published, Replaced), PublishError> {
     // The folder itself is exchanged, not a link to it.
     let dir = if dir.exists() {
@@ -104,14 +104,14 @@ pub(crate) fn replace(
     };
     let locked = File::open(parent).map_err(at(parent))?;
     locked.lock().map_err(at(parent))?;
-    let before = Before::read(&dir, proven, how.replaces_edited, ready.known.as_ref(), ready.published.take())?;
+    let before = OldFolder::read(&dir, proven, how.replaces_edited, ready.known.as_ref(), ready.published.take())?;
     let positions = positions(&dir, before.as_ref().map(|before| &before.index), proven)?;
     let has_pages = match how.pages {
         Pages::AsBefore => before.as_ref().is_none_or(|before| before.pages.is_some()),
         Pages::With => true,
         Pages::Without => false,
     };
-    // What is replaced whatever is in it is not taken over.
+    // If edited files are replaced, nothing is copied from the old folder.
     let before = before.filter(|_| !how.replaces_edited);
     let known = ready.known.as_ref().filter(|_| before.as_ref().is_some_and(|before| before.is_known));
     if let Some(before) = before.as_ref().filter(|_| known.is_none()) {
@@ -120,15 +120,17 @@ pub(crate) fn replace(
     let since = known.and(before.as_ref()).and_then(|before| Since::new(proven, before.index.size));
     let earlier = since.as_ref().zip(known).zip(before.as_ref()).map(|((since, known), before)| {
         let entries = proven.list().list.entries();
-        Earlier::new(&dir, &known.pieces, before.index.updated, entries, |entry| since.concerns(entry))
+        ReusableFolder::new(&dir, &known.pieces, before.index.updated, entries, |entry| since.concerns(entry))
     });
 
     let hidden = parent.join([".".as_ref(), name, ".part".as_ref()].into_iter().collect::<OsString>());
     let pages_before = before.as_ref().and_then(|before| before.pages.as_ref()).filter(|_| has_pages);
-    let twin = ready.twin.take();
-    let twin = twin.filter(|twin| since.is_some() && pages_before.is_some_and(|pages| twin.is_of(&hidden, pages)));
-    let has_same_pages = twin.is_some();
-    let part = twin.map_or_else(|| Part::create(hidden), |twin| Ok(twin.into_part()))?;
+    let second_folder = ready.second_folder.take();
+    let second_folder = second_folder.filter(|second_folder| {
+        since.is_some() && pages_before.is_some_and(|pages| second_folder.is_of(&hidden, pages))
+    });
+    let has_same_pages = second_folder.is_some();
+    let part = second_folder.map_or_else(|| Part::create(hidden), |second_folder| Ok(second_folder.into_part()))?;
     let writer =
         Writer::new(&dir, part.path(), proven, before.as_ref(), since.as_ref(), Pieces::after(earlier), has_same_pages);
     let (pages, index) = thread::scope(|scope| {
@@ -139,7 +141,7 @@ pub(crate) fn replace(
     let (pages, index) = (pages?, index?);
     write_file(&part.path().join(INDEX), |out| out.write_all(&index.to_bytes()))?;
     let (pieces, changed, [pages_made, pieces_made]) = writer.finish();
-    // One call for all of them: there are thousands.
+    // Sync the whole file system with one call, because there are thousands of files.
     let synced = File::open(part.path()).and_then(|folder| Ok(rustix::fs::syncfs(folder)?));
     synced.map_err(at(part.path()))?;
     if let Ok(before) = fs::metadata(&dir) {

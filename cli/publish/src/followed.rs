@@ -1,4 +1,4 @@
-//! A list that is proved and published again and again while it grows.
+//! Verifies and publishes a growing list repeatedly.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -11,27 +11,27 @@ use crate::error::PublishError;
 use crate::folder::{How, Published, replace};
 use crate::known::KnownFolder;
 use crate::proven::Proven;
-use crate::replaced::Ready;
+use crate::replaced::Prepared;
 
-/// A list that is proved again and again while it grows. It stays in memory, so that only what came since is read.
+/// A growing list that is verified repeatedly. It stays in memory, so that only new publications are read.
 #[derive(Debug)]
 pub struct FollowedList {
     genesis: Arc<Genesis>,
     proven: Option<Proven>,
-    /// What was checked, where that is known.
+    /// What was verified so far, if known.
     checked: Option<CheckedBefore>,
 }
 
 impl FollowedList {
-    /// `checked`: what this machine checked of it before.
+    /// `checked` is what this machine has verified of the list before.
     pub fn new(genesis: &Arc<Genesis>, checked: Option<CheckedBefore>) -> Self {
         Self { genesis: Arc::clone(genesis), proven: None, checked }
     }
 
-    /// Proves an export, without a second look at the signatures of what was checked before.
+    /// Verifies an export. Signatures that were checked before are skipped.
     ///
     /// # Errors
-    /// It does not prove itself.
+    /// The export is not valid.
     pub fn prove(&mut self, export: Vec<u8>) -> Result<&Proven, UnprovenExport> {
         let checked = self.checked().cloned();
         let from_its_beginning = |export: &[u8]| Proven::after(export, &self.genesis, checked.as_ref());
@@ -49,7 +49,7 @@ impl FollowedList {
         Ok(self.proven.insert(proven))
     }
 
-    /// What need not be checked again, to be kept for another run. Takes a moment, for which a publication need not wait.
+    /// What has been verified, to be saved for the next run. This takes a moment, so call it after publishing.
     pub fn checked(&mut self) -> Option<&CheckedBefore> {
         if self.checked.is_none() {
             self.checked = self.proven.as_ref().map(Proven::checked);
@@ -58,19 +58,19 @@ impl FollowedList {
     }
 }
 
-/// A folder into which one list is published again and again.
+/// A folder into which one list is published repeatedly.
 #[derive(Debug)]
 pub struct FollowedFolder {
     dir: PathBuf,
-    ready: Ready,
-    /// Makes ready what the next publication needs, while readers see the last one.
-    preparing: Option<JoinHandle<Ready>>,
+    ready: Prepared,
+    /// Prepares the next publication in the background.
+    preparing: Option<JoinHandle<Prepared>>,
 }
 
 impl FollowedFolder {
     /// `known`: what this machine published into it before.
     pub fn new(dir: &Path, known: Option<KnownFolder>) -> Self {
-        Self { dir: dir.to_owned(), ready: Ready { known, ..Ready::default() }, preparing: None }
+        Self { dir: dir.to_owned(), ready: Prepared { known, ..Prepared::default() }, preparing: None }
     }
 
     /// As [`crate::publish_after`].
@@ -80,7 +80,7 @@ impl FollowedFolder {
     pub fn publish(&mut self, proven: &Proven, how: How) -> Result<Published, PublishError> {
         self.prepare();
         let (published, replaced) = replace(&self.dir, proven, how, &mut self.ready)?;
-        self.preparing = Some(thread::spawn(move || replaced.into_ready()));
+        self.preparing = Some(thread::spawn(move || replaced.into_prepared()));
         Ok(published)
     }
 
@@ -90,10 +90,10 @@ impl FollowedFolder {
         self.ready.known.as_ref()
     }
 
-    /// Removes what stands beside the folder, and says what was published, to be kept for another run.
+    /// Removes the second folder, and returns what was published, to be saved for the next run.
     pub fn end(mut self) -> Option<KnownFolder> {
         self.prepare();
-        std::mem::take(&mut self.ready).without_twin(&self.dir)
+        std::mem::take(&mut self.ready).remove_second_folder(&self.dir)
     }
 
     fn prepare(&mut self) {
@@ -104,10 +104,10 @@ impl FollowedFolder {
 }
 
 impl Drop for FollowedFolder {
-    /// What stands beside the folder goes.
+    /// Removes the second folder.
     fn drop(&mut self) {
         if let Some(preparing) = self.preparing.take() {
-            // A thread that panicked left nothing to remove that the next publication does not.
+            // If the thread panicked, the next publication removes what it left.
             let _ = preparing.join();
         }
     }

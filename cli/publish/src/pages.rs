@@ -9,29 +9,28 @@ use std::path::Path;
 use comity_core::canonical::Hex32;
 
 use crate::in_force::Edition;
+use crate::parallel::map_in_parallel;
 use crate::pieces::Pieces;
 use crate::proven::Proven;
-use crate::side_by_side::side_by_side;
 use crate::site::{Since, Site};
 
-/// The file that names the site's.
+/// The file that lists the files of the site.
 pub(crate) const PAGES: &str = "pages.sha256";
-/// The largest that is read, in bytes.
 pub(crate) const PAGES_MAX_BYTES: u64 = 256 * 1024 * 1024;
-/// The first edition whose pages can be made, and so be verified.
+/// The oldest edition whose pages can be made and verified.
 const OLDEST_EDITION: u32 = 3;
 const HEADING: &str = "# Pages of a list that comity published, edition ";
 
 /// The site's files.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct SitePages {
-    /// The number of the edition that they were made by; 0 where it is not known.
+    /// The edition of the pages; 0 if it is unknown.
     edition: u32,
     /// By path.
     files: BTreeMap<String, Hex32>,
 }
 
-/// Why a file names no pages.
+/// Why the list of pages cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidPages {
     /// Another program wrote it.
@@ -42,14 +41,14 @@ pub enum InvalidPages {
         "its pages are of edition {0}, which this version does not make for these files: use the version that published them, or publish them anew"
     )]
     Edition(u32),
-    /// A line is no hash and path.
+    /// A line is not a hash and a path.
     #[error("line {0}: expected a SHA-256, two spaces and the path of a page")]
     Line(usize),
 }
 
 impl SitePages {
-    /// Makes every file of the site. `handle` writes it, or holds what is there against it. It is given nothing where the file is that of
-    /// `before`: the pages of an earlier position, and what can have changed since.
+    /// Makes every file of the site. `handle` writes it, or compares it with the existing one. It gets `None` for an unchanged file.
+    /// `before` has the pages of an earlier position, and what may have changed since.
     pub(crate) fn make<E: Send + From<askama::Error>>(
         proven: &Proven,
         before: Option<(&Self, &Since)>,
@@ -60,7 +59,7 @@ impl SitePages {
         let edition = proven.edition().number().unwrap_or(1);
         let before = before.filter(|(pages, _)| pages.edition == edition);
         let list = site.files();
-        let made = side_by_side(&list, |file| -> Result<_, E> {
+        let made = map_in_parallel(&list, |file| -> Result<_, E> {
             let same = before.filter(|(_, since)| since.is_same(file));
             if let Some(hash) = same.and_then(|(pages, _)| pages.get(&file.path)) {
                 handle(&file.path, None, hash)?;
@@ -71,7 +70,7 @@ impl SitePages {
             handle(&file.path, Some(&bytes), hash)?;
             Ok(Some((file.path.clone(), hash)))
         })?;
-        // Most are those of before: only what is other is put among them.
+        // Most pages are unchanged, so start with the old list and add the differences.
         let mut files = before.map(|(pages, _)| pages.files.clone()).unwrap_or_default();
         files.extend(made.into_iter().flatten());
         if files.len() != list.len() {
@@ -94,8 +93,8 @@ impl SitePages {
     }
 
     /// The pages that `newer` does not have.
-    pub(crate) fn gone_from<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = &'a str> {
-        // Both are in order.
+    pub(crate) fn missing_in<'a>(&'a self, newer: &'a Self) -> impl Iterator<Item = &'a str> {
+        // Both are sorted.
         let mut there = newer.files.keys().peekable();
         let gone = self.files.keys().filter(move |path| {
             while there.next_if(|other| other < path).is_some() {}
@@ -107,7 +106,7 @@ impl SitePages {
     pub(crate) fn to_bytes(&self) -> Vec<u8> {
         let mut lines = format!("{HEADING}{}\n", self.edition);
         for (path, hash) in &self.files {
-            // INVARIANT: a text takes whatever is written.
+            // INVARIANT: writing to a `String` cannot fail.
             let _ = writeln!(lines, "{hash}  {path}");
         }
         lines.into_bytes()
@@ -129,14 +128,14 @@ impl SitePages {
         Self { edition: 0, files: text.lines().filter_map(read_line).collect() }
     }
 
-    /// Takes these for pages, too, whatever is in them.
+    /// Adds these paths as pages, with unknown contents.
     pub(crate) fn add_paths(&mut self, paths: impl Iterator<Item = String>) {
         for path in paths {
             self.files.entry(path).or_insert(Hex32([0; 32]));
         }
     }
 
-    /// That this version can make the same pages.
+    /// Checks that this version can make the same pages.
     pub(crate) fn check_edition(&self, of_files: Edition) -> Result<(), InvalidPages> {
         let is_made = self.edition >= OLDEST_EDITION && of_files.number() == Some(self.edition);
         if is_made { Ok(()) } else { Err(InvalidPages::Edition(self.edition)) }
@@ -149,28 +148,28 @@ impl SitePages {
         Site::has_at_top(name) || self.files.contains_key(name) || is_folder()
     }
 
-    /// The first file below the site's folders that is none of its own.
-    pub(crate) fn stranger(&self, dir: &Path) -> io::Result<Option<String>> {
+    /// The first file in the site's folders that does not belong to the site.
+    pub(crate) fn unknown_file(&self, dir: &Path) -> io::Result<Option<String>> {
         for file in fs::read_dir(dir)? {
             let file = file?;
             let name = file.file_name();
             if file.file_type()?.is_dir()
                 && name.to_str().is_some_and(|name| self.has_at_top(name))
-                && let Some(stranger) = self.stranger_below(dir, Path::new(&name))?
+                && let Some(unknown_file) = self.unknown_file_below(dir, Path::new(&name))?
             {
-                return Ok(Some(stranger));
+                return Ok(Some(unknown_file));
             }
         }
         Ok(None)
     }
 
-    fn stranger_below(&self, dir: &Path, folder: &Path) -> io::Result<Option<String>> {
+    fn unknown_file_below(&self, dir: &Path, folder: &Path) -> io::Result<Option<String>> {
         for file in fs::read_dir(dir.join(folder))? {
             let file = file?;
             let path = folder.join(file.file_name());
             if file.file_type()?.is_dir() {
-                if let Some(stranger) = self.stranger_below(dir, &path)? {
-                    return Ok(Some(stranger));
+                if let Some(unknown_file) = self.unknown_file_below(dir, &path)? {
+                    return Ok(Some(unknown_file));
                 }
             } else if path.to_str().and_then(|path| self.get(path)).is_none() {
                 return Ok(Some(path.display().to_string()));

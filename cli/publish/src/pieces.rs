@@ -1,5 +1,4 @@
-//! Whole files in pieces, each of what some entries add. A piece that no change concerns is copied from the file that was there before, and
-//! not made again.
+//! Writes the files with the whole list in pieces of a hundred entries. An unchanged piece is copied from the previous file.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs::File;
@@ -13,29 +12,29 @@ use comity_core::Timestamp;
 use comity_core::export::PublicEntry;
 use serde::{Deserialize, Serialize};
 
-/// So many entries make a piece, by their place among all that there ever were: none ever gets another.
+/// The number of entries in a piece. Former entries count, too, so an entry always stays in the same piece.
 const ENTRIES_IN_PIECE: usize = 100;
 
-/// Puts into a piece what is another in all of them.
+/// Updates a value that changes in every piece.
 pub(crate) type Renew<'a> = &'a dyn Fn(&mut Vec<u8>);
 
-/// Where a piece lies in its file.
+/// The position of a piece in its file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct Piece {
     at: u64,
     pub(crate) size: u64,
-    /// Of a piece of a workbook's sheet.
+    /// Only for a piece of a workbook's sheet.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) sheet: Option<SheetPiece>,
 }
 
-/// What a workbook says of its sheets, by which it can say the same of a piece that is not read again.
+/// What is needed to reuse a piece of a workbook's sheet without reading it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SheetPiece {
     pub(crate) rows: usize,
-    /// Before it was compressed.
+    /// The size before compression.
     pub(crate) text_size: u64,
     pub(crate) crc32: u32,
 }
@@ -43,18 +42,18 @@ pub(crate) struct SheetPiece {
 /// The pieces of each file, by its path; a workbook has those of one sheet after another.
 pub(crate) type PiecesOfFiles = BTreeMap<String, Vec<Vec<Piece>>>;
 
-/// A published folder whose pieces can be taken over.
-pub(crate) struct Earlier<'a> {
+/// A published folder whose pieces can be copied.
+pub(crate) struct ReusableFolder<'a> {
     dir: &'a Path,
     pieces: &'a PiecesOfFiles,
     /// Its list time.
     updated: Timestamp,
-    /// The pieces that hold an entry that is another since, by number.
+    /// The numbers of the pieces with a changed entry.
     changed: BTreeSet<usize>,
 }
 
-impl<'a> Earlier<'a> {
-    /// `entries` are all that there ever were, and `is_changed` says which are other than when the folder was published.
+impl<'a> ReusableFolder<'a> {
+    /// `entries` includes former entries. `is_changed` says which have changed since the folder was published.
     pub(crate) fn new<'e>(
         dir: &'a Path,
         pieces: &'a PiecesOfFiles,
@@ -67,16 +66,16 @@ impl<'a> Earlier<'a> {
     }
 }
 
-/// The pieces that can be taken over, and those that the files have now.
+/// The pieces that can be reused, and the pieces of the new files.
 #[derive(Default)]
 pub(crate) struct Pieces<'a> {
-    earlier: Option<Earlier<'a>>,
+    earlier: Option<ReusableFolder<'a>>,
     now: Mutex<PiecesOfFiles>,
     made: AtomicUsize,
 }
 
 impl<'a> Pieces<'a> {
-    pub(crate) fn after(earlier: Option<Earlier<'a>>) -> Self {
+    pub(crate) fn after(earlier: Option<ReusableFolder<'a>>) -> Self {
         Self { earlier, ..Self::default() }
     }
 
@@ -100,19 +99,19 @@ impl<'a> Pieces<'a> {
         Ok(result)
     }
 
-    /// A file is the one of before.
+    /// Notes that a file is unchanged.
     pub(crate) fn keep(&self, path: &str) {
         if let Some(pieces) = self.earlier.as_ref().and_then(|earlier| earlier.pieces.get(path)) {
             self.now.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), pieces.clone());
         }
     }
 
-    /// How many were made, and not copied.
+    /// How many pieces were made instead of copied.
     pub(crate) fn made(&self) -> usize {
         self.made.load(Ordering::Relaxed)
     }
 
-    /// Those of all files that were written or kept.
+    /// The pieces of all files that were written or kept.
     pub(crate) fn into_files(self) -> PiecesOfFiles {
         self.now.into_inner().unwrap_or_else(PoisonError::into_inner)
     }
@@ -130,18 +129,18 @@ pub(crate) struct Out<'a> {
     to: &'a mut dyn Write,
     written: u64,
     earlier: Option<EarlierFile<'a>>,
-    /// The piece that was copied last: its memory serves for the next one.
+    /// A buffer that is reused for each copied piece.
     copied: Vec<u8>,
     now: Vec<Vec<Piece>>,
-    /// How many pieces are no copies.
+    /// How many pieces were made instead of copied.
     made: usize,
 }
 
 /// A piece that is to be written.
 pub(crate) enum Part {
-    /// As it lies in the file that was there before.
+    /// Copied from the previous file.
     Kept(Piece),
-    /// Another.
+    /// Newly made.
     New(Vec<u8>, Option<SheetPiece>),
 }
 
@@ -174,7 +173,7 @@ impl Write for Out<'_> {
 }
 
 impl Out<'_> {
-    /// The list time of the folder whose pieces are taken over.
+    /// The list time of the folder whose pieces are reused.
     pub(crate) fn earlier_list_time(&self) -> Option<Timestamp> {
         self.earlier.as_ref().map(|earlier| earlier.updated)
     }
@@ -188,7 +187,8 @@ impl Out<'_> {
         self.renewed_entries(entries, add, None)
     }
 
-    /// The same, where something is another in all pieces. `renew` puts it into those that are taken over, without changing their size.
+    /// Like [`Self::entries`], for files with a value that changes in every piece. `renew` updates it in copied pieces, without changing
+    /// their size.
     pub(crate) fn renewed_entries<'e>(
         &mut self,
         entries: &[&'e PublicEntry],
@@ -210,19 +210,19 @@ impl Out<'_> {
         Ok(())
     }
 
-    /// Begins another run of pieces, and says which it is.
+    /// Begins another sequence of pieces, and returns its number.
     pub(crate) fn begin_run(&mut self) -> usize {
         self.now.push(Vec::new());
         self.now.len() - 1
     }
 
-    /// A piece that can be taken over.
+    /// A piece that can be reused.
     pub(crate) fn kept(&self, run: usize, number: usize) -> Option<Piece> {
         let earlier = self.earlier.as_ref().filter(|earlier| !earlier.changed.contains(&number))?;
         earlier.pieces.get(run)?.get(number).cloned()
     }
 
-    /// Writes a piece of the last run. One that is not `lasting` is never taken over, nor is any after it.
+    /// Writes a piece of the last sequence. If it is not `lasting`, neither it nor any later piece is ever reused.
     pub(crate) fn put(&mut self, part: Part, lasting: bool, renew: Option<Renew<'_>>) -> io::Result<()> {
         let (at, size) = (self.written, part.size());
         let sheet = match part {

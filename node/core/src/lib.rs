@@ -5,6 +5,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod access;
+pub mod action_name;
 pub mod anomaly;
 pub mod calendar;
 pub mod canonical;
@@ -15,6 +16,7 @@ mod count;
 pub mod csv;
 pub mod delisting;
 pub mod designation;
+mod digest;
 pub mod document;
 pub mod dsse;
 pub mod edtf;
@@ -42,6 +44,7 @@ pub mod subject;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod timestamp;
+pub mod unicode;
 pub mod view;
 pub mod violation;
 
@@ -49,6 +52,7 @@ pub mod violation;
 mod hostile_tests;
 
 pub use count::counted;
+pub use digest::sha256;
 pub use dsse::{Envelope, KeyId};
 pub use known_sync::{KnownSync, WeakKnownSync};
 pub use marking::{Marking, Tier};
@@ -57,9 +61,3 @@ pub use record::{RecordId, RecordKind, VersionId};
 pub use spiffe::{Role, SpiffeId, TrustDomain};
 pub use timestamp::Timestamp;
 pub use violation::{FieldViolation, Violations};
-
-/// SHA-256 of one byte string.
-pub fn sha256(bytes: &[u8]) -> [u8; 32] {
-    use sha2::Digest as _;
-    sha2::Sha256::digest(bytes).into()
-}

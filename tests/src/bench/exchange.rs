@@ -3,6 +3,7 @@
 
 mod bare;
 mod logged;
+mod nodes;
 mod put_back;
 
 use std::time::{Duration, Instant};
@@ -15,15 +16,14 @@ use comity_proto::v1;
 use comity_proto::v1::node_service_client::NodeServiceClient;
 use tonic::transport::Channel;
 
-use super::Options;
-use super::process::{Watched, cpu_seconds, peak_rss_mib};
+use self::nodes::{PATIENCE, pids};
+use super::options::Options;
+use super::process::{WatchedProcess, cpu_seconds, peak_rss_mib};
 use super::report::{Row, note};
 use crate::Problem;
 use crate::federation::{certificate, dial_lazily, lay_out, plan};
 use crate::stock::Stock;
 
-/// How long to wait for nodes to start and for the exchange to continue.
-const PATIENCE: Duration = Duration::from_secs(120);
 /// The approximate size of an item without the record's own text.
 const ITEM_OVERHEAD_BYTES: usize = 900;
 const READS: &str = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 4 };"#;
@@ -124,7 +124,7 @@ async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem
         peak_rss_mib(sender_pid),
         peak_rss_mib(receiver_pid)
     ));
-    let watched = Watched::nodes(federation);
+    let watched = WatchedProcess::nodes(federation);
     Ok(Row {
         bench: "exchange",
         case: records.to_string(),
@@ -133,15 +133,10 @@ async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem
         p99_us: 0,
         cpu_us_op: cpu * 1e6 / moved as f64,
         rss_mb: peak_rss_mib(sender_pid).max(peak_rss_mib(receiver_pid)),
-        disk_mb: watched.iter().map(Watched::disk_mib).fold(0.0, f64::max),
+        disk_mb: watched.iter().map(WatchedProcess::disk_mib).fold(0.0, f64::max),
         operations: moved,
         seconds,
     })
-}
-
-fn pids(federation: &Federation) -> Result<(u32, u32), Problem> {
-    let pid = |seat| federation.process_id(seat).ok_or("a node is not running");
-    Ok((pid(0)?, pid(1)?))
 }
 
 /// An operator of a member, who asks for the node's status.

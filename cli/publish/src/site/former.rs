@@ -1,4 +1,4 @@
-//! The page of an entry that is no longer on the list: taken off it, annulled, or made one with another.
+//! The page of an entry that was delisted, annulled or merged into another.
 
 use askama::Template;
 use comity_core::export::{PublicEntry, PublishedStatus};
@@ -17,14 +17,14 @@ use crate::in_force::Edition;
 pub(crate) struct FormerPage<'a> {
     frame: Frame<'a>,
     id: String,
-    /// Nothing where it was annulled.
+    /// `None` if the entry was annulled.
     name: Option<&'a str>,
     title: &'static str,
     note: &'static str,
-    /// The entry that it became a part of.
+    /// The entry that it was merged into.
     now_at: Option<Link>,
     facts: Vec<Fact<'a>>,
-    /// Whether there may be measures that outlive the entry. Those of one that was merged stand on the other.
+    /// Whether measures may still be in force. Those of a merged entry are shown on the other entry.
     has_measures_of_states: bool,
     /// Those that are in force, or will be.
     states: Vec<StateMeasures<'a>>,
@@ -55,7 +55,7 @@ impl<'a> FormerPage<'a> {
             PublishedStatus::Delisted(ground) => Some(Value::own(language.term("ground", ground.as_str()))),
             _ => None,
         };
-        // One that was annulled as a part of another has the ground of that.
+        // An entry that was merged and then annulled has the ground of the entry that it was merged into.
         let merged_into = |entry: &&'a PublicEntry| match &entry.status {
             PublishedStatus::Merged(into) if is_annulled && !site.is_third_edition() => {
                 site.proven.list().list.get(into)
@@ -71,7 +71,7 @@ impl<'a> FormerPage<'a> {
             }
             _ => (words.left, words.left_note, None),
         };
-        // INVARIANT: of what was annulled no measure is told either.
+        // INVARIANT: no measures are shown for an annulled entry.
         let has_measures_of_states = matches!(entry.status, PublishedStatus::Delisted(_)) && !is_annulled;
         let mut states = if has_measures_of_states {
             by_state(entry, site.now, language, site.proven.edition())
@@ -85,7 +85,7 @@ impl<'a> FormerPage<'a> {
         let mut addressees = addressees(entry, site.proven, language);
         addressees.retain(|addressee| states.iter().any(|state| state.state == addressee.state));
         for addressee in &mut addressees {
-            // There is nothing left that it could ask the members to correct.
+            // The proposer has nothing left to correct.
             addressee.is_proposer = false;
         }
         Self {

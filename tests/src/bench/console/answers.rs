@@ -4,10 +4,8 @@ use comity_client::{Node, collect, full_page};
 use comity_proto::v1;
 use tonic::Status;
 
-use super::Case;
+use super::case::{Case, NOBODY};
 
-/// A name that is not on the list.
-pub(super) const NOBODY: &str = "Qasreli";
 /// As many entries as on a page of the console.
 const ENTRIES: usize = 50;
 const DRAFTS: i32 = 50;
@@ -53,7 +51,7 @@ async fn start(node: &Node) -> Result<(), Status> {
     Ok(())
 }
 
-/// Whom official lists have and the agreed list lacks.
+/// The subjects that are on official lists but not on the agreed list.
 async fn gaps(node: &Node) -> Result<(), Status> {
     let filter = v1::GapFilter { kinds: vec!["missing_entry".to_owned()], ..Default::default() };
     let request = v1::ListGapsRequest { filter: Some(filter), page_size: GAPS, ..Default::default() };
