@@ -6,7 +6,7 @@ use proptest::prelude::*;
 use super::*;
 use crate::checkpoint::Checkpoint;
 use crate::list::{Authority, Choice, Decided, PublishedEvent, Submission};
-use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text};
+use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text, tries};
 
 /// A history with two entries, by FR and by DE. FR, DE and CA voted for both. Three of four are needed. AU voted against the second.
 fn history() -> History {
@@ -452,7 +452,7 @@ fn the_public_log_of_the_file_may_not_be_shorter_than_its_commands() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 192, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tries(192), ..ProptestConfig::default() })]
 
     #[test]
     fn no_edit_of_the_bytes_proves_another_list(

@@ -8,6 +8,7 @@ mod access_log;
 mod history;
 mod say;
 mod snapshot;
+mod tries;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -18,6 +19,7 @@ pub use self::access_log::{AccessLogOf, instant};
 pub use self::history::{Depth, History};
 pub use self::say::{Say, measure};
 pub use self::snapshot::Snapshot;
+pub use self::tries::{tries, wants_few_tries};
 use crate::canonical::{self, Hex32};
 use crate::dsse::PublicKey;
 use crate::genesis::{Genesis, GenesisDocument, RosterMember};

@@ -12,7 +12,7 @@ use crate::reach::MAJORITIES_MAX;
 const MANY: usize = 12;
 
 /// What is simulated.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
     /// Everything follows from it.
     pub(crate) seed: u64,
@@ -32,7 +32,7 @@ pub struct Plan {
 }
 
 /// How bad it is.
-#[derive(Debug, Clone)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Habits {
     /// The longest that a sync takes.
     pub(crate) sync_max_ms: u64,

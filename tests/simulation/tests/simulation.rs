@@ -10,11 +10,11 @@
 use std::ops::Range;
 
 use comity_core::fault::Fault;
+use comity_core::testing::tries;
 use comity_simulation::{Failure, Plan, Report, run, run_seeds};
 
-/// The first seeds: as many as asked for, or a quarter of them if `COMITY_FEW_SEEDS` is set.
-fn seeds(count: u64) -> Range<u64> {
-    1..1 + if std::env::var_os("COMITY_FEW_SEEDS").is_some() { count.div_ceil(4) } else { count }
+fn seeds(usual: u32) -> Range<u64> {
+    1..1 + u64::from(tries(usual))
 }
 
 /// Says how to see a failure again.
@@ -64,7 +64,7 @@ fn a_majority_that_reach_one_another_goes_on_deciding() {
 #[test]
 fn a_seed_repeats_itself() {
     let once = |seed| run(&Plan::new(seed, 4)).unwrap();
-    for seed in [2, 4] {
+    let traces = [2, 4].map(|seed| {
         let first = once(seed);
         let (second, third) = std::thread::scope(|scope| {
             let second = scope.spawn(|| once(seed));
@@ -73,8 +73,9 @@ fn a_seed_repeats_itself() {
         });
         assert_eq!(first, second, "seed {seed}");
         assert_eq!(first, third, "seed {seed}");
-    }
-    assert_ne!(once(2).trace, once(4).trace);
+        first.trace
+    });
+    assert_ne!(traces[0], traces[1]);
 }
 
 #[test]
@@ -85,6 +86,7 @@ fn forty_members_complete_a_ballot() {
 
 #[test]
 fn deliberate_faults_are_found() {
+    let mut hold_without_fault = Vec::new();
     for fault in Fault::ALL.iter().filter(|fault| **fault != Fault::CommitWithoutQuorum) {
         // Two are a majority of three: what a disk forgets shows soonest there.
         let forgets = matches!(fault, Fault::ForgetVote | Fault::AnswerBeforeSync);
@@ -111,16 +113,21 @@ fn deliberate_faults_are_found() {
         }
         let (seed, failure) = found.first().unwrap_or_else(|| panic!("{fault} was not found"));
         println!("{fault}: seed {seed}: {failure}");
-        assert_eq!(run(&plan(*seed)).err(), None, "{fault}: seed {seed} breaks something without it, too");
+        let without = plan(*seed);
+        if !hold_without_fault.contains(&without) {
+            assert_eq!(run(&without).err(), None, "{fault}: seed {seed} breaks something without it, too");
+            hold_without_fault.push(without);
+        }
     }
 }
 
 /// openraft itself notices, in a way that ends the whole process.
 #[test]
 fn a_commit_without_a_quorum_is_found() {
+    let seeds = tries(10).to_string();
     let simulate = |more: &[&str]| {
         let mut simulate = std::process::Command::new(env!("CARGO_BIN_EXE_simulate"));
-        simulate.args(["--seeds", "10", "--voters", "3"]).args(more).output().unwrap()
+        simulate.args(["--seeds", &seeds, "--voters", "3"]).args(more).output().unwrap()
     };
     assert!(simulate(&[]).status.success());
     let found = simulate(&["--fault", "commit-without-quorum"]);

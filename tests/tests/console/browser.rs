@@ -22,10 +22,13 @@ pub fn axe() -> Option<String> {
     axe
 }
 
-/// A page that was looked at in every way.
+/// Checks a page for barriers in each language, width and colour scheme.
 pub fn look(browser: &mut Browser, axe: &str, address: &str, path: &str, name: &str) {
     let from = path.replace('%', "%25").replace('&', "%26").replace('+', "%2B");
-    for (language, width, is_dark) in [("en", 1200, false), ("fr", 320, true), ("fr", 1200, true), ("en", 320, false)] {
+    // The first two ways have both languages, both widths and both colour schemes.
+    let ways = [("en", 1200, false), ("fr", 320, true), ("fr", 1200, true), ("en", 320, false)];
+    let count = if comity_core::testing::wants_few_tries() { 2 } else { ways.len() };
+    for (language, width, is_dark) in ways.into_iter().take(count) {
         browser.look_like(width, 900, is_dark).unwrap();
         browser.open(&format!("http://{address}/language?code={language}&from={from}")).unwrap();
         // A page that could not be made has no barriers either.

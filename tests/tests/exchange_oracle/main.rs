@@ -27,7 +27,7 @@ const CASES: u32 = 20;
 fn a_partner_holds_after_each_exchange_exactly_what_it_may_see() {
     let mut config = Config { failure_persistence: None, ..Config::default() };
     if std::env::var_os("PROPTEST_CASES").is_none() {
-        config.cases = CASES;
+        config.cases = comity_core::testing::tries(CASES);
     }
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(2).enable_all().build().unwrap();
     let mut runner = TestRunner::new(config);

@@ -200,6 +200,7 @@ fn long_list() -> World {
 }
 
 fn seeded(cases: u32) -> ProptestConfig {
+    let cases = comity_core::testing::tries(cases);
     ProptestConfig { cases, rng_seed: RngSeed::Fixed(21), failure_persistence: None, ..ProptestConfig::default() }
 }
 

@@ -10,6 +10,7 @@ use crate::anomaly::access::READS;
 use crate::member::MemberId;
 use crate::record::RecordId;
 use crate::spiffe::SpiffeId;
+use crate::testing::tries;
 use crate::timestamp::Timestamp;
 
 /// The parts of a finding to compare. The sentence is left out.
@@ -272,7 +273,7 @@ fn after_changes(log: &[AccessRecord], window: i64) -> Vec<Told> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(400))]
+    #![proptest_config(ProptestConfig::with_cases(tries(400)))]
 
     #[test]
     fn every_rule_finds_the_same_as_the_simplest_implementation(log in log()) {

@@ -14,7 +14,7 @@ use crate::dsse::PublicKey;
 use crate::list::{Choice, Command, Ground, Motion, PublishedEvent, ReplaceNode, ReplacedKeys, Submission};
 use crate::rule::{BallotKind, Rule, Rules};
 use crate::testing::{
-    Depth, Federation, History, MemberKeys, Say, command_id, measure, member, proposal_id, roster_member,
+    Depth, Federation, History, MemberKeys, Say, command_id, measure, member, proposal_id, roster_member, tries,
 };
 
 /// The names of all kinds of publications.
@@ -396,7 +396,7 @@ fn publications_name_states_and_never_people_holds_or_endpoints() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tries(96), ..ProptestConfig::default() })]
 
     #[test]
     fn no_edit_of_the_bytes_proves_another_list(

@@ -1,4 +1,5 @@
 use comity_core::release::PartyStatus;
+use comity_core::testing::tries;
 use comity_core::{Marking, RecordId, RecordKind, Tier};
 use proptest::prelude::*;
 
@@ -205,7 +206,7 @@ fn only_some_of_many_near_permits_are_named() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(100))]
+    #![proptest_config(ProptestConfig::with_cases(tries(100)))]
 
     /// Something is missing where, and only where, something is refused; and the parts add up to the decision.
     #[test]

@@ -1,6 +1,7 @@
 use cedar_policy::PolicySet;
 use comity_core::marking::{Caveat, Handling};
 use comity_core::release::{Action, Party, PartyStatus, RecordHeader};
+use comity_core::testing::tries;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
 use proptest::prelude::*;
 
@@ -229,7 +230,7 @@ fn allowed(policies: &[String], questions: &[(RecordHeader, bool)]) -> Vec<bool>
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 24, max_shrink_iters: 50, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tries(24), max_shrink_iters: 50, ..ProptestConfig::default() })]
 
     /// Each note, and each silence, against every question.
     #[test]

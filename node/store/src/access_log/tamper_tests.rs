@@ -9,6 +9,7 @@ use comity_core::access::{AccessRecord, Touched};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle::{self, Frontier};
+use comity_core::testing::tries;
 use ed25519_dalek::SigningKey;
 use sqlx::sqlite::SqliteConnectOptions;
 use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _, Row as _, SqliteConnection};
@@ -23,8 +24,8 @@ const LEAVES: u64 = 300;
 const SIGNED: [u64; 6] = [1, 37, 100, 128, 200, 289];
 /// The size of a run in tests.
 const RUN: u64 = 16;
-const PLACES: usize = 1_000;
-const BYTES: usize = 200;
+const PLACES: u32 = 1_000;
+const BYTES: u32 = 200;
 
 fn key() -> SigningKey {
     SigningKey::from_bytes(&[3; 32])
@@ -370,7 +371,8 @@ async fn a_change_at_a_thousand_random_places_is_found_or_harmless() {
     let original = Original::new().await;
     let seed = std::env::var("COMITY_SEED").map_or(2_026, |seed| seed.parse().unwrap());
     let (mut dice, mut harmless) = (Dice(seed), 0);
-    for place in 0..PLACES {
+    let places = tries(PLACES);
+    for place in 0..places {
         let (folder, path) = original.test.closed_copy();
         let mut shell = Shell::open(&path).await;
         let change = shell.change(&mut dice).await;
@@ -387,7 +389,7 @@ async fn a_change_at_a_thousand_random_places_is_found_or_harmless() {
             (found, why) => panic!("{what}: {found:?}; harmless since {why:?}"),
         }
     }
-    eprintln!("{PLACES} places: {} found, {harmless} harmless", PLACES - harmless);
+    eprintln!("{places} places: {} found, {harmless} harmless", places - harmless);
 }
 
 /// Changes bytes of the file, as a failing disk or an editor would.
@@ -399,7 +401,8 @@ async fn a_changed_byte_of_the_file_is_found_or_harmless() {
     let original = Original::new().await;
     let seed = std::env::var("COMITY_SEED").map_or(2_027, |seed| seed.parse().unwrap());
     let (mut dice, mut found, mut harmless) = (Dice(seed), 0, 0);
-    for place in 0..BYTES {
+    let places = tries(BYTES);
+    for place in 0..places {
         let (folder, path) = original.test.closed_copy();
         let mut bytes = std::fs::read(&path).unwrap();
         let at = dice.below(bytes.len() as u64) as usize;
@@ -432,8 +435,8 @@ async fn a_changed_byte_of_the_file_is_found_or_harmless() {
             }
         }
     }
-    eprintln!("{BYTES} bytes: {found} found, {harmless} in what the log does not stand on");
-    assert!(found > BYTES / 20, "{found}");
+    eprintln!("{places} bytes: {found} found, {harmless} in what the log does not stand on");
+    assert!(found > places / 20, "{found}");
 }
 
 /// Whichever index a search uses.

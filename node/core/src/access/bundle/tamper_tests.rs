@@ -6,7 +6,7 @@ use proptest::test_runner::{Config, RngSeed};
 
 use super::*;
 use crate::access::{AccessLeaf, Attested, LogRoster};
-use crate::testing::{AccessLogOf, Federation, member};
+use crate::testing::{AccessLogOf, Federation, member, tries};
 
 /// Everything that a bundle proves: whose log it is, its checkpoint, its leaves. The number of cosignatures is not part of it: anybody can
 /// remove some.
@@ -180,7 +180,8 @@ impl Victim {
 
 fn a_thousand_places(shape: Shape) {
     let victim = Victim::new(shape);
-    let config = Config { cases: 1_000, rng_seed: RngSeed::Fixed(5), failure_persistence: None, ..Config::default() };
+    let config =
+        Config { cases: tries(1_000), rng_seed: RngSeed::Fixed(5), failure_persistence: None, ..Config::default() };
     let mut runner = proptest::test_runner::TestRunner::new(config);
     let found = runner.run(&(tamper(), any::<usize>()), |(tamper, place)| {
         let (bytes, leaf) = victim.tampered(tamper, place);

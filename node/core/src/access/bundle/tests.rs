@@ -5,7 +5,7 @@ use crate::access::LogRoster;
 use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
 use crate::merkle;
-use crate::testing::{AccessLogOf, Federation, member};
+use crate::testing::{AccessLogOf, Federation, member, tries};
 
 fn sample(leaves: u64) -> (Federation, AccessLogOf) {
     (Federation::new(4), AccessLogOf::sample(member("FR"), member("DE"), leaves))
@@ -21,7 +21,7 @@ fn read(bytes: &[u8], piece: usize, wanted: &[u64]) -> Result<(Proven, Vec<u64>)
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 48, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tries(48), ..ProptestConfig::default() })]
 
     #[test]
     fn every_range_is_proven_with_the_roots_of_sizes_within_it(

@@ -16,7 +16,7 @@ use crate::list::{
 };
 use crate::member::MemberId;
 use crate::rule::{BallotKind, Rule, Rules};
-use crate::testing::{Depth, Federation, History, MemberKeys, Snapshot, member};
+use crate::testing::{Depth, Federation, History, MemberKeys, Snapshot, member, tries};
 use crate::timestamp::Timestamp;
 
 fn end(state: &BallotState) -> Option<End> {
@@ -255,7 +255,7 @@ fn compare(federation: &Federation, acts: &[(Act, Fault)]) -> Result<(), TestCas
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 96, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tries(96), ..ProptestConfig::default() })]
 
     #[test]
     fn the_list_follows_from_the_accepted_commands(
@@ -305,7 +305,7 @@ proptest! {
 
 proptest! {
     // A day of attestations is hundreds of commands.
-    #![proptest_config(ProptestConfig { cases: 16, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tries(16), ..ProptestConfig::default() })]
 
     /// The same if listings are decided by silence, and nodes are heard throughout some days and not others.
     #[test]

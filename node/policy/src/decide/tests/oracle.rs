@@ -1,5 +1,7 @@
 //! Compares decisions with a second, simple implementation that uses neither Cedar nor a cache.
 
+use comity_core::testing::tries;
+
 use super::*;
 
 /// What a policy of the test can ask, in Cedar and in Rust.
@@ -209,7 +211,7 @@ fn ask(policies: &Policies, question: &Question) -> (Vec<Decision>, Level) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(500))]
+    #![proptest_config(ProptestConfig::with_cases(tries(500)))]
 
     #[test]
     fn decisions_are_those_of_the_oracle(

@@ -136,7 +136,7 @@ async fn a_change_to_what_was_archived_or_restored_is_found_at_a_thousand_places
     assert_eq!(look(&original.closed_copy().0).await, Found::Nothing);
     let seed = std::env::var("COMITY_SEED").map_or(2_028, |seed| seed.parse().unwrap());
     let mut dice = Dice(seed);
-    for place in 0..PLACES {
+    for place in 0..tries(PLACES) {
         let (folder, path) = original.closed_copy();
         let mut shell = Shell::open(&path).await;
         let change = change(&mut shell, &mut dice).await;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::release::Action;
+use comity_core::testing::tries;
 use comity_core::{MemberId, RecordId, VersionId};
 use proptest::prelude::*;
 
@@ -240,7 +241,7 @@ fn a_rewritten_number_that_had_arrived_is_corrected_by_a_later_one() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 60, max_shrink_iters: 200, ..ProptestConfig::default() })]
+    #![proptest_config(ProptestConfig { cases: tries(60), max_shrink_iters: 200, ..ProptestConfig::default() })]
     #[test]
     fn a_partner_finally_holds_exactly_what_it_may(steps in proptest::collection::vec(step(), 1..40)) {
         live(steps);
