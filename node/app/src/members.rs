@@ -2,21 +2,23 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod parties;
+
 use std::sync::Arc;
 
 use comity_consensus::{Consensus, Timing};
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::{Genesis, RosterMember};
-use comity_core::release::{Party, PartyStatus};
-use comity_core::roster::{MemberStatus, Roster, Standing};
+use comity_core::release::Party;
+use comity_core::roster::{Roster, Standing};
 use comity_core::rule::Rules;
-use comity_core::{KnownSync, MemberId, Timestamp, TrustDomain, Violations};
+use comity_core::{KnownSync, MemberId, Timestamp, TrustDomain};
 use ed25519_dalek::{SigningKey, VerifyingKey};
 
 use crate::error::AppError;
 use crate::room::room;
 
-/// The member's keys that live on this node.
+/// The member's keys that are stored on this node.
 pub struct Keys {
     /// Signs deciding commands.
     pub decision: SigningKey,
@@ -69,38 +71,32 @@ impl Members {
         Self(KnownSync::new(Fields { own, genesis, genesis_file, keys, consensus }))
     }
 
-    /// Whose node this is.
+    /// The member that this node belongs to.
     pub fn member(&self) -> MemberId {
         self.own.member
     }
 
-    /// The name under which its people and its node are known.
+    /// The trust domain of this member's people and node.
     pub(crate) fn trust_domain(&self) -> &TrustDomain {
         &self.own.trust_domain
     }
 
-    /// This member's row: the roster's, or where it is not admitted yet that of its own files.
+    /// This member's row in the roster, or the one from its own files if it is not admitted yet.
     pub fn roster_row(&self) -> RosterMember {
-        let member = self.member();
-        self.roster(|roster| roster.get(member).map(|own| own.row.clone())).unwrap_or_else(|| self.own.clone())
+        self.roster(|roster| parties::own_row(roster, &self.own))
     }
 
     /// The rows that authenticate this node and its people: the roster's, and the one from its own files while it
     /// awaits admission or new keys.
     pub fn own_rows(&self) -> Vec<RosterMember> {
-        let awaited = self.roster(|roster| !roster.keyring().knows(self.own.node_key));
-        let mut rows = vec![self.roster_row()];
-        if awaited && rows.first().is_none_or(|row| *row != self.own) {
-            rows.push(self.own.clone());
-        }
-        rows
+        self.roster(|roster| parties::own_rows(roster, &self.own))
     }
 
     pub fn genesis(&self) -> &Arc<Genesis> {
         &self.genesis
     }
 
-    /// The genesis file, exactly.
+    /// The exact bytes of the genesis file.
     pub fn genesis_file(&self) -> &[u8] {
         &self.genesis_file
     }
@@ -111,79 +107,42 @@ impl Members {
         self.consensus.roster(look)
     }
 
-    /// The key that signs what this node says.
+    /// The key that signs this node's pages, receipts, times and checkpoints.
     pub fn node_key(&self) -> &SigningKey {
         &self.keys.node
     }
 
-    /// A member or recipient as the release decision sees it.
+    /// A member or recipient as input for the release decision.
     pub(crate) fn party(&self, member: MemberId) -> Option<Party> {
-        self.roster(|roster| {
-            let standing = roster.get(member)?;
-            let status = match standing.status {
-                MemberStatus::Active => PartyStatus::Active,
-                MemberStatus::Suspended => PartyStatus::Suspended,
-                MemberStatus::Expelled => PartyStatus::Expelled,
-            };
-            Some(Party { member, status, ceiling: standing.row.ceiling, voting: standing.row.voting })
-        })
+        self.roster(|roster| parties::party(roster, member))
     }
 
-    /// The other members and recipients that take part, with where their nodes listen.
+    /// The rows of the other active members and recipients.
     pub fn partners(&self) -> Vec<RosterMember> {
-        self.roster(|roster| {
-            let others = roster.active().filter(|standing| standing.row.member != self.member());
-            others.map(|standing| standing.row.clone()).collect()
-        })
+        self.roster(|roster| parties::partners(roster, self.member()).cloned().collect())
     }
 
-    /// Whether a member or recipient takes part at present.
+    /// Whether a member or recipient is active.
     pub fn takes_part(&self, member: MemberId) -> bool {
         self.roster(|roster| roster.active().any(|standing| standing.row.member == member))
     }
 
     /// The other members whose nodes hold the list, and so get every tabled text.
     pub(crate) fn others_with_list(&self) -> Vec<MemberId> {
-        let own = self.member();
-        self.roster(|roster| {
-            let members = roster.active().filter(|standing| standing.row.voting && standing.row.member != own);
-            members.map(|standing| standing.row.member).collect()
-        })
+        self.roster(|roster| parties::others_with_list(roster, self.member()))
     }
 
     pub(crate) fn ensure_partner(&self, party: MemberId, field: &str) -> Result<(), AppError> {
-        let known = self.party(party).is_some_and(|party| party.status != PartyStatus::Expelled);
-        if party == self.member() || !known {
-            let others: Vec<String> = self.partners().iter().map(|m| m.member.to_string()).collect();
-            let problem = format!("{party} is not a partner in this federation: expected one of {}", others.join(", "));
-            return Err(Violations::one(field, problem).into());
-        }
-        Ok(())
+        self.roster(|roster| parties::ensure_partner(roster, self.member(), party, field))
     }
 
     pub(crate) fn ensure_in_roster(&self, party: MemberId, field: &str) -> Result<(), AppError> {
-        if party == self.member() {
-            return Err(Violations::one(field, format!("{party} is this member itself")).into());
-        }
-        if self.party(party).is_none() {
-            return Err(Violations::one(field, format!("{party} is not in this federation's roster")).into());
-        }
-        Ok(())
+        self.roster(|roster| parties::ensure_in_roster(roster, self.member(), party, field))
     }
 
-    /// The key with which a partner's node signs what it says.
+    /// The current key of a partner's node, unless it is revoked.
     pub(crate) fn node_key_of(&self, partner: MemberId) -> Result<PublicKey, AppError> {
-        let known = self.roster(|roster| roster.get(partner).map(|s| (s.row.node_key, s.node_revoked)));
-        match known {
-            None => Err(AppError::NotFound("partner")),
-            Some((key, false)) => Ok(key),
-            Some((_, true)) => Err(AppError::Precondition {
-                reason: "KEY_REVOKED",
-                problem: format!(
-                    "the node key of {partner} was revoked: nothing that it signs counts until it is replaced"
-                ),
-            }),
-        }
+        self.roster(|roster| parties::node_key_of(roster, partner))
     }
 
     /// Every key that a member's node ever had, as far as this one knows.
@@ -192,15 +151,14 @@ impl Members {
         keyring.node_keys_of(member).map(|key| key.0).collect()
     }
 
-    /// Whom recalls are fetched from: every other member that ever took part, since each may have released something here.
+    /// All other parties in the roster, whatever their status, because each may have released records to this node.
     pub fn recall_sources(&self) -> Vec<MemberId> {
-        let own = self.member();
-        self.roster(|roster| roster.iter().map(|s| s.row.member).filter(|member| *member != own).collect())
+        self.roster(|roster| parties::recall_sources(roster, self.member()))
     }
 
     /// Whether this member is suspended or expelled. It then receives only recalls.
     pub fn is_left_out(&self) -> bool {
-        self.party(self.member()).is_some_and(|own| own.status != PartyStatus::Active)
+        self.roster(|roster| parties::is_left_out(roster, self.member()))
     }
 
     /// Whether this node signs with the keys that a row names.
@@ -245,6 +203,6 @@ impl Members {
 
     /// Whether records are exchanged with a member or recipient: it is active, and is not this node's member.
     pub(crate) fn exchanges_with(&self, partner: MemberId) -> bool {
-        partner != self.member() && self.party(partner).is_some_and(|party| party.status == PartyStatus::Active)
+        self.roster(|roster| parties::exchanges_with(roster, self.member(), partner))
     }
 }

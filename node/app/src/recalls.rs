@@ -1,4 +1,4 @@
-//! Recalls: asking for a record back from everybody who ever received it, and giving back what others ask for.
+//! Recalls: asking all receivers of a record to delete it, and answering the recalls of partners.
 
 mod holds;
 mod lost;
@@ -29,9 +29,10 @@ use crate::room::room;
 /// The most recalls of one answer to a party.
 const RECALLS_MAX: usize = 100;
 /// How often an answer is signed again if the hold on the copy changes meanwhile.
-const TRIES: usize = 5;
+const ANSWER_ATTEMPTS_MAX: usize = 5;
 
-/// After how many seconds a party whose node has not even asked is called unreachable. Nodes ask within seconds.
+/// After how many seconds a party that has not fetched a recall is shown as unreachable. Nodes normally fetch it within
+/// seconds.
 const UNREACHABLE_AFTER_SECONDS: i64 = 30;
 
 room! {
@@ -195,7 +196,7 @@ impl Recalls {
         self.recalled.subscribe()
     }
 
-    /// The party's position of the last recall that it has to answer, if there is one.
+    /// The position of the last recall that a party has not answered, if there is one.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -242,7 +243,7 @@ impl Recalls {
     /// Keeps a party's signed answer.
     ///
     /// # Errors
-    /// It is not the party's, or not about a recall that it was told.
+    /// The party did not sign it, or it is not about a recall that was sent to the party.
     #[boxed]
     pub async fn keep_answer(&self, party: MemberId, answer: &[u8]) -> Result<RecordId, AppError> {
         let refuse = |problem: String| AppError::from(Violations::one("answer", problem));
@@ -312,7 +313,7 @@ impl Recalls {
     ) -> Result<(), AppError> {
         // Save the marking: after the copy is destroyed, it still decides who may see the recall.
         let marking = self.records.marking_of_copy(record).await?.map(|(marking, _)| marking);
-        for _ in 0..TRIES {
+        for _ in 0..ANSWER_ATTEMPTS_MAX {
             let hold = self.store.received_recalls().hold(record).await.map_err(InternalError::Store)?;
             let (answer, because) = match (&cannot, hold) {
                 (Some(because), _) => (Answer::CannotComply, Some(because.clone())),
@@ -386,7 +387,7 @@ impl Recalls {
         limit: usize,
     ) -> Result<Vec<ReceivedRecall>, AppError> {
         let mut views = Vec::new();
-        // What is hidden takes nobody's place.
+        // Hidden recalls do not count towards `limit`.
         while views.len() < limit {
             let found = self.store.received_recalls().list_after(after, limit).await.map_err(InternalError::Store)?;
             let Some(last) = found.last() else { break };
@@ -482,39 +483,4 @@ impl RecallView {
 }
 
 #[cfg(test)]
-mod tests {
-    use comity_core::Tier;
-    use comity_core::testing::{member, proposal_id};
-    use comity_store::recalls::PartyAnswer;
-
-    use super::*;
-
-    #[test]
-    fn a_party_is_unreachable_only_if_it_has_not_fetched_the_recall_in_time() {
-        let at = |seconds: i64| Timestamp::from_micros(seconds * 1_000_000).unwrap();
-        let party = |code, fetched, answer| PartyAnswer {
-            party: member(code),
-            fetched,
-            answer,
-            envelope: None,
-            answered: None,
-        };
-        let recall = StoredRecall {
-            recall: RecordId::new(member("FR"), RecordKind::Recall, [7; 10]),
-            record: proposal_id(member("FR"), 1),
-            reason: "a mistake".to_owned(),
-            marking: Marking::originator_only(Tier::Secret),
-            author: "spiffe://fr.comity.example/operator/desk-1".parse().unwrap(),
-            started: at(100),
-            parties: vec![
-                party("DE", None, None),
-                party("CA", Some(at(101)), None),
-                party("AU", Some(at(101)), Some(Answer::Retained)),
-            ],
-        };
-        let view = RecallView { recall, answers: Vec::new() };
-        let after = |seconds: i64| [0, 1, 2].map(|party| view.standing(party, at(100 + seconds)));
-        assert_eq!(after(UNREACHABLE_AFTER_SECONDS - 1), ["not_reached_yet", "told", "retained"]);
-        assert_eq!(after(UNREACHABLE_AFTER_SECONDS), ["unreachable", "told", "retained"]);
-    }
-}
+mod tests;

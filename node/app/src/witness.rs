@@ -1,27 +1,27 @@
-//! Witnessing: this node cosigns the heads of other members' access logs, without learning anything of what is in them.
+//! Witnessing: this node cosigns the heads of other members' access logs, without learning their contents.
+
+mod heads;
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_consensus::{Consensus, WitnessedHead};
-use comity_core::access::witness::{Offered, Opening, OtherWitnesses, Unwitnessed, incarnation_of};
+use comity_core::access::witness::{Offered, Opening, Unwitnessed};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use comity_core::genesis::Genesis;
-use comity_core::{KnownSync, MemberId, Timestamp, Violations};
+use comity_core::{KnownSync, MemberId, Timestamp, TrustDomain, Violations};
 use comity_store::NationalStore;
 use comity_store::witness::{Conflict, Witnessed, WitnessedLog};
-use ed25519_dalek::VerifyingKey;
 use tokio::sync::OwnedMutexGuard;
 
 use crate::boxed::boxed;
-use crate::confirmation::offering::has_cosigned;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
 use crate::room::room;
 
-/// A head that a member's node offers, as it came.
+/// A head that a member's node offers, not verified yet.
 #[derive(Debug, Clone)]
 pub struct OfferedHead {
     /// The note that the log signed.
@@ -30,7 +30,7 @@ pub struct OfferedHead {
     pub old_size: u64,
     /// The consistency proof from there.
     pub consistency: Vec<Hex32>,
-    /// How its incarnation began, and those before it.
+    /// The leaves that began its incarnation and earlier ones.
     pub openings: Vec<Opening>,
 }
 
@@ -50,7 +50,7 @@ pub struct TakenHead {
     incarnation: u64,
     note: SignedCheckpoint,
     at: Timestamp,
-    /// Whether nothing was ever signed for it.
+    /// Whether this node has never cosigned it.
     is_new: bool,
     _guard: OwnedMutexGuard<()>,
 }
@@ -87,25 +87,23 @@ impl Witness {
     /// It is not signed by the member's node, or not of its log; or the store failed, and nothing may be signed.
     #[boxed]
     pub async fn witness_access_log(&self, member: MemberId, offered: OfferedHead) -> Result<Witnessing, AppError> {
-        let cosigned = parse(&offered.note)?;
-        let (note, incarnation) = self.read_head(member, &cosigned, &[self.members.node_key_of(member)?.0])?;
-        let other_witnesses = self.other_witnesses(member, &cosigned);
+        let cosigned = heads::parse(&offered.note)?;
+        let key = self.members.node_key_of(member)?.0;
+        let (note, incarnation) = heads::verify(&cosigned, &self.trust_domain_of(member)?, &[key])?;
+        let voters = self.members.roster(|roster| Arc::clone(roster.voters()));
+        let other_witnesses = heads::other_witnesses(&voters, self.members.member(), member, &cosigned);
         let OfferedHead { old_size, consistency, mut openings, .. } = offered;
-        // INVARIANT: only what the member's node signed is a declaration.
         let keys = self.members.node_keys_ever(member);
-        openings.retain(|opening| {
-            let loss = opening.leaf.read().ok().and_then(|record| record.loss);
-            loss.is_some_and(|loss| loss.is_signed_by(&keys))
-        });
+        openings.retain(|opening| heads::declares_loss(opening, &keys));
         let offered = Offered { head: note.checkpoint.clone(), incarnation, old_size, consistency, openings };
         // INVARIANT: one head of a log at a time, so that no earlier head is signed after a later one.
-        let turn = self.cosigning.lock().unwrap_or_else(PoisonError::into_inner).entry(member).or_default().clone();
-        let turn = turn.lock_owned().await;
+        let lock = self.cosigning.lock().unwrap_or_else(PoisonError::into_inner).entry(member).or_default().clone();
+        let guard = lock.lock_owned().await;
         let (kept, head) = (note.clone(), note.checkpoint.clone());
         let taken = self.store.witness().offer(member, offered, other_witnesses, kept, fresh::now()).await;
         match taken.map_err(InternalError::Store)? {
             Witnessed::Taken { at, is_new } => {
-                Ok(Witnessing::Taken(TakenHead { member, incarnation, note, at, is_new, _guard: turn }))
+                Ok(Witnessing::Taken(TakenHead { member, incarnation, note, at, is_new, _guard: guard }))
             }
             Witnessed::Refused(why, known) => {
                 if why == Unwitnessed::WentBack {
@@ -127,15 +125,9 @@ impl Witness {
     #[boxed]
     pub async fn cosign(&self, taken: TakenHead, others: Vec<Vec<u8>>) -> Result<Option<SignedCheckpoint>, AppError> {
         let TakenHead { member, incarnation, note, at, is_new, _guard } = taken;
-        let contradicts = |other: &SignedCheckpoint| {
-            let (other, head) = (&other.checkpoint, &note.checkpoint);
-            other.origin == head.origin && other.size == head.size && other.root != head.root
-        };
-        // Verify the witnesses' answers: a fork is proven only if the log signed both heads, possibly with different
-        // keys.
-        let keys = self.members.node_keys_ever(member);
-        let heads = others.iter().filter_map(|other| Some(self.read_head(member, &parse(other).ok()?, &keys).ok()?.0));
-        if let Some(other) = heads.into_iter().find(contradicts) {
+        let (trust_domain, keys) = (self.trust_domain_of(member).ok(), self.members.node_keys_ever(member));
+        let fork = trust_domain.and_then(|domain| heads::fork_among(&others, &note.checkpoint, &domain, &keys));
+        if let Some(other) = fork {
             let size = note.checkpoint.size;
             tracing::error!(%member, size, "a member's access log showed another history to another witness: both heads are kept");
             let kept = self.store.witness().keep_other_root(member, incarnation, [other, note], at, is_new).await;
@@ -156,7 +148,8 @@ impl Witness {
     /// It is not signed by the member's node, or not of its log, or the store cannot be read.
     #[boxed]
     pub async fn compare_witnessed(&self, member: MemberId, note: &[u8]) -> Result<Option<SignedCheckpoint>, AppError> {
-        let (note, incarnation) = self.read_head(member, &parse(note)?, &self.members.node_keys_ever(member))?;
+        let (note, keys) = (heads::parse(note)?, self.members.node_keys_ever(member));
+        let (note, incarnation) = heads::verify(&note, &self.trust_domain_of(member)?, &keys)?;
         let witness = self.store.witness().clone();
         let other = witness.other_than(member, incarnation, &note.checkpoint).await.map_err(InternalError::Store)?;
         if let Some(other) = other.clone() {
@@ -171,44 +164,14 @@ impl Witness {
         Ok(other)
     }
 
-    /// A head of a member's access log that one of these keys signed, and its incarnation. INVARIANT: all other
-    /// signatures are removed, because the note may be kept for ever.
-    fn read_head(
-        &self,
-        member: MemberId,
-        note: &SignedCheckpoint,
-        keys: &[VerifyingKey],
-    ) -> Result<(SignedCheckpoint, u64), AppError> {
-        let refuse = |problem: String| AppError::from(Violations::one("note", problem));
+    /// The trust domain of another member, whose log this node may cosign.
+    fn trust_domain_of(&self, member: MemberId) -> Result<TrustDomain, AppError> {
         if member == self.members.member() {
-            return Err(refuse("is of this node's own log: others cosign it".into()));
+            return Err(Violations::one("note", "is of this node's own log: others cosign it").into());
         }
         let trust_domain =
             self.members.roster(|roster| roster.get(member).map(|standing| standing.row.trust_domain.clone()));
-        let trust_domain = trust_domain.ok_or(AppError::NotFound("member"))?;
-        let incarnation = incarnation_of(&note.checkpoint.origin, &trust_domain).ok_or_else(|| {
-            refuse(format!("is of `{}`: expected {trust_domain}/access-log/INCARNATION", note.checkpoint.origin))
-        })?;
-        let unsigned = InvalidCheckpoint::Unsigned(note.checkpoint.origin.clone());
-        let mut signed = Err(unsigned);
-        for key in keys {
-            signed = note.verify(&note.checkpoint.origin, key).map(|()| key);
-            if signed.is_ok() {
-                break;
-            }
-        }
-        let mut note = note.clone();
-        note.retain_log(signed.map_err(|e| refuse(e.to_string()))?);
-        Ok((note, incarnation))
-    }
-
-    /// The members that cosign a member's log, and those of the others that have cosigned this head.
-    fn other_witnesses(&self, member: MemberId, note: &SignedCheckpoint) -> OtherWitnesses {
-        let voters = self.members.roster(|roster| std::sync::Arc::clone(roster.voters()));
-        let all = || voters.iter().filter(|(other, voter)| **other != member && voter.node_key.is_some());
-        let cosigned =
-            all().filter(|(other, voter)| **other != self.members.member() && has_cosigned(voter, note)).count();
-        OtherWitnesses { others: all().count(), cosigned }
+        trust_domain.ok_or(AppError::NotFound("member"))
     }
 
     /// Copies the last cosigned heads from `consensus.db` into a restored store that lacks them.
@@ -236,16 +199,11 @@ impl Witness {
     /// The store cannot be read.
     #[boxed]
     pub async fn witnessed_of(&self, member: MemberId) -> Result<[Vec<SignedCheckpoint>; 2], AppError> {
-        let heads = self.store.witness().heads_of(member).await.map_err(InternalError::Store)?;
-        let is_last = |(n, head): &(usize, &WitnessedLog)| {
-            heads.get(n + 1).is_none_or(|next| next.incarnation != head.incarnation)
-        };
-        let last = heads.iter().enumerate().filter(is_last).map(|(_, head)| head.note.clone()).collect();
-        let vouched = heads.iter().filter(|head| !head.is_lost).map(|head| head.note.clone()).collect();
-        Ok([last, vouched])
+        let witnessed = self.store.witness().heads_of(member).await.map_err(InternalError::Store)?;
+        Ok(heads::last_and_not_lost(&witnessed))
     }
 
-    /// What this node cosigned of everybody's logs.
+    /// The last cosigned heads of all members' logs.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -254,7 +212,7 @@ impl Witness {
         Ok(self.store.witness().all().await.map_err(InternalError::Store)?)
     }
 
-    /// What contradicts what this node cosigned, newest first.
+    /// The stored conflicts between a member's heads, newest first.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -263,7 +221,7 @@ impl Witness {
         Ok(self.store.witness().conflicts(limit).await.map_err(InternalError::Store)?)
     }
 
-    /// How many such contradictions are kept.
+    /// How many conflicts are stored.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -271,8 +229,4 @@ impl Witness {
     pub async fn witness_conflict_count(&self) -> Result<u64, AppError> {
         Ok(self.store.witness().conflict_count().await.map_err(InternalError::Store)?)
     }
-}
-
-fn parse(note: &[u8]) -> Result<SignedCheckpoint, AppError> {
-    SignedCheckpoint::from_bytes(note).map_err(|e| Violations::one("note", e.to_string()).into())
 }
