@@ -8,6 +8,7 @@ mod compare;
 mod links;
 mod mentions;
 mod page;
+mod repeat;
 mod shell;
 
 use std::fs;
@@ -21,11 +22,11 @@ use comity_demo::federation::{Federation, NodeProgram};
 use compare::Examples;
 use mentions::Programs;
 use page::{End, Page, Typed};
-use shell::{Ran, Shell};
+use shell::Shell;
 
 /// Only pages with this word in their names are tested.
 const ONE_PAGE: &str = "COMITY_PAGE";
-/// How long to wait for the output on the page. Nodes need a moment to tell each other what has changed.
+/// How long a command is repeated, if [`repeat`] allows it. Nodes need a moment to tell each other what has changed.
 const PATIENCE: Duration = Duration::from_secs(30);
 const BETWEEN_ATTEMPTS: Duration = Duration::from_millis(100);
 /// How long to wait until nodes serve. Another test may use one of their ports for a while.
@@ -119,32 +120,34 @@ fn follow(page: &Page, room: &Path) -> Result<(), String> {
             eprintln!("{}:{}: skipped: needs {missing}", page.name, typed.line);
             continue;
         }
-        let begin = Instant::now();
-        let mut first = None;
-        while let Err(why) = attempt(&mut shell, typed, &mut examples) {
-            let first = first.get_or_insert_with(|| why.clone());
-            if begin.elapsed() > PATIENCE {
-                let last = if *first == why { String::new() } else { format!("the last attempt: {why}\n") };
-                return Err(format!("{}:{}: {}\n{first}\n{last}", page.name, typed.line, typed.command));
-            }
-            std::thread::sleep(BETWEEN_ATTEMPTS);
-        }
+        run(&mut shell, typed, &mut examples)
+            .map_err(|why| format!("{}:{}: {}\n{why}\n", page.name, typed.line, typed.command))?;
     }
     Ok(())
 }
 
-fn attempt(shell: &mut Shell, typed: &Typed, examples: &mut Examples) -> Result<(), String> {
+/// Runs one command, and compares its result with the page.
+fn run(shell: &mut Shell, typed: &Typed, examples: &mut Examples) -> Result<(), String> {
     let command = examples.in_own_ids(&typed.command);
     let mut compare = |printed: &str| typed.shown.as_ref().map_or(Ok(()), |shown| examples.compare(shown, printed));
-    match typed.end {
-        End::Interrupted => shell.run_until(&command, |printed| compare(printed).is_ok()),
-        End::Code(expected) => {
-            let Ran { code, printed } = shell.run(&command)?;
-            if code != expected {
-                return Err(format!("ended with exit code {code}, expected {expected}:\n{printed}"));
-            }
-            compare(&printed)
+    let End::Code(expected) = typed.end else {
+        return shell.run_until(&command, |printed| compare(printed).is_ok());
+    };
+    let begin = Instant::now();
+    let mut first = None;
+    loop {
+        let ran = shell.run(&command)?;
+        let outcome = if ran.code == expected {
+            compare(&ran.printed)
+        } else {
+            Err(format!("ended with exit code {}, expected {expected}:\n{}", ran.code, ran.printed))
+        };
+        let Err(why) = outcome else { return Ok(()) };
+        let first = first.get_or_insert_with(|| why.clone());
+        if !repeat::is_allowed(&command, &ran) || begin.elapsed() > PATIENCE {
+            return Err(if *first == why { why } else { format!("{first}\nthe last attempt: {why}") });
         }
+        std::thread::sleep(BETWEEN_ATTEMPTS);
     }
 }
 
