@@ -4,9 +4,9 @@ pub(crate) mod archive;
 pub(crate) mod export;
 pub(crate) mod reading;
 mod recording;
-mod trouble;
 pub(crate) mod unwritten;
 pub(crate) mod watch;
+mod write_failure;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -81,7 +81,7 @@ impl AccessLog {
         self.settings.checkpoint_interval
     }
 
-    /// Which incarnation the access log is.
+    /// The incarnation of this node's access log.
     pub fn access_log_incarnation(&self) -> u64 {
         self.stored.incarnation().number
     }

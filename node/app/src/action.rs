@@ -39,7 +39,7 @@ pub enum Action {
     Recall(RecallAction),
     /// Puts policies or clearances into force.
     Policy(PolicyAction),
-    /// Is about this node's access log.
+    /// Concerns this node's access log.
     Log(LogAction),
 }
 

@@ -81,7 +81,7 @@ pub struct ListView {
     pub leader: Option<MemberId>,
     /// Raft's term.
     pub term: u64,
-    /// Two roots of one size were seen.
+    /// Whether two different roots of one size were seen.
     pub fork_alarm: bool,
 }
 

@@ -37,7 +37,7 @@ use crate::room::room;
 
 /// How long something waits for approval, in seconds: two weeks.
 const APPROVAL_SECONDS: i64 = 14 * 24 * 3_600;
-/// How many rows are looked at in one step for a page.
+/// How many rows are read in one step for a page.
 const ROWS_PER_PAGE: usize = 200;
 /// The longest reason of a refusal.
 const REASON_MAX_CHARS: usize = 1_000;
@@ -246,7 +246,8 @@ impl Approvals {
         Ok(view)
     }
 
-    /// What seems to be about the same subject now, if a proposal waits to be tabled as a new entry. A colleague may have tabled that since.
+    /// For a proposal that waits to be tabled as a new entry: the entries and ballots that seem to be about the same
+    /// subject. A colleague may have tabled one since the request.
     ///
     /// # Errors
     /// The store cannot be read.
@@ -301,7 +302,7 @@ impl Approvals {
         if waiting.approval.author.is_same_person(approver) {
             return Err(ApprovalError::SamePerson { id: id.to_owned() }.into());
         }
-        // INVARIANT: what is approved is what was looked at.
+        // INVARIANT: the approver approves exactly the details that they saw.
         if waiting.approval.state == ApprovalState::Pending
             && let Some(seen) = seen
             && self.approval_etag(approver, &waiting.action).await? != seen
@@ -352,7 +353,7 @@ impl Approvals {
         }
     }
 
-    /// Takes back what somebody asked for, so that nobody decides it any more.
+    /// Withdraws a pending approval at its author's request.
     ///
     /// # Errors
     /// There is none, somebody else asked for it, or it is decided or under way.
@@ -391,7 +392,7 @@ fn read_action(approval: &Approval) -> Result<Action, InternalError> {
         .map_err(|e| InternalError::Corrupt { what: "approval", problem: e.to_string() })
 }
 
-/// Says of a refused vote that it does not count, and why. Any other error stays as it is.
+/// Adds to the error of a refused vote that it does not count, and why. Other errors are unchanged.
 fn explain_lost_vote(action: &Action, error: AppError) -> AppError {
     let (Action::Command(CommandAction::Vote { .. }), AppError::Refused(refusal)) = (action, &error) else {
         return error;

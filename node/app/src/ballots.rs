@@ -58,11 +58,11 @@ pub struct Tabled {
 #[derive(Debug, Clone)]
 pub struct BallotView {
     pub ballot: Ballot,
-    /// The text, exactly; empty once it was erased.
+    /// The exact bytes of the text; empty if it was erased.
     pub text: Vec<u8>,
     /// The bytes from which its id is computed; left out of lists.
     pub tabled: Option<Tabled>,
-    /// The primary name of the subject that it is about, where it is about one.
+    /// The primary name of its subject, if it has one.
     pub subject: String,
     /// Now, in list time.
     pub list_time: Timestamp,

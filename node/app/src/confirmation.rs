@@ -34,7 +34,7 @@ const OFFERS_MAX: usize = 2;
 pub const LOG_CONFIRMED: &str = "access log confirmed";
 
 room! {
-    /// Whether this node may serve, by what other members saw of its access log.
+    /// Decides whether this node may serve, from the heads of its access log that other members saw.
     Confirmation
 }
 
@@ -130,9 +130,9 @@ impl Confirmation {
     pub fn note_witness_problem(&self, member: MemberId, problem: String) -> bool {
         let mut witnesses = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner);
         let health = witnesses.health.entry(member).or_default();
-        let news = health.problem.as_ref() != Some(&problem);
+        let has_changed = health.problem.as_ref() != Some(&problem);
         health.problem = Some(problem);
-        news
+        has_changed
     }
 
     /// Stores the earlier heads that a member can confirm, besides its latest ones.
@@ -143,7 +143,7 @@ impl Confirmation {
         let mut heads = Vec::with_capacity(notes.len());
         for note in notes {
             let note = SignedCheckpoint::from_bytes(note).map_err(|e| unsigned(from, e))?;
-            self.ensure_ours(&note).map_err(|e| unsigned(from, e))?;
+            self.ensure_own_signature(&note).map_err(|e| unsigned(from, e))?;
             heads.push(note.checkpoint);
         }
         self.witnesses.lock().unwrap_or_else(PoisonError::into_inner).vouched.insert(from, heads);
@@ -160,7 +160,7 @@ impl Confirmation {
         let mut heads = Vec::with_capacity(notes.len());
         for note in notes {
             let note = SignedCheckpoint::from_bytes(&note).map_err(|e| unsigned(from, e))?;
-            self.ensure_ours(&note).map_err(|e| unsigned(from, e))?;
+            self.ensure_own_signature(&note).map_err(|e| unsigned(from, e))?;
             heads.push(note);
         }
         self.ensure_closed_logs_did_not_grow(from, &heads).await?;
@@ -206,7 +206,7 @@ impl Confirmation {
     /// The log cannot be read.
     #[boxed]
     pub async fn decide_standing(&self) -> Result<(), AppError> {
-        // One at a time, so that no earlier decision comes after a later one.
+        // One at a time, so that an older result never overwrites a newer one.
         let _guard = self.deciding.lock().await;
         let heard = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner).heard.clone();
         let (mut lost, mut known_by) = (Vec::new(), Vec::new());
@@ -362,7 +362,7 @@ impl Confirmation {
 
     /// Checks that this member's node signed a head, with its current key or an earlier one. Revoked keys count too, or
     /// a rollback of what they signed would go unnoticed.
-    fn ensure_ours(&self, note: &SignedCheckpoint) -> Result<(), InvalidCheckpoint> {
+    fn ensure_own_signature(&self, note: &SignedCheckpoint) -> Result<(), InvalidCheckpoint> {
         let origin = &note.checkpoint.origin;
         if self.access_log.incarnation(note) == 0 {
             let expected = format!("{}/access-log/INCARNATION", self.members.trust_domain());

@@ -24,7 +24,7 @@ pub(crate) struct Position {
 }
 
 impl Cursors {
-    /// The key is derived from a secret of this node, so that cursors outlive a restart.
+    /// The key is derived from a secret of this node, so that cursors stay valid after a restart.
     pub(crate) fn new(secret: &[u8; 32]) -> Self {
         let mut mac = mac(secret);
         mac.update(b"comity-cursor-key/1");
@@ -92,7 +92,7 @@ pub(crate) struct Tokens {
 }
 
 impl Tokens {
-    /// The key is derived from a secret of this node, so that tokens outlive a restart.
+    /// The key is derived from a secret of this node, so that tokens stay valid after a restart.
     pub(crate) fn new(secret: &[u8; 32]) -> Self {
         let mut mac = mac(secret);
         mac.update(b"comity-page-token-key/1");
@@ -192,7 +192,7 @@ mod tests {
         }
     }
 
-    /// As the first release made it for DE, number 7, by a node whose key is 32 bytes of 1.
+    /// A cursor of the first release: for DE, number 7, from a node whose key is 32 bytes of 1.
     #[test]
     fn a_cursor_of_the_first_release_is_known() {
         let cursors = Cursors::new(&[1; 32]);

@@ -81,7 +81,7 @@ pub enum InternalError {
     /// The system's random source.
     #[error("random source: {0}")]
     Random(#[from] getrandom::Error),
-    /// What is stored is not what was written.
+    /// Stored data is damaged.
     #[error("{what} in the store cannot be read: {problem}")]
     Corrupt { what: &'static str, problem: String },
     /// Rotating the store's encryption key failed.

@@ -1,13 +1,13 @@
-//! The exchange of records with partners' nodes: pages out, pages in, and how far each has got.
+//! The exchange of records with partners' nodes: sending and receiving pages, and each partner's position.
 
-mod again;
 pub(crate) mod held;
-pub(crate) mod line;
 mod loss_warnings;
+pub(crate) mod partner_state;
 mod receipts;
 pub(crate) mod receive;
 mod refusals;
 pub(crate) mod release;
+mod resend;
 mod resume;
 mod validity;
 mod withheld;
@@ -27,7 +27,7 @@ use crate::access_log::AccessLog;
 use crate::boxed::boxed;
 use crate::cursor::Cursors;
 use crate::error::{AppError, InternalError};
-use crate::exchange::line::{PartnerState, PeerHealth, Refusals, Ticks};
+use crate::exchange::partner_state::{PartnerState, PeerHealth, Refusals, Ticks};
 use crate::fresh;
 use crate::members::Members;
 use crate::policies::Policies;
@@ -38,7 +38,7 @@ use crate::room::room;
 const STREAMS_MAX: usize = 4;
 
 room! {
-    /// What partners are sent of this member's records, and what they send.
+    /// Sends this member's records to partners, and receives theirs.
     Exchange
 }
 
@@ -55,7 +55,7 @@ pub struct Fields {
     receipt_timeout: Duration,
     started: Timestamp,
     /// At most one item per partner in the roster.
-    lines: Mutex<BTreeMap<MemberId, Arc<PartnerState>>>,
+    partner_states: Mutex<BTreeMap<MemberId, Arc<PartnerState>>>,
     peers: Mutex<BTreeMap<MemberId, PeerHealth>>,
 }
 
@@ -88,7 +88,7 @@ impl Exchange {
             ticks: Ticks::new(settings.answer_tick),
             receipt_timeout: settings.receipt_timeout,
             started: fresh::now(),
-            lines: Mutex::default(),
+            partner_states: Mutex::default(),
             peers: Mutex::default(),
         }))
     }
@@ -103,27 +103,27 @@ impl Exchange {
         if !self.members.exchanges_with(partner) {
             return None;
         }
-        let mut lines = self.lines.lock().unwrap_or_else(PoisonError::into_inner);
-        let line = lines.entry(partner).or_insert_with(|| {
+        let mut partner_states = self.partner_states.lock().unwrap_or_else(PoisonError::into_inner);
+        let state = partner_states.entry(partner).or_insert_with(|| {
             let streams = Arc::new(Semaphore::new(STREAMS_MAX));
             Arc::new(PartnerState {
-                turn: tokio::sync::Mutex::default(),
+                paging: tokio::sync::Mutex::default(),
                 streams,
                 refusals: Refusals::default(),
                 withholds: AtomicBool::new(true),
             })
         });
-        Some(Arc::clone(line))
+        Some(Arc::clone(state))
     }
 
-    /// Notes that something came from a peer, and whether that was all it has.
+    /// Notes that a message arrived from a peer, and whether the peer has more to send.
     pub fn note_heard(&self, from: MemberId, up_to_date: bool) {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         let health = peers.entry(from).or_default();
         *health = PeerHealth { last_heard: Some(fresh::now()), up_to_date, problem: None, ..*health };
     }
 
-    /// Notes that a peer has signed for a page, or has everything that this node released to it.
+    /// Notes that a peer has signed a receipt for a page, or has everything that this node released to it.
     pub fn note_confirmed(&self, by: MemberId) {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         peers.entry(by).or_default().last_confirmed = Some(fresh::now());
@@ -147,9 +147,9 @@ impl Exchange {
     pub fn note_problem(&self, from: MemberId, problem: String) -> bool {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         let health = peers.entry(from).or_default();
-        let news = health.problem.as_ref() != Some(&problem);
+        let has_changed = health.problem.as_ref() != Some(&problem);
         health.problem = Some(problem);
-        news
+        has_changed
     }
 
     /// The status of the exchange with a peer.
@@ -190,8 +190,8 @@ impl Exchange {
     /// # Errors
     /// It is not an active partner, or has too many open streams.
     pub fn exchange_permit(&self, partner: MemberId) -> Result<OwnedSemaphorePermit, AppError> {
-        let line = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
-        Arc::clone(&line.streams).try_acquire_owned().map_err(|_| AppError::Exhausted {
+        let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        Arc::clone(&state.streams).try_acquire_owned().map_err(|_| AppError::Exhausted {
             reason: "TOO_MANY_STREAMS",
             problem: "too many of your exchanges are open here already: let one end first".into(),
         })

@@ -1,4 +1,4 @@
-//! Fresh ids, salts and instants: the only place where the use cases draw randomness or look at the clock.
+//! New ids, salts and instants: the only place where the use cases read the random source or the clock.
 
 use comity_core::canonical::Hex32;
 use comity_core::list::CommandId;

@@ -54,7 +54,7 @@ pub use confirmation::{Confirmation, LOG_CONFIRMED, OfferingGuard};
 pub use error::{AppError, InternalError};
 pub use exchange::Exchange;
 pub use exchange::held::LossNotice;
-pub use exchange::line::PeerHealth;
+pub use exchange::partner_state::PeerHealth;
 pub use exchange::receive::{HeldPosition, VerifiedPage};
 pub use exchange::release::{Page, SentPage};
 pub use members::{Keys, MemberView, Members, MembersView};

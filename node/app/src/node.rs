@@ -35,12 +35,12 @@ use crate::upkeep::Upkeep;
 use crate::watchers::Readers;
 use crate::witness::Witness;
 
-/// What a node is put together from. The policies and clearances are those that [`crate::load_policies`] found valid.
+/// The parts of a node. The policies and clearances are those that [`crate::load_policies`] found valid.
 pub struct NodeParts {
     /// This member's row from its own files, used until the roster has one.
     pub own: RosterMember,
     pub genesis: Arc<Genesis>,
-    /// The genesis file, exactly: for those who are invited.
+    /// The exact bytes of the genesis file, for invitations.
     pub genesis_file: Vec<u8>,
     pub store: NationalStore,
     pub consensus: Consensus,
@@ -69,7 +69,7 @@ pub struct NodeParts {
     pub keys: Keys,
 }
 
-/// One member's node: the rooms in which its work is done.
+/// One member's node, with all its rooms.
 pub struct Node {
     /// Who belongs to the federation.
     pub members: Members,
@@ -77,17 +77,17 @@ pub struct Node {
     pub upkeep: Upkeep,
     /// The record of every access to this node.
     pub access_log: AccessLog,
-    /// Whether this node may serve, by what others saw of its access log.
+    /// Whether this node may serve, according to the witnesses of its access log.
     pub confirmation: Confirmation,
     /// Cosigns other members' access logs.
     pub witness: Witness,
-    /// What partners may have, and this member's own people.
+    /// Policies for partners, and clearances of this member's people.
     pub policies: Policies,
-    /// What the members have agreed on.
+    /// The agreed entries and their publications.
     pub agreed_list: AgreedList,
     /// This member's records, and copies of partners'.
     pub records: Records,
-    /// What the members decide on.
+    /// Ballots, and this member's commands.
     pub ballots: Ballots,
     /// Recalls by this member and by partners.
     pub recalls: Recalls,
@@ -111,7 +111,7 @@ impl std::fmt::Debug for Node {
 }
 
 impl Node {
-    /// Puts a node together. Each room is handed those that it needs, which come before it.
+    /// Creates the rooms in order, and gives each the earlier ones that it needs.
     pub fn new(parts: NodeParts) -> Self {
         let NodeParts { store, consensus, .. } = parts;
         let stopping = watch::Sender::new(false);

@@ -44,7 +44,7 @@ const PROGRAMMES_MAX: usize = 100;
 const CHANGES_PER_MESSAGE: usize = 20;
 
 room! {
-    /// Official lists, who is on them, and what the agreed list lacks of it.
+    /// Imports official lists, matches their subjects, and compares them with the agreed list.
     OfficialLists
 }
 
@@ -59,7 +59,7 @@ pub struct Fields {
     approvals: Approvals,
     /// A cache of each list's profiles for matching, valid until its next snapshot.
     profiles: tokio::sync::Mutex<BTreeMap<Slug, OfSnapshot>>,
-    /// A cache for `is_somebody_else`: for a record and the time of a decision, the snapshot that was checked and the
+    /// A cache for `is_id_reused`: for a record and the time of a decision, the snapshot that was checked and the
     /// result.
     reused_ids: tokio::sync::Mutex<BTreeMap<(SourceRecord, Timestamp), (u64, bool)>>,
     /// Held while drafts are made of gaps.
@@ -88,7 +88,7 @@ struct MissingEntries {
     idle_rules: Vec<String>,
 }
 
-/// A snapshot's number, and what its records are matched by.
+/// A snapshot's number, and the profiles for matching its records.
 type OfSnapshot = (u64, Arc<Vec<Profile>>);
 
 /// The parameters of an import.
@@ -207,7 +207,7 @@ impl OfficialLists {
         Ok(found.map_err(InternalError::Store)?)
     }
 
-    /// A subject as a list has or last had it, and when that changed.
+    /// A record's current or last designation, and when it changed.
     ///
     /// # Errors
     /// No snapshot has the record.

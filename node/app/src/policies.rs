@@ -29,7 +29,7 @@ use crate::policies::files::{PolicyStartError, load_policies, policy_path, write
 use crate::room::room;
 
 room! {
-    /// What partners may have and what this member's own people may see.
+    /// The policies for partners, and the clearances of this member's people.
     Policies
 }
 
@@ -42,7 +42,7 @@ pub struct Fields {
     pub(crate) people: ArcSwap<Option<People>>,
     /// The tiers of national markings.
     pub(crate) equivalences: Equivalences,
-    /// Where the officers' copies are.
+    /// The folder with the policy officers' copies.
     policy_dir: PathBuf,
     /// Held while something is applied.
     apply_lock: tokio::sync::Mutex<()>,
@@ -88,7 +88,7 @@ impl Policies {
     /// Names a file that is not the one that was approved.
     #[boxed]
     pub async fn check_policy_files(&self) -> Result<(), PolicyStartError> {
-        // A policy that is just applied is in the store before it is in its file.
+        // A policy that is being applied is in the store before it is in its file.
         let _guard = self.apply_lock.lock().await;
         load_policies(&self.store, &self.policy_dir).await.map(drop)
     }
@@ -105,7 +105,7 @@ impl Policies {
     /// Asks that a policy be applied. It must be valid already.
     ///
     /// # Errors
-    /// It is not, or too much waits for approval.
+    /// It is invalid, or too many approvals are pending.
     #[boxed]
     pub async fn ask_policy(&self, author: &SpiffeId, party: MemberId, text: String) -> Result<Asked, AppError> {
         let policy = self.check_policy(party, &text)?.map_err(|e| invalid(&e))?;
@@ -122,8 +122,8 @@ impl Policies {
     ) -> Result<String, AppError> {
         let _guard = self.apply_lock.lock().await;
         let policy = self.check_policy(party, &text)?.map_err(|e| invalid(&e))?;
-        // INVARIANT: no page is decided between the policy's being stored, which queues everything that the party has or may have, and
-        // its being in force.
+        // INVARIANT: no page is decided after the policy is stored and before it is in force. Storing it queues every
+        // record that the party has or may have.
         let _page = self.lock_pages(party).await;
         let applied = self
             .store
@@ -253,9 +253,9 @@ impl Policies {
 
     /// Held while a page is decided for a partner: no policy for it comes into force meanwhile.
     pub(crate) async fn lock_pages(&self, partner: MemberId) -> OwnedMutexGuard<()> {
-        let turn =
+        let lock =
             Arc::clone(self.page_locks.lock().unwrap_or_else(PoisonError::into_inner).entry(partner).or_default());
-        turn.lock_owned().await
+        lock.lock_owned().await
     }
 
     /// Carries out an approved action.

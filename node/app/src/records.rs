@@ -94,7 +94,7 @@ impl Records {
         self.own(row).await
     }
 
-    /// A fresh record of this member.
+    /// A new record of this member.
     pub(crate) fn new_record(&self, author: &SpiffeId, document: Document) -> Result<NewRecord, InternalError> {
         Ok(NewRecord {
             id: fresh::record(self.members.member(), document.kind())?,

@@ -22,7 +22,7 @@ pub(crate) use crate::reminders::waiting::Rooms;
 const NOTE: &str = "told that something waits";
 
 room! {
-    /// What waits for each person, and who was told so.
+    /// Finds each person's pending work, and remembers which reminders were sent.
     Reminders
 }
 
@@ -42,7 +42,7 @@ pub struct Reminder {
     pub person: SpiffeId,
     /// The person's earliest deadline, if there is one.
     pub until: Option<Timestamp>,
-    news: DueItems,
+    due_items: DueItems,
 }
 
 impl Reminders {
@@ -50,7 +50,7 @@ impl Reminders {
         Self(KnownSync::new(Fields { store, rooms, told: tokio::sync::Mutex::default() }))
     }
 
-    /// The roles for which something may wait.
+    /// The roles that can have pending work.
     pub const ROLES: [Role; 4] = [Role::Operator, Role::Approver, Role::Policy, Role::Admin];
 
     /// The reminders that are due for these people. Each stays due until [`Self::note_told`].
@@ -69,9 +69,9 @@ impl Reminders {
         let known: BTreeSet<String> = people.iter().map(person_key).collect();
         told.keep_only(&known);
         let reminders = waits.into_iter().filter_map(|(person, waiting)| {
-            let news = told.news(&person_key(person), &waiting, now);
+            let due_items = told.due_items(&person_key(person), &waiting, now);
             let until = waiting.iter().filter_map(|it| it.until).filter(|until| *until > now).min();
-            (!news.is_empty()).then(|| Reminder { person: person.clone(), until, news })
+            (!due_items.is_empty()).then(|| Reminder { person: person.clone(), until, due_items })
         });
         Ok(reminders.collect())
     }
@@ -84,7 +84,7 @@ impl Reminders {
     pub async fn note_told(&self, reminder: Reminder) -> Result<(), AppError> {
         let mut told = self.told.lock().await;
         let told = self.read(&mut told).await?;
-        told.add(&person_key(&reminder.person), reminder.news);
+        told.add(&person_key(&reminder.person), reminder.due_items);
         Ok(self.store.notes().set(NOTE, told.to_json()).await.map_err(InternalError::Store)?)
     }
 

@@ -23,7 +23,7 @@ use crate::upkeep::greetings::{CLOCKS_APART_MAX, Greeting, Greetings, Moment, Pa
 use crate::upkeep::warning::Warning;
 
 room! {
-    /// What an administrator is warned of.
+    /// Collects the warnings for administrators.
     Upkeep
 }
 
@@ -36,7 +36,7 @@ pub struct Fields {
 }
 
 impl Upkeep {
-    /// A partner's changes that cannot be fetched for `warn_after` are warned of.
+    /// A warning is given when a partner's changes could not be fetched for `warn_after`.
     pub(crate) fn new(members: Members, warn_after: Duration) -> Self {
         let fetches = FailingFetches::new(warn_after);
         Self(KnownSync::new(Fields { members, ends: Expiries::default(), greetings: Greetings::default(), fetches }))

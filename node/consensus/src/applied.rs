@@ -54,7 +54,7 @@ struct Shared {
     kept: OnceLock<Arc<KeptRoster>>,
 }
 
-/// Those who wait for one command.
+/// The callers that wait for one command.
 struct Waiters {
     command: CommandId,
     senders: Vec<oneshot::Sender<Decided>>,
@@ -111,7 +111,7 @@ impl Applied {
     /// Sets a newer list, whose roster is used until this node has caught up with it.
     pub(crate) fn ahead(&self, list: Arc<ListState>) {
         *self.0.ahead.write().unwrap_or_else(PoisonError::into_inner) = Some(list);
-        // Whoever follows the roster looks again.
+        // Wakes the tasks that watch the roster.
         self.0.position.send_modify(|_| {});
     }
 
@@ -121,7 +121,7 @@ impl Applied {
         if *needed != nodes {
             *needed = nodes;
             drop(needed);
-            // Whoever follows the roster looks again.
+            // Wakes the tasks that watch the roster.
             self.0.position.send_modify(|_| {});
         }
     }
@@ -190,7 +190,7 @@ impl Applied {
         Waiting { applied: self.clone(), leaf_hash, decided }
     }
 
-    /// Whether anybody waits for a command.
+    /// Whether any caller waits for a command.
     #[cfg(test)]
     pub(crate) fn is_awaited(&self) -> bool {
         !self.waiting().is_empty()
@@ -252,8 +252,8 @@ impl Applied {
         self.tell_accepted(before);
     }
 
-    /// Answers those who wait for a command that the snapshot contains. Refused commands are not in a snapshot, so nobody is told about
-    /// them. They are submitted again.
+    /// Answers the callers that wait for a command in the snapshot. Refused commands are not in a snapshot, so their
+    /// callers submit them again.
     fn tell_accepted(&self, first: u64) {
         let mut waiting = self.waiting();
         if waiting.is_empty() {
@@ -285,7 +285,7 @@ impl Applied {
     }
 }
 
-/// Waits for one command. Dropping it removes it from the list of those who wait.
+/// Waits for one command. Dropping it removes the caller from the waiting list.
 pub(crate) struct Waiting {
     applied: Applied,
     leaf_hash: Hex32,

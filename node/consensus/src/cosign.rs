@@ -63,7 +63,7 @@ pub enum CosignError {
     /// A note is not valid.
     #[error("checkpoint of {member}: {source}")]
     Note {
-        /// Whose.
+        /// The member that sent the note.
         member: MemberId,
         /// What is wrong.
         source: InvalidCheckpoint,
@@ -73,23 +73,23 @@ pub enum CosignError {
         "{origin} at {size}: this node signed root {signed} before and now computes {computed}: it signs nothing there"
     )]
     OwnFork {
-        /// Which log.
+        /// The origin of the log.
         origin: String,
-        /// At which size.
+        /// The size of the log.
         size: u64,
-        /// What it signed.
+        /// The root that this node signed before.
         signed: Hex32,
-        /// What it computes.
+        /// The root that it computes now.
         computed: Hex32,
     },
     /// A member signed another root of a size that this node knows.
     #[error("{member} signed another root of {origin} at {size}: both checkpoints are kept as evidence")]
     Fork {
-        /// Who.
+        /// The member that signed the other root.
         member: MemberId,
-        /// Which log.
+        /// The origin of the log.
         origin: String,
-        /// At which size.
+        /// The size of the log.
         size: u64,
     },
 }
@@ -185,7 +185,7 @@ impl Cosigner {
     /// Signs heads that this node computed itself, after writing them to the disk.
     ///
     /// # Errors
-    /// It signed something else there before, or cannot write it down.
+    /// This node signed another root of that size before, or the heads cannot be stored.
     #[boxed]
     pub async fn sign(&self, mut heads: Heads, at: Timestamp) -> Result<Heads, CosignError> {
         let mut db = self.writer().await?;
@@ -278,7 +278,7 @@ impl Cosigner {
     /// Stores heads as agreed if enough members have cosigned both. Returns whether they have.
     ///
     /// # Errors
-    /// They cannot be written down.
+    /// The heads cannot be stored.
     #[boxed]
     pub async fn settle(&self, heads: Heads, voters: &Voters) -> Result<bool, CosignError> {
         let Some(agreed) = judge(heads, voters) else { return Ok(false) };

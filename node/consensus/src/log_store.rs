@@ -70,7 +70,7 @@ struct Shared {
     mark_before: Option<AccessLogMark>,
     /// The last cosigned heads of other members' access logs when the log was opened.
     witnessed_before: Vec<WitnessedHead>,
-    /// Locked while the log is open, because two processes with one log would act as two nodes with one name.
+    /// Locked while the log is open, because two processes with one log would act as two nodes with the same id.
     lock: Option<File>,
 }
 

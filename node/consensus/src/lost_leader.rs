@@ -1,4 +1,4 @@
-//! Notices that the leader's node has stopped, sooner than by its silence.
+//! Detects that the leader's node has stopped, before the election timeout would.
 //!
 //! No node votes for another leader soon after a heartbeat, and the time for that is some seconds, because members are far apart and
 //! connections break. But if a node has stopped, its machine refuses connections at once. Then this node accepts another leader
@@ -17,7 +17,8 @@ use crate::wire::TransferRequest;
 
 /// How often the last heartbeat is checked.
 const TICK: Duration = Duration::from_millis(100);
-/// How many elections are requested after one leader. After that Raft does so by itself, less often, because too few nodes may be there.
+/// How many elections are requested after a leader is lost. After that Raft requests them itself, less often, because
+/// too few nodes may be running.
 const ELECTIONS_MAX: u32 = 8;
 /// The longest pause before an election, in milliseconds, so that not all nodes ask for one at the same moment.
 const PAUSE_MAX_MS: u64 = 200;
@@ -52,7 +53,7 @@ impl Inner {
         is_silent.then_some((leader, now.vote))
     }
 
-    /// Calls it to see whether its machine refuses the connection.
+    /// Calls the leader to see whether its machine refuses the connection.
     async fn has_ended(&self, leader: NodeId) -> bool {
         let timeout = Duration::from_millis(self.timing.heartbeat_ms * 2);
         let message = v1::AnnounceRequest { sender: Some(self.peers.own().into()), commands: Vec::new() };
@@ -62,8 +63,8 @@ impl Inner {
         answer.await.is_err() && self.peers.has_ended(leader)
     }
 
-    /// Accepts votes for another leader from now on, and asks for an election. Other nodes only vote for this one if they have given up the
-    /// leader too.
+    /// Accepts votes for another leader from now on, and asks for an election. Other nodes vote for this one only if
+    /// they have also found that the leader has stopped.
     async fn give_up_leader(&self, leader: NodeId, vote: Vote) {
         tracing::info!(leader, "the leader's node has ended: another is elected");
         // openraft treats this as a message of the leader that another one may be elected. If the vote has changed by now, it has no

@@ -34,7 +34,7 @@ pub(crate) async fn follow(inner: WeakKnownSync<Inner>) {
 }
 
 impl Inner {
-    /// Stops this node if the members count a newer node of this member. The others ignore it.
+    /// Stops this node if the roster names a newer node of this member. The others ignore the old one.
     async fn is_retired(&self) -> bool {
         let own = member_of_node(self.peers.own().node).map(|(_, incarnation)| incarnation);
         let now = self.applied.roster(|roster| roster.get(self.member).map(|standing| standing.incarnation));

@@ -1,4 +1,4 @@
-//! Sends the commands of the pool to the other nodes, and hands them in again, until they are decided.
+//! Sends the commands of the pool to the other nodes, and submits them again, until they are decided.
 
 use std::time::Duration;
 

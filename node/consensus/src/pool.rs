@@ -22,12 +22,13 @@ use crate::types::{Command, Outcome};
 use crate::verify;
 use crate::wire::{self, ANNOUNCE_MAX_COMMANDS, AppendRequest, BATCH_MAX_BYTES};
 
-/// How many commands are kept, in all and of one member, so that no member can use all the room.
+/// How many commands are kept, in total and per member, so that no member can fill the pool.
 const MAX_COMMANDS: usize = 1_024;
 const MAX_OF_MEMBER: usize = 64;
 /// A command is dropped when this many entries were added to the log without it.
 const MAX_AGE_ENTRIES: u64 = 50_000;
-/// A command that was submitted here is sent to the other nodes if it is not decided by then. Most commands are, also over long distances.
+/// A command that was submitted here is sent to the other nodes if it is not decided within this time. Most commands
+/// are decided sooner, even over long distances.
 const ANNOUNCE_AFTER: Duration = Duration::from_secs(1);
 /// Only commands that were known for this long are sent to a leader that asks.
 const OVERDUE_AFTER: Duration = Duration::from_secs(3);
@@ -74,7 +75,7 @@ struct Pooled {
     since: Instant,
     announce_at: Option<Instant>,
     resubmit_at: Instant,
-    /// The pause after the next one.
+    /// The pause after the next attempt.
     delay_ms: u64,
 }
 
@@ -105,7 +106,7 @@ impl Pool {
         !self.held().commands.contains_key(&command.leaf_hash())
     }
 
-    /// Keeps a checked command, unless it is decided already or there is no room.
+    /// Keeps a checked command, unless it is decided already or the pool is full.
     pub(crate) fn add(&self, command: Command, applied: &Applied, origin: Origin) {
         // Only valid commands are kept. The result of the check is remembered.
         let Ok(checked) = command.check(&applied.keys()).cloned() else { return };

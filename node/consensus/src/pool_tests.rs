@@ -25,7 +25,7 @@ async fn nobody_crowds_the_others_out() {
     assert!(add("DE", 1_000), "twice is once");
     assert_eq!(pool.held().commands.len(), MAX_OF_MEMBER + 1);
 
-    // Accepted and refused commands make room.
+    // Accepted and refused commands leave the pool.
     let decided = Command::arriving(federation.table(member("FR"), 3).0);
     pool.decided(std::iter::once((&decided, &Outcome::Decided(Err(comity_core::list::Refusal::Payload("so".into()))))));
     assert!(pool.lacks(&decided));

@@ -15,7 +15,7 @@ use crate::wire;
 
 /// How long the leader may take for one answer.
 const CALL_TIMEOUT: Duration = Duration::from_secs(3);
-/// Waits between two attempts, in milliseconds.
+/// The pauses between two attempts, in milliseconds.
 const RETRY_MIN_MS: u64 = 20;
 const RETRY_MAX_MS: u64 = 400;
 
@@ -52,7 +52,7 @@ impl Consensus {
     /// Waits until [`Self::read`] shows everything that any node had acknowledged before this call.
     ///
     /// # Errors
-    /// No quorum confirmed within the time what is current, or this node has stopped.
+    /// No quorum confirmed the current position in time, or this node has stopped.
     #[boxed]
     pub async fn read_barrier(&self, timeout: Duration) -> Result<(), ReadError> {
         let inner = self.part()?;

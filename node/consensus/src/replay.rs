@@ -26,9 +26,9 @@ pub enum ReplayError {
         "consensus.db: command {leaf} cannot have been accepted: {refusal}; the file was damaged or edited, start this node anew"
     )]
     NotAccepted {
-        /// Which.
+        /// The number of its leaf.
         leaf: u64,
-        /// Why.
+        /// Why the rules refuse it.
         refusal: Refusal,
     },
     /// The members use newer rules than this software knows.
@@ -39,7 +39,7 @@ pub enum ReplayError {
         "consensus.db: command {leaf} is not where it must be: the file was damaged or edited, start this node anew"
     )]
     Misplaced {
-        /// Which.
+        /// The number of the leaf.
         leaf: u64,
     },
 }

@@ -196,7 +196,7 @@ impl Route {
     }
 }
 
-/// The near end of a relayed connection. Dropping it ends the connection.
+/// This node's end of a relayed connection. Dropping it ends the connection.
 struct Near {
     stream: DuplexStream,
     _dropped: DropGuard,

@@ -29,7 +29,7 @@ pub fn set_seed(seed: Option<u64>) {
 
 /// The configuration of a simulated node.
 pub struct SimulatedConfig {
-    /// Its disk. It outlives the node.
+    /// Its disk, which keeps its data when the node crashes.
     pub disk: SimulatedDisk,
     /// The federation's genesis.
     pub genesis: Arc<Genesis>,

@@ -13,7 +13,7 @@ use crate::types::{NodeId, RaftLeaderId, SnapshotMeta, TypeConfig};
 
 pub(crate) type Snapshot = openraft::storage::Snapshot<RaftLeaderId, NodeId, BasicNode, SnapshotData>;
 
-/// What a snapshot stands for.
+/// The contents of a snapshot.
 #[derive(Debug, Clone)]
 pub(crate) struct SnapshotData {
     /// Leaves of the command log.
@@ -46,7 +46,7 @@ impl Staged {
         self.list.commands().size()
     }
 
-    /// Whether the applied list is its beginning.
+    /// Whether this list continues the applied one.
     pub(crate) fn goes_on_from(&self, own: &ListState) -> bool {
         self.list.commands().root_at(own.commands().size()) == Some(own.commands().root())
     }
@@ -106,7 +106,7 @@ impl LatestSnapshot {
     }
 }
 
-/// Makes a snapshot. This costs nothing, because the envelopes are kept anyway.
+/// Makes a snapshot. No data is copied, because the envelopes are kept anyway.
 pub(crate) struct SnapshotBuilder {
     snapshot: Snapshot,
     current: LatestSnapshot,

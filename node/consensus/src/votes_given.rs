@@ -9,7 +9,7 @@ use crate::types::{NodeId, Vote};
 struct VotesGiven {
     /// The highest vote that each node has given: the term and the candidate.
     highest: BTreeMap<NodeId, (u64, NodeId)>,
-    /// What the first node did that gave a lower vote afterwards.
+    /// A description of the first case in which a node gave a lower vote after a higher one.
     broken: Option<String>,
 }
 

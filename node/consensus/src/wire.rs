@@ -35,7 +35,8 @@ pub(crate) const MAX_NUMBER: u64 = 1 << 53;
 
 /// Metadata of a request to append entries: the message before it is not answered yet, and ends where this one begins.
 pub(crate) const FOLLOWS: &str = "comity-follows";
-/// Metadata of the answer: this node processes such messages in the order of the log. Other nodes are not sent any.
+/// Metadata of the answer: this node processes such messages in the order of the log. Nodes that do not set it get no
+/// such messages.
 pub(crate) const IN_ORDER: &str = "comity-in-order";
 
 /// Why a message is not valid.

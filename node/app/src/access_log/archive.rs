@@ -30,13 +30,13 @@ const PIECE_BYTES: usize = 256 * 1024;
 /// The result of one archiving step.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Archived {
-    /// The leaves that were moved, and where to.
+    /// The leaves that were moved, and their file.
     pub segment: Option<ArchivedSegment>,
     /// How many more leaves can be archived.
     pub remaining: u64,
 }
 
-/// A segment, and whether its file is where it was put.
+/// An archived segment, and whether its file still exists unchanged.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SegmentView {
     pub segment: ArchivedSegment,
@@ -69,7 +69,7 @@ impl AccessLog {
     }
 
     async fn archive_next(&self, before: Timestamp) -> Result<Archived, AppError> {
-        // One at a time: each goes on where the one before ended.
+        // One at a time, because each segment begins where the last one ended.
         let _guard = self.archiving.lock().await;
         let (first, end) = (self.stored.archived(), self.archivable(before).await?);
         if first >= end {
@@ -124,7 +124,7 @@ impl AccessLog {
         Ok(self.stored.archived_now().await.map_err(InternalError::from)?)
     }
 
-    /// The leaf after the last that is older than an instant and that enough members cosigned.
+    /// The end of the leaves that can be archived: those older than `before` that enough members have cosigned.
     async fn archivable(&self, before: Timestamp) -> Result<u64, AppError> {
         let cosigned = self.witnessed_checkpoint().await?.map_or(0, |note| note.checkpoint.size);
         let log = &self.stored;

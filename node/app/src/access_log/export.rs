@@ -35,9 +35,9 @@ pub struct AccessExport {
     pub until: Option<Timestamp>,
     /// Only releases to and from this party, each leaf with its own proof and without its annex.
     pub party: Option<MemberId>,
-    /// These leaves alone, each once and in order.
+    /// Only these leaves, each once and in order.
     pub leaves: Vec<u64>,
-    /// These leaves: the first, and the one after the last.
+    /// A range of leaves: the first, and the one after the last.
     pub stretch: Option<(u64, u64)>,
     /// Older sizes of the log for which consistency proofs are wanted.
     pub older: Vec<u64>,

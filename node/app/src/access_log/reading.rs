@@ -40,7 +40,7 @@ pub struct LogCheck {
     pub faults: Option<Vec<String>>,
 }
 
-/// A leaf as it is read.
+/// A leaf, or only its hash if it is archived.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ReadLeaf {
     /// Exactly as it is hashed.
@@ -114,7 +114,7 @@ impl AccessLog {
         loop {
             let archived = self.stored.archived_now().await.map_err(InternalError::from)?;
             let leaves = self.leaves_or_hashes(first, limit, archived).await?;
-            // Where more was archived meanwhile, leaves may be missing among these.
+            // If more leaves were archived meanwhile, some may be missing here, so read again.
             if self.stored.archived_now().await.map_err(InternalError::from)? == archived {
                 return Ok(leaves);
             }

@@ -89,7 +89,7 @@ impl AccessLog {
         Err(Unrecorded::Unwritable)
     }
 
-    /// Writes the record of what has happened already, now or as soon as the log can be written.
+    /// Writes the record of a completed action, now or as soon as the log can be written.
     pub(crate) async fn record_now_or_later(&self, record: AccessRecord) {
         if let Err(error) = self.stored.append(&record).await {
             tracing::error!(%error, action = record.action, "an access is not recorded yet");
@@ -101,14 +101,14 @@ impl AccessLog {
     #[boxed]
     pub async fn wait_for_unwritten(&self) {
         while self.unwritten.is_empty() {
-            self.unwritten.news.notified().await;
+            self.unwritten.added.notified().await;
         }
     }
 
     /// Writes the records that could not be written earlier. Must not be cancelled or run concurrently.
     ///
     /// # Errors
-    /// The log cannot be written: what is left is kept.
+    /// The log cannot be written. The remaining records stay in memory.
     #[boxed]
     pub async fn write_unwritten(&self) -> Result<(), InternalError> {
         loop {

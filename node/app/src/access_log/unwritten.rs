@@ -32,11 +32,11 @@ pub enum Unrecorded {
     TooLarge,
 }
 
-/// What is still to be written.
+/// The records that are not written yet.
 #[derive(Debug, Default)]
 pub(super) struct Unwritten {
     pub(super) kept: Mutex<Buffer>,
-    pub(super) news: Notify,
+    pub(super) added: Notify,
 }
 
 #[derive(Debug, Default)]
@@ -126,7 +126,7 @@ pub(super) fn shortened(mut record: AccessRecord) -> AccessRecord {
 impl Unwritten {
     pub(super) fn with(&self, change: impl FnOnce(&mut Buffer)) {
         change(&mut self.kept.lock().unwrap_or_else(PoisonError::into_inner));
-        self.news.notify_one();
+        self.added.notify_one();
     }
 
     pub(super) fn is_empty(&self) -> bool {

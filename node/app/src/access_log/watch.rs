@@ -30,26 +30,26 @@ const BATCH_MAX_RECORDS: usize = 200;
 #[derive(Debug, Clone)]
 pub struct LogReader {
     pub who: SpiffeId,
-    /// From which address and port.
+    /// The reader's address and port.
     pub from: String,
-    /// Ties the record of the end to that of the beginning.
+    /// Links the access records of the watch's start and end.
     pub request_id: String,
     /// The filter, as written in the record of the beginning.
     pub looked_for: String,
 }
 
-/// Where a reading of the log begins, and whether it ends.
+/// Where a watch begins, and whether it ends.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct WatchRange {
-    /// No leaf before this one.
+    /// The first leaf to read.
     pub from: u64,
-    /// Whether to wait for what is added.
+    /// Whether to wait for new leaves.
     pub follow: bool,
-    /// Whether to begin with what is added from now on.
+    /// Whether to skip the existing leaves.
     pub only_new: bool,
 }
 
-/// Somebody who reads the access log, or follows it.
+/// An open watch of the access log.
 #[derive(Debug)]
 pub struct AccessWatch {
     log: AccessLog,
@@ -119,7 +119,7 @@ impl AccessWatch {
         self.archived
     }
 
-    /// Whether all that was asked for has been shown; a follower is never done.
+    /// Whether all requested records were shown. Never true when following the log.
     pub fn is_done(&self) -> bool {
         self.end.is_some_and(|end| self.next >= end)
     }

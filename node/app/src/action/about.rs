@@ -17,7 +17,7 @@ pub(crate) struct About {
     /// The existing ballot that it acts on.
     pub(crate) ballot: Option<BallotId>,
     pub(crate) entry: Option<EntryId>,
-    /// Who is shown it besides operators and approvers.
+    /// The role that may see it besides operators and approvers.
     pub(crate) also_for: Option<Role>,
 }
 

@@ -1,4 +1,4 @@
-//! The fields from which a client words an action in any language.
+//! The fields from which a client describes an action in any language.
 
 use comity_core::MemberId;
 use comity_core::action_name::ActionName;

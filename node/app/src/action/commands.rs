@@ -13,14 +13,14 @@ use serde::{Deserialize, Serialize};
 use crate::action::about::About;
 use crate::action::act::Act;
 
-/// A command that two people give.
+/// A command that needs two people.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum CommandAction {
     /// Table a proposal's public part.
     Table {
         proposal: RecordId,
-        /// The version that was looked at.
+        /// The version that the author saw.
         version: VersionId,
         /// The entry whose text is replaced; `None` for a new listing.
         #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -49,7 +49,7 @@ pub enum CommandAction {
     },
     /// Take a tabled proposal or motion back.
     Withdraw {
-        /// The proposal, where it comes from one.
+        /// The proposal, if the ballot is about one.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         proposal: Option<RecordId>,
         ballot: BallotId,
@@ -64,7 +64,7 @@ pub enum CommandAction {
     },
     /// Consent to the extension of another member's hold.
     ExtendHold { ballot: BallotId, holder: MemberId, command_id: CommandId },
-    /// End the own hold.
+    /// End this member's hold.
     LiftHold { ballot: BallotId, command_id: CommandId },
     Object {
         ballot: BallotId,
@@ -72,9 +72,9 @@ pub enum CommandAction {
         reason: String,
         command_id: CommandId,
     },
-    /// Attach an own measure to an entry.
+    /// Attach a measure of this member to an entry.
     AttachMeasure { entry: EntryId, measure: Box<Measure>, command_id: CommandId },
-    /// End an own measure.
+    /// End a measure of this member.
     EndMeasure { entry: EntryId, measure: MeasureId, ended: PartialDate, command_id: CommandId },
     /// Record that an entry was reviewed and is kept.
     Review { entry: EntryId, command_id: CommandId },
@@ -82,7 +82,7 @@ pub enum CommandAction {
     Keys {
         /// The command's media type.
         payload_type: String,
-        /// The command, exactly.
+        /// The exact bytes of the command.
         payload: String,
         /// Signatures by the new keys, as proof of possession.
         signatures: Vec<KeySignature>,

@@ -17,7 +17,7 @@ pub enum PolicyAction {
     /// Apply a policy.
     Policy {
         party: MemberId,
-        /// Cedar.
+        /// The policy, in Cedar.
         text: String,
     },
     /// Put clearances of this member's people into force.

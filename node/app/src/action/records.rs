@@ -29,7 +29,7 @@ pub enum RecordAction {
         grant: Box<Grant>,
         /// The id of the answer.
         id: RecordId,
-        /// The version of the record that was looked at.
+        /// The version of the record that the author saw.
         version: VersionId,
         /// The version of the answer.
         grant_version: VersionId,

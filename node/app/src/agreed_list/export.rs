@@ -16,7 +16,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
 /// How many envelopes are read at one time.
-const ENVELOPES: usize = 256;
+const STEP_ENVELOPES: usize = 256;
 
 /// What is written next.
 #[derive(Debug, Clone, Copy)]
@@ -93,7 +93,7 @@ impl Writer {
             }
             Part::Commands => (b"]}".to_vec(), Part::Done),
             Part::Envelopes(first) => {
-                let wanted = usize::try_from(commands - first).unwrap_or(usize::MAX).min(ENVELOPES);
+                let wanted = usize::try_from(commands - first).unwrap_or(usize::MAX).min(STEP_ENVELOPES);
                 let envelopes = self.list.consensus.envelopes(first, wanted).await.map_err(InternalError::List)?;
                 if envelopes.is_empty() {
                     return Err(missing("command", format!("leaf {first} is missing")).into());
@@ -126,7 +126,7 @@ impl Writer {
             found.ok_or_else(|| missing("publication", format!("leaf {leaf} has none")))?;
         let publication = Publication::from_bytes(&bytes).map_err(|e| missing("publication", e.to_string()))?;
         let decided = match &publication.by {
-            // Nothing where the listing was annulled since: its text is erased everywhere.
+            // No text if the listing was annulled, because it is erased everywhere.
             Authority::Ballot(decided) => {
                 consensus.public_text(decided.public_part).await.map_err(InternalError::List)?
             }

@@ -14,14 +14,14 @@ pub struct PublicationView {
     pub leaf: u64,
     /// Its exact bytes.
     pub bytes: Vec<u8>,
-    /// The text; empty if there is none, or where it was erased.
+    /// The text; empty if there is none or it was erased.
     pub text: Vec<u8>,
     /// Whether enough members have cosigned a checkpoint that includes it.
     pub agreed: bool,
 }
 
 impl AgreedList {
-    /// Leaves from one on, all of them or those about one entry.
+    /// The leaves from a position on: all, or those about one entry.
     ///
     /// # Errors
     /// There is no such entry, or the list's storage cannot be read.
@@ -60,7 +60,7 @@ impl AgreedList {
         Ok(Some(PublicationView { leaf, bytes, text, agreed: leaf < self.agreed_publications() }))
     }
 
-    /// Up to where the public log is agreed.
+    /// How many leaves of the public log are agreed.
     pub(crate) fn agreed_publications(&self) -> u64 {
         self.cosigner.agreed().borrow().as_ref().map_or(0, |agreed| agreed.heads.public.checkpoint.size)
     }

@@ -9,7 +9,7 @@ use crate::boxed::boxed;
 use crate::error::AppError;
 
 /// How long a read waits for a quorum to confirm the current state.
-const BARRIER: Duration = Duration::from_secs(5);
+const BARRIER_TIMEOUT: Duration = Duration::from_secs(5);
 
 impl AgreedList {
     /// Waits until what this node shows contains everything that any node acknowledged before.
@@ -18,7 +18,7 @@ impl AgreedList {
     /// Too few of the members' nodes answer.
     #[boxed]
     pub async fn read_barrier(&self) -> Result<(), AppError> {
-        Ok(self.consensus.read_barrier(BARRIER).await?)
+        Ok(self.consensus.read_barrier(BARRIER_TIMEOUT).await?)
     }
 
     /// Checks that this node has a copy of the list.

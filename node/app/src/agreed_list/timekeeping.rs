@@ -12,7 +12,7 @@ use crate::error::AppError;
 use crate::fresh;
 
 /// While a command for a deadline is pending, the attested time is this long before the deadline.
-const BEFORE_MICROS: i64 = 1_000_000;
+const BEFORE_DEADLINE_MICROS: i64 = 1_000_000;
 
 impl AgreedList {
     /// Attests the current second, at most once a minute. If a command for a passed deadline is pending, attests an
@@ -22,7 +22,7 @@ impl AgreedList {
     /// The command could not be committed.
     #[boxed]
     pub async fn attest_time(&self) -> Result<(), AppError> {
-        // INVARIANT: what is attested has passed: whole seconds, rounded down.
+        // INVARIANT: the attested time is in the past, because it is rounded down to whole seconds.
         let seconds = fresh::now().as_seconds();
         let now = Timestamp::from_micros(seconds.saturating_mul(1_000_000)).unwrap_or_else(fresh::now);
         let keyring = self.members.roster(|roster| std::sync::Arc::clone(roster.keyring()));
@@ -57,7 +57,7 @@ fn is_due(list: &ListState, member: MemberId, time: Timestamp) -> bool {
 }
 
 fn before(due: Timestamp) -> Timestamp {
-    Timestamp::from_micros(due.as_micros().saturating_sub(BEFORE_MICROS)).unwrap_or(due)
+    Timestamp::from_micros(due.as_micros().saturating_sub(BEFORE_DEADLINE_MICROS)).unwrap_or(due)
 }
 
 /// The earliest deadline up to `now` with a pending command that would count if it arrived in time.

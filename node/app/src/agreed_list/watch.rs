@@ -16,7 +16,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::watchers::WatchPermit;
 
-/// Somebody who watches the public log.
+/// An open watch of the public log.
 #[derive(Debug)]
 pub struct ListWatch {
     list: AgreedList,
@@ -28,11 +28,11 @@ pub struct ListWatch {
     _permit: WatchPermit,
 }
 
-/// A leaf for a watcher, and up to where the log was agreed when it was read.
+/// A leaf for a watcher.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WatchedPublication {
     pub publication: PublicationView,
-    /// Up to where the public log is agreed.
+    /// How many leaves of the public log were agreed when this one was read.
     pub agreed_publications: u64,
 }
 

@@ -1,4 +1,4 @@
-//! Describes an action in separate fields, so that a client can word it in any language.
+//! Describes an action in separate fields, so that a client can show it in any language.
 
 use comity_core::RecordId;
 use comity_core::canonical::Hex32;

@@ -49,7 +49,7 @@ struct Details<'a> {
     statement: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     change: Option<Change>,
-    /// What each partner that it is about sees by the policies in force.
+    /// What each affected partner sees under the policies in force.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     reaches: Vec<Reached>,
     /// How many more records a policy affects than are listed.
@@ -83,7 +83,7 @@ struct RecordDetails {
     document: Value,
 }
 
-/// What is there now, and what will be.
+/// The current text and the one that would replace it.
 #[derive(Serialize)]
 struct Change {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -274,7 +274,7 @@ impl Approvals {
     }
 }
 
-/// The version of a record that somebody looked at and asked to have approved.
+/// The version of a record that the author saw when asking for approval.
 fn version_asked(action: &Action, id: RecordId) -> Option<VersionId> {
     match action {
         Action::Command(CommandAction::Table { proposal, version, .. }) if *proposal == id => Some(*version),

@@ -16,7 +16,7 @@ pub struct ApprovalView {
     pub action: Action,
     /// The action in separate fields, with names looked up.
     pub act: Act,
-    /// What people sign of it, where this member requires that.
+    /// The command to sign and its signers, if this member requires personal signatures.
     pub signing: Option<Signing>,
 }
 
@@ -39,7 +39,7 @@ pub struct ToSign {
     pub tabled: Option<Tabled>,
 }
 
-/// What people are to sign, and who has.
+/// The command that people must sign, and who has signed it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Signing {
     /// `None` in lists, after the decision, and if the proposal to table has changed.

@@ -65,7 +65,7 @@ impl Ballots {
         Ok(())
     }
 
-    /// What was done, in words.
+    /// A description of the result.
     fn outcome_of(&self, action: &CommandAction, tabled: BallotId, leaf: u64) -> String {
         let state = |ballot: &BallotId| {
             let state = self.consensus.read(|list| list.ballot(ballot).map(|b| b.state.to_string()));

@@ -152,7 +152,7 @@ impl Ballots {
         let submission = Submission { envelope, public_text: prepared.text };
         match self.consensus.submit(submission).await.map_err(AppError::from) {
             Ok(Accepted { leaf, .. }) => Ok(leaf),
-            // The same command with other signatures got there first.
+            // The same command was accepted first with other signatures.
             Err(error @ AppError::Refused(Refusal::CommandIdSpent(_))) => {
                 self.accepted_before(&prepared.command).await?.ok_or(error)
             }

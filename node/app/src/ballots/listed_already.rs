@@ -20,7 +20,7 @@ const NAMED_MAX: usize = 3;
 pub struct ListedAlready {
     /// The id of the entry or of the ballot.
     pub id: String,
-    /// Otherwise it is a ballot.
+    /// `true` for an entry, `false` for a ballot.
     pub is_entry: bool,
     /// The name of the subject there.
     pub name: String,
@@ -41,7 +41,7 @@ fn record(list: &str, id: String) -> Result<SourceRecord, AppError> {
 }
 
 impl Ballots {
-    /// Entries of the list, and open ballots, that seem to be about a proposal's subject; the surest first.
+    /// The entries and open ballots that seem to be about a proposal's subject, the likeliest first.
     pub(crate) async fn listed_already(&self, id: RecordId, part: &PublicPart) -> Result<Vec<ListedAlready>, AppError> {
         let own = record("proposal", id.to_string())?;
         let mut profiles = vec![Profile::of_part(own.clone(), part)];

@@ -23,7 +23,7 @@ pub struct Offer {
     /// The size at which the consistency proof starts.
     pub old_size: u64,
     pub consistency: Vec<Hex32>,
-    /// How this incarnation began, and those before it.
+    /// The leaves that began this incarnation and earlier ones.
     pub openings: Vec<Opening>,
 }
 
@@ -63,7 +63,7 @@ impl Confirmation {
     /// Verifies a member's cosignature and adds it to `note`.
     ///
     /// # Errors
-    /// It is not by the member's key, or of another head.
+    /// It was not made with the member's key, or is for another head.
     pub fn take_cosignature(
         &self,
         member: MemberId,
@@ -93,7 +93,7 @@ impl Confirmation {
         witnesses.iter().filter(|(_, voter)| has_cosigned(voter, note)).map(|(member, _)| *member).collect()
     }
 
-    /// Keeps a note with the cosignatures that it has.
+    /// Stores a note with its cosignatures.
     ///
     /// # Errors
     /// The log cannot be written.
@@ -104,7 +104,7 @@ impl Confirmation {
     }
 }
 
-/// Whether a member's node has cosigned a note, by the key that it has now.
+/// Whether a member's node has cosigned a note with its current key.
 pub(crate) fn has_cosigned(voter: &Voter, note: &SignedCheckpoint) -> bool {
     let name = Genesis::cosigner_name(&voter.trust_domain);
     voter.node_key.is_some_and(|key| note.verify_cosigner(&name, &key.0).is_ok())

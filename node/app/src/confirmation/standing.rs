@@ -22,7 +22,7 @@ pub enum Standing {
     Serving,
     /// Members cosigned leaves that are not here: nothing is served or signed until the loss is declared.
     Behind {
-        /// What is missing, for each head that one of them knows.
+        /// The missing leaves, for each head that a member knows.
         lost: Vec<LostRange>,
         /// The members that have such a head.
         known_by: Vec<MemberId>,
@@ -47,7 +47,7 @@ impl Standing {
     }
 }
 
-/// A person had the node serve before enough members had said how far they saw its access log.
+/// Who started the node before enough members had confirmed its access log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Unconfirmed {
     pub by: SpiffeId,
@@ -57,7 +57,7 @@ pub struct Unconfirmed {
 /// What is known of the members that cosign this node's access log.
 #[derive(Debug, Default)]
 pub(super) struct Witnesses {
-    /// What each said that it saw: the last head of each incarnation.
+    /// The heads that each member reported: the last of each incarnation.
     pub(super) heard: BTreeMap<MemberId, Vec<SignedCheckpoint>>,
     /// The earlier heads that each said it can confirm.
     pub(super) vouched: BTreeMap<MemberId, Vec<Checkpoint>>,

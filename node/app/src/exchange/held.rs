@@ -54,7 +54,7 @@ impl Exchange {
         held: Vec<ProvenItem>,
         is_all: bool,
     ) -> Result<(), AppError> {
-        let line = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         if self.loss_notice(partner).await?.held_up_to == 0 {
             return Err(Violations::one("held", "was not asked for").into());
         }
@@ -71,7 +71,7 @@ impl Exchange {
             let from = format!("node of {partner}");
             self.access_log.record_own("hear what is held", from, Some(partner), touched.collect()).await?;
             // One page at a time: numbers are given in order.
-            let _guard = line.turn.lock().await;
+            let _guard = state.paging.lock().await;
             let _policy_guard = self.policies.lock_pages(partner).await;
             let decisions = self.decide_held(partner, &records).await?;
             let records = records.into_values().collect();

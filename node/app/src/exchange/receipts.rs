@@ -15,7 +15,7 @@ impl Exchange {
     /// everything.
     ///
     /// # Errors
-    /// It is not the partner's, or not about what it was given.
+    /// The partner did not sign it, or it does not match a page that was sent.
     pub async fn acknowledge(
         &self,
         partner: MemberId,
@@ -33,7 +33,8 @@ impl Exchange {
         if !about_us {
             return Err(refuse("is about another exchange".into()));
         }
-        // INVARIANT: a receipt that is kept is for what was sent, so that it is evidence of it.
+        // INVARIANT: a receipt is stored only if it matches a page that was sent, because it is the evidence for that
+        // page.
         let named = SentPage { last_number: statement.last_number, root: statement.root };
         if !underway.into_iter().any(|sent| sent == named) {
             return Err(refuse("is not for a page that is on its way to you".into()));

@@ -93,7 +93,7 @@ impl Exchange {
         let now = fresh::now();
         for ((sealed, (item, discover)), leaf) in items.into_iter().zip(read).zip(0..) {
             if let Some(discover) = &discover {
-                self.ensure_for_us(discover, ceiling, now).map_err(refuse)?;
+                self.ensure_may_hold(discover, ceiling, now).map_err(refuse)?;
             }
             let view = match &item.change {
                 Change::Upsert(documents) => documents.iter().rev().find_map(|d| d.view.level()),
@@ -115,7 +115,7 @@ impl Exchange {
     /// Stores a verified page and its cursor in one transaction, and signs a receipt.
     ///
     /// # Errors
-    /// Its numbers do not follow what is here, or the store or the access log failed: then nothing of it is kept.
+    /// Its numbers do not continue the stored ones, or the store or the access log failed. Nothing is stored then.
     #[boxed]
     pub async fn store_page(&self, verified: VerifiedPage) -> Result<Vec<u8>, AppError> {
         let VerifiedPage { page, touched, statement } = verified;
@@ -145,13 +145,14 @@ impl Exchange {
     }
 
     /// Refuses what this node must not hold, whoever sends it.
-    fn ensure_for_us(
+    fn ensure_may_hold(
         &self,
         discover: &DiscoverView,
         ceiling: comity_core::Tier,
         now: comity_core::Timestamp,
     ) -> Result<(), String> {
-        // INVARIANT: nothing above this node's accreditation is stored on it, by its tier or by what its national wording means.
+        // INVARIANT: no record above this node's accreditation is stored, judged by its tier and by its national
+        // marking.
         if self.policies.equivalences.tier(discover.originator, &discover.marking, now) > ceiling {
             return Err(format!("{} is above this node's accreditation", discover.record));
         }

@@ -10,8 +10,8 @@ use comity_store::outbox::Candidate;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::exchange::line::{PartnerState, Refused};
-use crate::exchange::release::{BECAUSE_MAX, Decision, RECORD_FULL_BYTES, size_in_record};
+use crate::exchange::partner_state::{PartnerState, Refused};
+use crate::exchange::release::{Decision, REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
 
 /// How many refusals wait in memory: beyond that they are recorded at once.
 const WAITING_MAX: usize = 1_024;
@@ -22,12 +22,12 @@ impl Exchange {
     pub(super) async fn defer_refusals(
         &self,
         partner: MemberId,
-        line: &PartnerState,
+        state: &PartnerState,
         decided: Vec<(Candidate, Decision)>,
         told: &BTreeSet<RecordId>,
     ) -> Result<Vec<(Candidate, Decision)>, AppError> {
         let full = {
-            let mut waiting = line.refusals.waiting();
+            let mut waiting = state.refusals.waiting();
             waiting.extend(decided.iter().filter(|(_, decision)| decision.level.is_none()).map(|(c, decision)| {
                 let (because, told) = (decision.because.clone(), told.contains(&c.record));
                 (c.record, Refused { ticket: c.ticket, version: c.version, because, told })
@@ -45,13 +45,13 @@ impl Exchange {
     /// it is idle.
     ///
     /// # Errors
-    /// The access log or the store failed: what is left waits.
+    /// The access log or the store failed. The remaining refusals stay pending.
     #[boxed]
     pub async fn record_refusals(&self, partner: MemberId) -> Result<(), AppError> {
-        let Some(line) = self.partner_state(partner) else { return Ok(()) };
-        let _guard = line.refusals.turn.lock().await;
+        let Some(state) = self.partner_state(partner) else { return Ok(()) };
+        let _guard = state.refusals.recording.lock().await;
         loop {
-            let refused = line.refusals.first();
+            let refused = state.refusals.first();
             if refused.is_empty() {
                 return Ok(());
             }
@@ -59,7 +59,7 @@ impl Exchange {
                 resource: record.to_string(),
                 version: Some(refused.version),
                 view: None,
-                because: refused.because.iter().take(BECAUSE_MAX).cloned().collect(),
+                because: refused.because.iter().take(REASONS_MAX).cloned().collect(),
             });
             // INVARIANT: a refused release is recorded before it leaves the queue, here or with the page that retracts
             // it.
@@ -69,12 +69,12 @@ impl Exchange {
             let never_told = refused.iter().filter(|(_, refused)| !refused.told);
             let tickets = never_told.map(|(record, refused)| (*record, refused.ticket)).collect();
             self.store.outbox().dismiss(partner, tickets).await.map_err(InternalError::Store)?;
-            line.refusals.done(&refused);
+            state.refusals.done(&refused);
         }
     }
 }
 
-/// Splits what was touched so that each part fits into one access record.
+/// Splits a list of resources so that each part fits into one access record.
 fn in_records(touched: Vec<Touched>) -> Vec<Vec<Touched>> {
     let (mut parts, mut bytes) = (Vec::new(), usize::MAX);
     for touched in touched {

@@ -20,13 +20,13 @@ use comity_store::records::StoredShare;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::exchange::line::{PagingState, PartnerState};
+use crate::exchange::partner_state::{PagingState, PartnerState};
 use crate::fresh;
 
 /// The fewest rows of the queue that are looked at in one step.
 const PENDING_MIN: usize = 64;
 /// The most reasons that the access record names for one item.
-pub(super) const BECAUSE_MAX: usize = 16;
+pub(super) const REASONS_MAX: usize = 16;
 /// A page ends when it reaches this size. Its last item may exceed it.
 const PAGE_FULL_BYTES: usize = 1024 * 1024;
 /// A page also ends when its access record reaches this size.
@@ -40,7 +40,7 @@ pub struct Page {
     pub items: Vec<SealedItem>,
     /// The cursor with which the partner resumes after this page.
     pub next_cursor: Vec<u8>,
-    /// What a receipt for it names.
+    /// The values that its receipt must contain.
     pub sent: SentPage,
     /// For the access record, which must be durable before the page leaves.
     pub touched: Vec<Touched>,
@@ -49,20 +49,20 @@ pub struct Page {
 /// A page that was sent, as its receipt names it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SentPage {
-    /// The number of the last item: what the next page follows.
+    /// The number of the last item. The next page continues after it.
     pub last_number: u64,
     /// The root over the items.
     pub root: Hex32,
 }
 
 impl SentPage {
-    /// As the access log names it.
+    /// The page's fields in its access record.
     pub fn exchanged(self) -> ExchangedPage {
         ExchangedPage { root: self.root, last_number: self.last_number }
     }
 }
 
-/// What a party is to have of a record, and why.
+/// The release decision on one record, with its reasons.
 pub(super) struct Decision {
     pub(super) level: Option<View>,
     pub(super) because: Vec<String>,
@@ -94,31 +94,31 @@ impl Exchange {
     pub async fn next_page(&self, partner: MemberId, sent: u64) -> Result<Option<Page>, AppError> {
         // INVARIANT: a suspended or expelled partner gets nothing. TLS has already rejected all callers but members'
         // nodes.
-        let line = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
-        let mut turn = line.turn.lock().await;
+        let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        let mut paging = state.paging.lock().await;
         let steady = self.policies.lock_pages(partner).await;
         let party = self.members.party(partner).ok_or(AppError::NotFound("partner"))?;
         let last = self.store.outbox().last_number(partner).await.map_err(InternalError::Store)?;
         let mut released = match sent < last {
-            true => self.release_again(&party, sent, turn.fits).await?,
+            true => self.release_again(&party, sent, paging.fits).await?,
             false => Vec::new(),
         };
         if released.is_empty() {
-            released = self.release_pending(&party, &line, &mut turn).await?;
-            // Numbers that a lost store gave come before those that were given now.
+            released = self.release_pending(&party, &state, &mut paging).await?;
+            // Numbers from a lost store are sent before the new ones.
             if released.first().is_some_and(|first| first.row.number != sent + 1) {
-                released = self.release_again(&party, sent, turn.fits).await?;
+                released = self.release_again(&party, sent, paging.fits).await?;
             }
         }
-        let (count, full) = (released.len(), released.len() >= turn.fits);
+        let (count, full) = (released.len(), released.len() >= paging.fits);
         let page = match released.is_empty() {
             true => None,
             false => Some(self.page(partner, released).await?),
         };
         if let Some(page) = &page {
-            turn.update_page_size(count, page.items.len());
+            paging.update_page_size(count, page.items.len());
         }
-        drop((turn, steady));
+        drop((paging, steady));
         // INVARIANT: a page is sent at once if it is full, and otherwise at the next tick.
         if !full {
             self.ticks.next().await;
@@ -132,26 +132,26 @@ impl Exchange {
     async fn release_pending(
         &self,
         party: &Party,
-        line: &PartnerState,
-        turn: &mut PagingState,
+        state: &PartnerState,
+        paging: &mut PagingState,
     ) -> Result<Vec<Released>, AppError> {
-        let mut begin = turn.after;
+        let mut begin = paging.after;
         let (mut released, mut after, mut round) = (Vec::new(), begin, begin.is_none());
-        // What an earlier pull read ahead lacks what was queued since: another round looks for it.
-        let mut fresh = turn.ahead.is_none();
-        while released.len() < turn.fits {
-            let room = turn.fits - released.len();
-            let pending = self.waiting(party.member, turn, after, room.max(PENDING_MIN)).await?;
+        // Rows that an earlier pull read ahead lack those queued since, so the queue is read once more.
+        let mut fresh = paging.ahead.is_none();
+        while released.len() < paging.fits {
+            let room = paging.fits - released.len();
+            let pending = self.waiting(party.member, paging, after, room.max(PENDING_MIN)).await?;
             let Some(last) = pending.last().map(|last| last.record) else {
                 if round && fresh {
                     break;
                 }
                 (begin, after, round) = (begin.filter(|_| fresh), None, true);
-                (fresh, turn.ahead) = (true, None);
+                (fresh, paging.ahead) = (true, None);
                 continue;
             };
-            let waits = line.refusals.without(pending);
-            let (told, taken) = self.release_batch(party, line, waits, room).await?;
+            let waits = state.refusals.without(pending);
+            let (told, taken) = self.release_batch(party, state, waits, room).await?;
             released.extend(told);
             after = Some(taken.unwrap_or(last));
             // The queue is ordered by the text of the ids.
@@ -159,7 +159,7 @@ impl Exchange {
                 break;
             }
         }
-        turn.after = released.last().map_or(turn.after, |told| Some(told.row.record));
+        paging.after = released.last().map_or(paging.after, |told| Some(told.row.record));
         Ok(released)
     }
 
@@ -168,11 +168,11 @@ impl Exchange {
     async fn waiting(
         &self,
         partner: MemberId,
-        turn: &mut PagingState,
+        paging: &mut PagingState,
         after: Option<RecordId>,
         limit: usize,
     ) -> Result<Vec<Candidate>, AppError> {
-        let ahead = match turn.ahead.take() {
+        let ahead = match paging.ahead.take() {
             Some((record, ahead)) if Some(record) == after => ahead.await.ok(),
             _ => None,
         };
@@ -182,9 +182,9 @@ impl Exchange {
         };
         let pending = pending.map_err(InternalError::Store)?;
         if let Some(last) = pending.last().filter(|_| pending.len() >= limit) {
-            let (outbox, after, limit) = (self.store.outbox().clone(), last.record, turn.fits);
+            let (outbox, after, limit) = (self.store.outbox().clone(), last.record, paging.fits);
             let ahead = tokio::spawn(async move { outbox.pending(partner, Some(after), limit).await });
-            turn.ahead = Some((after, ahead));
+            paging.ahead = Some((after, ahead));
         }
         Ok(pending)
     }
@@ -194,7 +194,7 @@ impl Exchange {
     async fn release_batch(
         &self,
         party: &Party,
-        line: &PartnerState,
+        state: &PartnerState,
         pending: Vec<Candidate>,
         room: usize,
     ) -> Result<(Vec<Released>, Option<RecordId>), AppError> {
@@ -213,7 +213,7 @@ impl Exchange {
         let taken =
             (fits < decided.len()).then(|| decided.get(fits.saturating_sub(1))).flatten().map(|(c, _)| c.record);
         decided.truncate(fits);
-        let decided = self.defer_refusals(party.member, line, decided, &told).await?;
+        let decided = self.defer_refusals(party.member, state, decided, &told).await?;
         if decided.is_empty() {
             return Ok((Vec::new(), taken));
         }
@@ -253,7 +253,7 @@ impl Exchange {
             let withheld = self.withheld(party.member, discovers.clone()).await?;
             discovers.retain(|record| !withheld.contains(record));
         }
-        // INVARIANT: no view names what its reader may not discover.
+        // INVARIANT: no view links to a record that its reader may not discover.
         let named = |target: &LinkTarget| match target {
             LinkTarget::Entry(_) => true,
             LinkTarget::Record(record) => discovers.contains(record) || record.originator() == party.member,
@@ -313,7 +313,7 @@ impl Exchange {
 }
 
 fn upsert(views: Option<Views>, level: View, candidate: &Candidate, decision: Decision) -> (Change, Touched) {
-    // INVARIANT: what is sent is the version that was decided on, never one that came between.
+    // INVARIANT: the version that was decided on is sent, even if the record has changed since.
     let Some(views) = views else {
         return (Change::Retract, retracted(candidate.record, vec!["overtaken".into()]));
     };
@@ -321,13 +321,13 @@ fn upsert(views: Option<Views>, level: View, candidate: &Candidate, decision: De
         resource: candidate.record.to_string(),
         version: Some(candidate.version),
         view: Some(level.as_str().to_owned()),
-        because: decision.because.into_iter().take(BECAUSE_MAX).collect(),
+        because: decision.because.into_iter().take(REASONS_MAX).collect(),
     };
     (Change::Upsert(views.up_to(level, &candidate.marking, decision.terms, decision.links)), access)
 }
 
 fn retracted(record: RecordId, because: Vec<String>) -> Touched {
-    let because = because.into_iter().take(BECAUSE_MAX).collect();
+    let because = because.into_iter().take(REASONS_MAX).collect();
     Touched { resource: record.to_string(), version: None, view: Some("retract".to_owned()), because }
 }
 
@@ -342,7 +342,7 @@ fn own_target(own: MemberId) -> impl Fn(&LinkTarget) -> Option<RecordId> {
     }
 }
 
-/// What the receiver is told of the terms on which it has a record.
+/// The terms of a release, as the receiver sees them.
 fn terms(share: &StoredShare) -> Option<Terms> {
     let purpose = share.onward.as_ref().map(|onward| onward.purpose.clone());
     (share.until.is_some() || purpose.is_some()).then_some(Terms { until: share.until, purpose })

@@ -38,15 +38,15 @@ impl Exchange {
         if stored.is_some() {
             self.note_position_unknown(partner, false);
         }
-        let line = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
+        let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         // One stream resumes at a time, and no page is built meanwhile.
-        let _guard = line.turn.lock().await;
+        let _guard = state.paging.lock().await;
         let outbox = self.store.outbox();
         let resume_point = outbox.resume_point(partner).await.map_err(InternalError::Store)?;
         let cannot_say = stored.is_none();
         let restored = self.restored().await?;
         let position = match self.position(partner, cursor, stored).await? {
-            // A store that was never put back gave each number once, whatever keys the node had.
+            // A store that was never restored used each number once, even if the node's keys changed.
             Position::Unproven(number) if restored.is_none() && resume_point.is_none() => Position::Known(number),
             position => position,
         };
@@ -57,7 +57,7 @@ impl Exchange {
                 if let Some(restored) = restored.filter(|restored| !is_settled(*restored)) {
                     let arrival = PartyPosition { number, cursor: cursor.to_vec(), cannot_say };
                     outbox.resume_after_known(partner, arrival, restored).await.map_err(InternalError::Store)?;
-                    line.withholds.store(true, Ordering::Relaxed);
+                    state.withholds.store(true, Ordering::Relaxed);
                 }
                 self.note_version(partner, resume_point.as_ref(), cannot_say).await?;
                 return Ok(number);
@@ -78,7 +78,7 @@ impl Exchange {
         let restored = restored.or_else(|| is_lost.then(undeclared));
         let arrival = PartyPosition { number, cursor: cursor.to_vec(), cannot_say };
         outbox.resume_after_unknown(partner, arrival, restored).await.map_err(InternalError::Store)?;
-        line.withholds.store(true, Ordering::Relaxed);
+        state.withholds.store(true, Ordering::Relaxed);
         Ok(number)
     }
 

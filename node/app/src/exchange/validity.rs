@@ -35,7 +35,7 @@ impl Exchange {
         let sleep = next.map_or(SLEEP_MAX, |next| {
             Duration::from_micros((next.as_micros() - now.as_micros()).max(0).unsigned_abs())
         });
-        // Just after it, so that it has ended by then.
+        // Wake up just after the expiry, not before it.
         Ok(sleep.min(SLEEP_MAX) + Duration::from_millis(5))
     }
 
@@ -49,8 +49,7 @@ impl Exchange {
         fresh::now()
     }
 
-    /// Decides everything again for every partner, where national wordings mean something else than when the node last
-    /// ran.
+    /// Queues all records for every partner if the tiers of national markings have changed since the node last ran.
     ///
     /// # Errors
     /// The store failed.

@@ -34,14 +34,14 @@ impl Exchange {
         partner: MemberId,
         records: BTreeSet<RecordId>,
     ) -> Result<BTreeSet<RecordId>, AppError> {
-        let Some(line) = self.partner_state(partner) else { return Ok(BTreeSet::new()) };
-        if records.is_empty() || !line.withholds.load(Ordering::Relaxed) {
+        let Some(state) = self.partner_state(partner) else { return Ok(BTreeSet::new()) };
+        if records.is_empty() || !state.withholds.load(Ordering::Relaxed) {
             return Ok(BTreeSet::new());
         }
         let outbox = self.store.outbox();
         let withheld = outbox.withheld_among(partner, &records).await.map_err(InternalError::Store)?;
         if withheld.is_empty() && !outbox.withholds(partner).await.map_err(InternalError::Store)? {
-            line.withholds.store(false, Ordering::Relaxed);
+            state.withholds.store(false, Ordering::Relaxed);
         }
         Ok(withheld)
     }

@@ -1,4 +1,4 @@
-//! Drafts of what closes gaps: proposals, amendments, and measures of this member's own.
+//! Drafts that close gaps: proposals, amendments, and this member's measures.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -17,7 +17,7 @@ use crate::approvals::view::ApprovalView;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::official_lists::gaps::{GapFilter, Surveyed};
+use crate::official_lists::gaps::{GapFilter, SurveyResult};
 use crate::official_lists::matches::{judgement, parse_judgement};
 use crate::official_lists::{OfficialLists, listed_measure};
 
@@ -47,7 +47,7 @@ pub enum Drafted {
 /// The result of drafting.
 #[derive(Debug, Clone, Default)]
 pub struct GapDrafts {
-    /// What is new.
+    /// The new drafts.
     pub drafts: Vec<GapDraft>,
     /// Gaps that this call made no draft for.
     pub left: usize,
@@ -55,7 +55,7 @@ pub struct GapDrafts {
     pub drafted_before: usize,
 }
 
-/// What was drafted for a gap, as it is kept.
+/// The stored form of a draft for a gap.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct StoredDraft {
@@ -65,7 +65,7 @@ struct StoredDraft {
     amends: Option<EntryId>,
 }
 
-/// What was drafted and is not decided yet.
+/// The drafts that are not decided yet.
 #[derive(Debug, Default)]
 pub(crate) struct OpenDrafts {
     by_gap: BTreeMap<String, String>,
@@ -173,7 +173,7 @@ impl OfficialLists {
     async fn draft_for(
         &self,
         author: &SpiffeId,
-        surveyed: &Surveyed,
+        surveyed: &SurveyResult,
         gap: &Gap,
         marking: &Marking,
     ) -> Result<Option<GapDraft>, AppError> {
@@ -203,13 +203,13 @@ impl OfficialLists {
     async fn draft_amendment(
         &self,
         author: &SpiffeId,
-        surveyed: &Surveyed,
+        surveyed: &SurveyResult,
         entry: &EntryId,
         gaps: BTreeSet<GapId>,
         marking: &Marking,
     ) -> Result<Option<GapDraft>, AppError> {
         let Some(part) = surveyed.entry(entry).and_then(|view| view.public_part.as_ref()) else { return Ok(None) };
-        // What was not asked for is left out like what was dismissed.
+        // Leave out the gaps that were not requested, like the dismissed ones.
         let of_entry = surveyed.report.gaps.iter().filter(|gap| gap.entry.as_ref() == Some(entry));
         let unwanted = of_entry.map(|gap| gap.id).filter(|id| !gaps.contains(id));
         let left_out = surveyed.dismissed.iter().copied().chain(unwanted).collect();

@@ -25,7 +25,7 @@ pub(super) const KIND: &str = "gap";
 /// Which gaps are wanted. All of these must match; empty matches everything.
 #[derive(Debug, Clone, Default)]
 pub struct GapFilter {
-    /// These alone.
+    /// With these ids.
     pub ids: BTreeSet<GapId>,
     /// Of these kinds.
     pub kinds: BTreeSet<GapKind>,
@@ -66,7 +66,7 @@ pub struct GapReport {
 /// What a person decided on a gap.
 #[derive(Debug, Clone)]
 pub struct GapJudged {
-    /// Which gap, and what it was then.
+    /// The gap as it was at the time of the decision.
     pub gap: JudgedGap,
     pub author: SpiffeId,
     pub at: Timestamp,
@@ -77,7 +77,7 @@ pub struct GapJudged {
 #[serde(deny_unknown_fields)]
 pub struct JudgedGap {
     pub id: String,
-    /// What sort of thing was missing.
+    /// The kind of the gap.
     pub kind: String,
     /// The entry that lacked it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -92,8 +92,8 @@ pub struct JudgedGap {
     pub is_dismissed: bool,
 }
 
-/// Everything that the report is made of.
-pub(crate) struct Surveyed {
+/// The report, and the data that it was computed from.
+pub(crate) struct SurveyResult {
     pub(crate) subjects: Subjects,
     pub(crate) report: Report,
     pub(crate) dismissed: BTreeSet<GapId>,
@@ -122,7 +122,7 @@ impl OfficialLists {
         Ok(GapReport { gaps, dismissed, idle_rules: surveyed.idle_rules })
     }
 
-    pub(crate) async fn survey(&self) -> Result<Surveyed, AppError> {
+    pub(crate) async fn survey(&self) -> Result<SurveyResult, AppError> {
         self.survey_of(true).await
     }
 
@@ -134,7 +134,7 @@ impl OfficialLists {
         Ok(MissingEntries { gaps, dismissed, idle_rules: surveyed.idle_rules })
     }
 
-    async fn survey_of(&self, with_details: bool) -> Result<Surveyed, AppError> {
+    async fn survey_of(&self, with_details: bool) -> Result<SurveyResult, AppError> {
         let subjects = self.subjects().await?;
         let judged = self.judged_gaps().await?;
         let dismissed = judged.into_iter().filter(|judged| judged.gap.is_dismissed);
@@ -161,7 +161,7 @@ impl OfficialLists {
             gaps.extend(missing_details(&view.entry.id, part, &sources, &whose));
         }
         let dismissed = self.still_dismissed(&gaps, &dismissed).await?;
-        Ok(Surveyed { report: Report::new(gaps, &dismissed), subjects, dismissed, idle_rules })
+        Ok(SurveyResult { report: Report::new(gaps, &dismissed), subjects, dismissed, idle_rules })
     }
 
     /// The dismissed gaps, without those about a record whose id was given to another subject after the dismissal.
@@ -176,7 +176,7 @@ impl OfficialLists {
             for id in gap.known_as.iter().chain([&gap.id]) {
                 let Some(at) = dismissed.get(id) else { continue };
                 for record in &gap.records {
-                    if self.is_somebody_else(record, *at, &newest).await? {
+                    if self.is_id_reused(record, *at, &newest).await? {
                         valid.remove(id);
                     }
                 }
@@ -287,7 +287,7 @@ impl OfficialLists {
     }
 }
 
-impl Surveyed {
+impl SurveyResult {
     pub(crate) fn wanted<'a>(&self, gaps: &'a [Gap], filter: &GapFilter) -> Vec<&'a Gap> {
         gaps.iter().filter(|gap| self.is_wanted(filter, gap)).collect()
     }

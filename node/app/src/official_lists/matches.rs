@@ -18,7 +18,7 @@ pub(super) const KIND: &str = "match";
 /// The most candidates of one answer.
 const CANDIDATES_MAX: usize = 1_000;
 
-/// A decision, and whose it was.
+/// A decision, and who made it.
 #[derive(Debug, Clone)]
 pub struct MatchDecided {
     pub decision: Decision,
@@ -26,7 +26,7 @@ pub struct MatchDecided {
     pub at: Timestamp,
 }
 
-/// Two subjects that may be one, with their names.
+/// Two subjects that may be the same, with their names.
 #[derive(Debug, Clone)]
 pub struct NamedCandidate {
     /// A record of each, and the evidence for a match.
@@ -46,7 +46,7 @@ pub struct MatchedSubject {
     pub is_in_scope: bool,
 }
 
-/// A decision as it is kept.
+/// The stored form of a decision.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct StoredDecision {
@@ -57,8 +57,8 @@ struct StoredDecision {
 }
 
 impl OfficialLists {
-    /// Subjects that may be one, the likeliest first. Unless `all` are asked for, one of the two concerns the coalition or is on its
-    /// list.
+    /// Pairs of subjects that may be the same, the likeliest first. Without `all`, only pairs of which one subject is
+    /// in the scope or on the agreed list.
     ///
     /// # Errors
     /// The lists cannot be read.
@@ -113,7 +113,7 @@ impl OfficialLists {
         Ok(MatchedSubject::new(group, subjects.scope.apply(&subjects.groups).get(at)))
     }
 
-    /// Says whether two records are one subject.
+    /// Stores a person's decision on whether two records are the same subject.
     ///
     /// # Errors
     /// They are one record, there is no such record, or the reason is missing.
@@ -161,7 +161,7 @@ impl OfficialLists {
         for judgement in found {
             let StoredDecision { a, b, is_same, because } = parse_judgement(&judgement)?;
             let at = judgement.at;
-            if !self.is_somebody_else(&a, at, &newest).await? && !self.is_somebody_else(&b, at, &newest).await? {
+            if !self.is_id_reused(&a, at, &newest).await? && !self.is_id_reused(&b, at, &newest).await? {
                 let decision = Decision { a, b, is_same, because };
                 decided.push(MatchDecided { decision, author: judgement.author, at });
             }

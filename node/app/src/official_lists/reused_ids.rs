@@ -13,7 +13,7 @@ use crate::official_lists::OfficialLists;
 use crate::official_lists::scopes::ScopeVersion;
 
 /// The cache is cleared at this size.
-const REMEMBERED_MAX: usize = 100_000;
+const CACHED_MAX: usize = 100_000;
 
 impl OfficialLists {
     /// The newest snapshot of each list.
@@ -33,14 +33,14 @@ impl OfficialLists {
                 Concern::Programme(_) | Concern::LegalBasis(_) => None,
             };
             match record {
-                Some(record) if self.is_somebody_else(record, at, &newest).await? => {
+                Some(record) if self.is_id_reused(record, at, &newest).await? => {
                     lapsed.push(format!("{}, which is somebody else now", rule.concern));
                 }
                 _ => scope.include.push(rule),
             }
         }
         for rule in std::mem::take(&mut scope.exclude) {
-            if self.is_somebody_else(&rule.record, at, &newest).await? {
+            if self.is_id_reused(&rule.record, at, &newest).await? {
                 lapsed.push(format!("exclude {}, which is somebody else now", rule.record));
             } else {
                 scope.exclude.push(rule);
@@ -49,8 +49,8 @@ impl OfficialLists {
         Ok((scope, lapsed))
     }
 
-    /// Whether a record is another subject's now than it was when somebody decided about it.
-    pub(crate) async fn is_somebody_else(
+    /// Whether the list has given a record's id to another subject since a decision about it.
+    pub(crate) async fn is_id_reused(
         &self,
         record: &SourceRecord,
         then: Timestamp,
@@ -69,7 +69,7 @@ impl OfficialLists {
         let now = lists.designation(record).await.map_err(InternalError::Store)?;
         let found = before.zip(now).is_some_and(|(before, now)| !Profile::of(&now).continues(&Profile::of(&before)));
         let mut remembered = self.reused_ids.lock().await;
-        if remembered.len() >= REMEMBERED_MAX {
+        if remembered.len() >= CACHED_MAX {
             remembered.clear();
         }
         remembered.insert(key, (*number, found));

@@ -14,7 +14,7 @@ use comity_store::NationalStore;
 use crate::boxed::boxed;
 use crate::error::InternalError;
 
-/// Why the policies do not let a node serve.
+/// A problem with the policies that prevents a node from starting.
 #[derive(Debug, thiserror::Error)]
 pub enum PolicyStartError {
     /// A file does not validate.
@@ -45,7 +45,7 @@ pub enum PolicyStartError {
 /// stops the start.
 ///
 /// # Errors
-/// What keeps the node from serving.
+/// See [`PolicyStartError`].
 #[boxed]
 pub async fn load_policies(
     store: &NationalStore,

@@ -74,7 +74,7 @@ impl Policies {
         &self,
         shares: Vec<(RecordId, MemberId, Share)>,
     ) -> Result<BTreeSet<(RecordId, MemberId)>, AppError> {
-        // Most shares have no terms of their own, and are looked at together.
+        // Most shares have no terms of their own, and are decided together.
         let mut alike: BTreeMap<(MemberId, Option<Timestamp>, bool), Vec<RecordId>> = BTreeMap::new();
         for (record, party, Share { until, granted }) in shares {
             alike.entry((party, until, granted)).or_default().push(record);
@@ -110,7 +110,7 @@ impl Policies {
     }
 }
 
-/// A share as the decision sees it.
+/// A share as input for the release decision.
 pub(crate) fn share_of(share: &StoredShare) -> Share {
     Share { until: share.until, granted: share.onward.is_some() }
 }

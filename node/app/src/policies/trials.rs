@@ -1,4 +1,4 @@
-//! Trying policies: cases, explanations, and what a change would do to the whole store before it is applied.
+//! Tests, explains and simulates policies before they are applied.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -27,9 +27,9 @@ pub struct Simulation {
     pub gained: u64,
     /// How many it would see less of.
     pub lost: u64,
-    /// The first of them.
+    /// The first changes.
     pub changes: Vec<Simulated>,
-    /// How many changes are not named: those beyond the first.
+    /// How many further changes there are.
     pub unnamed: u64,
 }
 
@@ -130,7 +130,8 @@ impl Policies {
         }
     }
 
-    /// The records of which a partner would see more or less by a policy, and how many more there are: for whoever is to approve it.
+    /// For an approver: the first records of which a partner would see more or less under a policy, and the number of
+    /// the others.
     pub(crate) async fn reached_by_policy(
         &self,
         approver: &SpiffeId,
@@ -160,7 +161,7 @@ impl Policies {
         now: Timestamp,
         simulation: &mut Simulation,
     ) {
-        // INVARIANT: what an officer may not know of is not counted either.
+        // INVARIANT: records that are hidden from the officer are not counted.
         if !self.may_discover(officer, candidate) {
             return;
         }

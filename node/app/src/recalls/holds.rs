@@ -1,4 +1,4 @@
-//! What this member does not give back: copies that must be retained, and recalls that cannot be complied with.
+//! Copies that this member must retain, and recalls that it cannot comply with.
 
 use comity_core::recall::{Answer, BECAUSE_MAX_CHARS};
 use comity_core::{RecordId, SpiffeId, Violations};

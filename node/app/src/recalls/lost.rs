@@ -64,7 +64,8 @@ impl Recalls {
         Ok(shares)
     }
 
-    /// Asks that a lost record be recalled from everybody who holds it; without one all that are known as lost by now.
+    /// Asks that a lost record be recalled from everybody who holds it. Without `record`, all that are known to be
+    /// lost.
     ///
     /// # Errors
     /// There is none, this person is not cleared for it, or the reason is invalid.

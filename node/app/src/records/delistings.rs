@@ -49,7 +49,7 @@ pub enum DelistingOutcome {
     },
 }
 
-/// A request and what became of it.
+/// A request and its status.
 #[derive(Debug, Clone)]
 pub struct DelistingView {
     /// The opinion that holds it.
@@ -58,7 +58,7 @@ pub struct DelistingView {
     pub request: DelistingRequest,
     /// Who has to answer it.
     pub proposer: MemberId,
-    /// Who wrote; empty at every other member, and where nobody said it.
+    /// The petitioner; empty at other members, and if none was named.
     pub from: String,
     pub state: DelistingState,
 }
@@ -279,7 +279,7 @@ impl Records {
         Ok(requests.map(|it| (it.id, it.request.due_time())).collect())
     }
 
-    /// The ballot on an entry's delisting that was tabled after somebody asked for it, and was not taken back.
+    /// The ballot on an entry's delisting that was tabled after the request and not withdrawn.
     fn delisting_ballot(&self, request: &DelistingRequest) -> Option<BallotId> {
         let asked = request.received.to_zoned_datetime(jiff::tz::TimeZone::UTC).ok()?.timestamp();
         self.consensus.read(|list| {

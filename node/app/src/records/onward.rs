@@ -23,17 +23,17 @@ use crate::records::{Records, ensure_not_taken_back};
 const READ_AT_ONCE: usize = 200;
 const READS_MAX: usize = 50;
 
-/// A request and what became of it.
+/// A request and its status.
 #[derive(Debug, Clone)]
 pub struct OnwardView {
-    /// The request; none if the originator acted unasked.
+    /// The request; `None` if the originator released the record without one.
     pub request: Option<RecordId>,
     /// The answer, where there is one that this person may see.
     pub grant: Option<RecordId>,
     pub record: RecordId,
-    /// Who asks: the member whose request it is.
+    /// The member that made the request.
     pub by: MemberId,
-    /// To whom it is to go.
+    /// The receiver.
     pub to: MemberId,
     /// The purpose, or the reason for a refusal.
     pub purpose: String,
@@ -55,7 +55,7 @@ pub enum OnwardState {
     Granted,
     /// The originator does not release it.
     Refused,
-    /// It was granted, and the time is over.
+    /// It was granted, and has expired.
     Ended,
 }
 
@@ -109,7 +109,7 @@ impl Records {
         self.create_and_ask_share(author, document).await
     }
 
-    /// Stores an answer to another's record and asks that its originator be shown it.
+    /// Stores a response to a partner's record, and asks to share it with that partner.
     pub(crate) async fn create_and_ask_share(&self, author: &SpiffeId, document: Document) -> Result<Asked, AppError> {
         let about = document.about().ok_or(AppError::NotFound("record"))?;
         let row = self.store.records().create(self.new_record(author, document)?).await?;

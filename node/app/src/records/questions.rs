@@ -1,4 +1,4 @@
-//! What partners ask of this member: questions about its proposals, and that its records be released to somebody else.
+//! Partners' questions about this member's proposals, and their requests for onward release.
 
 use std::collections::BTreeSet;
 

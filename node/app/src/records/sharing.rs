@@ -1,4 +1,4 @@
-//! Sharing records with partners: asking for it, doing it, and what each partner sees of it by the policies.
+//! Sharing records with partners, and what each partner then sees under the policies.
 
 use comity_core::release::Share;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId, Violations};
@@ -60,7 +60,7 @@ impl Records {
         self.policies.reached(&parties, &records, Share { until, granted: false }).await
     }
 
-    /// The records as they are now, where all of them can be shared so.
+    /// Returns the current records if all of them can be shared with these parties.
     async fn ensure_shareable(
         &self,
         author: &SpiffeId,

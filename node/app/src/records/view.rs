@@ -19,7 +19,8 @@ pub struct OwnRecord {
     pub row: StoredRecord,
     /// The ballot, if it is a proposal that is tabled.
     pub ballot: Option<BallotId>,
-    /// The partners with which it is shared and that see nothing of it: no policy in force allows it, the time is over, or it was taken back.
+    /// The partners with which it is shared but that see nothing of it: no policy allows it, the share has expired, or
+    /// the record was taken back.
     pub blind: BTreeSet<MemberId>,
 }
 
@@ -64,15 +65,15 @@ impl ReceivedCopy {
 /// A record's status at this member.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecordStanding {
-    /// An own one that nobody else was shown since it was last changed.
+    /// This member's record, not shared since its last change.
     Draft,
-    /// An own one that partners are shown.
+    /// This member's record, shared with partners.
     Shared,
-    /// An own proposal under a ballot.
+    /// This member's proposal, on a ballot.
     Tabled,
-    /// An own one that was taken back.
+    /// This member's record, withdrawn.
     Withdrawn,
-    /// An own one that was taken back from everybody who ever received it.
+    /// This member's record, recalled from everybody who received it.
     Recalled,
     /// A partner's.
     Received,
@@ -83,7 +84,7 @@ pub enum RecordStanding {
 pub struct RecordFilter {
     /// Of this kind.
     pub kind: Option<RecordKind>,
-    /// That answer this record, and evidence that bears on it.
+    /// Responses to this record, and evidence about it.
     pub about: Option<RecordId>,
     /// A prefix of the id, or of its last part.
     pub id_begins: String,

@@ -9,13 +9,13 @@ use serde::{Deserialize, Serialize};
 use crate::reminders::waiting::Waiting;
 
 /// How many hexadecimal digits of a digest identify an item.
-const DIGITS: usize = 16;
+const DIGEST_DIGITS: usize = 16;
 
 /// Sent reminders, by person and then by item. Items that are no longer pending are removed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct SentReminders(BTreeMap<String, BTreeMap<String, Times>>);
 
-/// How often somebody was told of one thing, and when first.
+/// The reminders that a person got for one item.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(super) struct Times {
@@ -44,22 +44,22 @@ impl SentReminders {
     }
 
     /// The items to remind a person of now. Also forgets those that are no longer pending.
-    pub(super) fn news(&mut self, person: &str, waiting: &[Waiting], now: Timestamp) -> DueItems {
+    pub(super) fn due_items(&mut self, person: &str, waiting: &[Waiting], now: Timestamp) -> DueItems {
         let waiting: BTreeMap<String, &Waiting> = waiting.iter().map(|it| (digest(&it.what), it)).collect();
         let known = self.0.entry(person.to_owned()).or_default();
         known.retain(|what, _| waiting.contains_key(what));
-        let news = waiting.into_iter().filter_map(|(what, it)| match known.get(&what) {
+        let due_items = waiting.into_iter().filter_map(|(what, it)| match known.get(&what) {
             None => Some((what, Times { first: now, again: false })),
             Some(times) if !times.again && is_time_to_remind(it, times.first, now) => {
                 Some((what, Times { again: true, ..*times }))
             }
             Some(_) => None,
         });
-        news.collect()
+        due_items.collect()
     }
 
-    pub(super) fn add(&mut self, person: &str, news: DueItems) {
-        self.0.entry(person.to_owned()).or_default().extend(news);
+    pub(super) fn add(&mut self, person: &str, due_items: DueItems) {
+        self.0.entry(person.to_owned()).or_default().extend(due_items);
     }
 }
 
@@ -73,7 +73,7 @@ fn is_time_to_remind(it: &Waiting, first: Timestamp, now: Timestamp) -> bool {
 }
 
 fn digest(what: &str) -> String {
-    Hex32(sha256(what.as_bytes())).to_string().chars().take(DIGITS).collect()
+    Hex32(sha256(what.as_bytes())).to_string().chars().take(DIGEST_DIGITS).collect()
 }
 
 #[cfg(test)]
@@ -86,36 +86,36 @@ mod tests {
         text.parse().unwrap()
     }
 
-    fn waits(what: &str, until: Option<&str>) -> Waiting {
+    fn pending(what: &str, until: Option<&str>) -> Waiting {
         Waiting { what: what.to_owned(), until: until.map(at), again_days: 2 }
     }
 
     /// How many items are due at `now`. Marks them as sent, and reloads the state from its JSON.
     fn tell(told: &mut SentReminders, waiting: &[Waiting], now: &str) -> usize {
-        let news = told.news(PERSON, waiting, at(now));
-        let count = news.len();
-        told.add(PERSON, news);
+        let due_items = told.due_items(PERSON, waiting, at(now));
+        let count = due_items.len();
+        told.add(PERSON, due_items);
         *told = SentReminders::from_json(&told.to_json());
         count
     }
 
     #[test]
     fn reminders_are_sent_at_the_start_and_two_days_before_the_deadline() {
-        let (mut told, one) = (SentReminders::default(), [waits("approval/A-1", Some("2027-03-15T12:00:00Z"))]);
+        let (mut told, one) = (SentReminders::default(), [pending("approval/A-1", Some("2027-03-15T12:00:00Z"))]);
         assert_eq!(tell(&mut told, &one, "2027-03-01T12:00:00Z"), 1);
         assert_eq!(tell(&mut told, &one, "2027-03-01T12:01:00Z"), 0);
         assert_eq!(tell(&mut told, &one, "2027-03-13T11:59:59Z"), 0);
         assert_eq!(tell(&mut told, &one, "2027-03-13T12:00:00Z"), 1);
         assert_eq!(tell(&mut told, &one, "2027-03-14T12:00:00Z"), 0);
-        // Two more make one message, which is about both.
-        let more = [&one[..], &[waits("ballot/1", None), waits("ballot/2", None)]].concat();
+        // Two new items give one message.
+        let more = [&one[..], &[pending("ballot/1", None), pending("ballot/2", None)]].concat();
         assert_eq!(tell(&mut told, &more, "2027-03-14T12:01:00Z"), 2);
         assert_eq!(tell(&mut told, &more, "2029-03-14T12:01:00Z"), 0);
     }
 
     #[test]
     fn a_short_deadline_gets_its_second_reminder_halfway_and_none_afterwards() {
-        let (mut told, short) = (SentReminders::default(), [waits("ballot/1", Some("2027-03-01T18:00:00Z"))]);
+        let (mut told, short) = (SentReminders::default(), [pending("ballot/1", Some("2027-03-01T18:00:00Z"))]);
         assert_eq!(tell(&mut told, &short, "2027-03-01T12:00:00Z"), 1);
         assert_eq!(tell(&mut told, &short, "2027-03-01T14:59:59Z"), 0);
         let mut late = told.clone();
@@ -125,9 +125,9 @@ mod tests {
 
     #[test]
     fn unsent_reminders_stay_due_and_finished_items_are_forgotten() {
-        let (mut told, one) = (SentReminders::default(), [waits("approval/A-1", None)]);
+        let (mut told, one) = (SentReminders::default(), [pending("approval/A-1", None)]);
         let now = at("2027-03-01T12:00:00Z");
-        assert_eq!(told.news(PERSON, &one, now).len(), 1);
+        assert_eq!(told.due_items(PERSON, &one, now).len(), 1);
         assert_eq!(tell(&mut told, &one, "2027-03-01T12:00:00Z"), 1);
         assert_eq!(tell(&mut told, &[], "2027-03-01T13:00:00Z"), 0);
         assert_eq!(told.to_json(), r#"{"approver/desk-2":{}}"#);

@@ -14,11 +14,11 @@ use crate::upkeep::Upkeep;
 const NEW_DAYS: i64 = 14;
 /// How long before a deadline the second reminder is sent.
 const AGAIN_DAYS: i64 = 2;
-/// The same of certificates and policies, which take longer to renew.
+/// The same for certificates and policies, which take longer to renew.
 const EXPIRY_AGAIN_DAYS: i64 = 7;
 const DAY_MICROS: i64 = 86_400_000_000;
 
-/// One thing that waits for somebody.
+/// One item of pending work.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Waiting {
     /// A unique key.
@@ -40,7 +40,7 @@ impl Waiting {
     }
 }
 
-/// The rooms in which something may wait.
+/// The rooms that can have pending work.
 pub(crate) struct Rooms {
     pub(crate) policies: Policies,
     pub(crate) records: Records,
@@ -51,7 +51,7 @@ pub(crate) struct Rooms {
 }
 
 impl Rooms {
-    /// INVARIANT: nobody is told of what they may not know of.
+    /// INVARIANT: nobody is reminded of an item that is hidden from them.
     pub(super) async fn waiting_for(&self, person: &SpiffeId, now: Timestamp) -> Result<Vec<Waiting>, AppError> {
         Ok(match person.role() {
             Role::Approver => {

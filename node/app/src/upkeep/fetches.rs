@@ -80,7 +80,7 @@ mod tests {
         let (fetches, fr) = (FailingFetches::new(minute), "FR".parse().unwrap());
         fetches.failed(fr, Fetch::Pages, start);
         fetches.failed(fr, Fetch::Recalls, start);
-        // A further failure does not begin the time anew.
+        // A further failure does not restart the timer.
         fetches.failed(fr, Fetch::Recalls, start + minute / 2);
         assert!(fetches.warnings(false, start + minute / 2).is_empty());
         assert_eq!(fetches.warnings(false, start + minute).len(), 1);

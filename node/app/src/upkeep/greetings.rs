@@ -13,18 +13,18 @@ use tokio::time::Instant;
 use crate::fresh;
 use crate::upkeep::warning::Warning;
 
-/// Clocks that differ by more make list time, certificates and validities come out differently at two nodes.
+/// If clocks differ by more, two nodes disagree about list time, certificates and expiry times.
 pub(super) const CLOCKS_APART_MAX: Duration = Duration::from_secs(30);
-/// How many round trips are kept. The shortest is shown, because the others include queueing. So a line that has become slow shows
-/// after this many greetings.
+/// How many round trips are kept. The shortest is shown, because the others include queueing. So a connection that has
+/// become slow is noticed after this many greetings.
 const ROUND_TRIPS_KEPT: usize = 3;
 
 /// What a partner's node answered.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Greeting {
-    /// From asking to the answer.
+    /// The time from the call to the answer.
     pub round_trip: Duration,
-    /// What time it was there, half a round trip ago; `None` if it does not say.
+    /// The partner's time, half a round trip ago; `None` if it does not report it.
     pub clock: Option<Timestamp>,
     /// How its consensus is timed; `None` if it takes no part or does not say.
     pub timing: Option<Timing>,
@@ -116,7 +116,7 @@ impl Greetings {
         let mut known = self.known();
         let partner = known.entry(member).or_default();
         partner.refuses_certificate = true;
-        // What was measured before does not hold any more.
+        // Earlier measurements are out of date.
         partner.clock = None;
     }
 
@@ -248,7 +248,7 @@ impl Greetings {
                 let why = if away > u128::from(FARTHEST_ROUND_TRIP_MS) && own == Timing::default() {
                     format!("comity works up to {FARTHEST_ROUND_TRIP_MS} ms: look at the line to it")
                 } else {
-                    LEAVE_OUT.to_owned()
+                    USE_DEFAULT_TIMING.to_owned()
                 };
                 warnings.push(Warning {
                     reason: "PARTNER_TOO_FAR",
@@ -266,7 +266,7 @@ impl Greetings {
                     within_days: None,
                     message: format!(
                         "the [consensus] times here ({}) don't go together with those of {member}'s node ({}): the slower leader is taken for a lost \
-                         one; {LEAVE_OUT}",
+                         one; {USE_DEFAULT_TIMING}",
                         shown(&own),
                         shown(&theirs)
                     ),
@@ -277,7 +277,7 @@ impl Greetings {
     }
 }
 
-/// Whose clock is wrong where some are far apart.
+/// Whose clock is wrong, if clocks are far apart.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum WrongClock {
     /// This node's: it is far from the median.
@@ -293,14 +293,14 @@ enum WrongClock {
 }
 
 const SET_CLOCK: &str = "set it, and have the system keep it by NTP (`timedatectl set-ntp true`)";
-const LEAVE_OUT: &str =
+const USE_DEFAULT_TIMING: &str =
     "leave heartbeat_ms, election_min_ms and election_max_ms out of the configuration: the default works for all";
 
 fn shown(timing: &Timing) -> String {
     format!("{}, {}, {} ms", timing.heartbeat_ms, timing.election_min_ms, timing.election_max_ms)
 }
 
-/// `3 h ahead of`.
+/// For example `3 h ahead of`.
 pub(super) fn apart_by(ahead_s: i64) -> String {
     let (seconds, side) = (ahead_s.unsigned_abs(), if ahead_s < 0 { "behind" } else { "ahead of" });
     let span = match seconds {

@@ -5,7 +5,7 @@ use comity_core::Timestamp;
 use crate::upkeep::greetings::apart_by;
 use crate::upkeep::warning::Warning;
 
-/// Clocks may be half a minute apart; list time is behind them by minutes as a rule.
+/// Clocks may differ by half a minute, and list time is normally minutes behind them.
 const AHEAD_MAX_S: i64 = 60;
 
 pub(super) fn warning(list_time: Timestamp, now: Timestamp) -> Option<Warning> {

@@ -18,8 +18,8 @@ impl Consensus {
         successor
     }
 
-    /// Like [`Self::shutdown`], but leaves `consensus.db` open, because it remembers what is still offered to other members until
-    /// [`Self::close`].
+    /// Like [`Self::shutdown`], but leaves `consensus.db` open until [`Self::close`], because heads of the access log
+    /// that are offered meanwhile must be stored in it.
     #[boxed]
     pub async fn stop(&self) -> Option<MemberId> {
         let part = self.part.as_ref()?;

@@ -45,16 +45,16 @@ pub enum OpenError {
         "{0} is not a voting member of this genesis: only voting members take part in consensus; a new one begins with what it was invited with (`comity member join`)"
     )]
     NotAVoter(MemberId),
-    /// The members count a newer node of this member.
+    /// The roster names a newer node of this member.
     #[error(
         "this is node {incarnation} of {member}; the members count node {now}: set up a new one as that, with an empty data folder"
     )]
     Retired {
-        /// Whose.
+        /// The member that this node belongs to.
         member: MemberId,
-        /// Which this is.
+        /// The number of this node.
         incarnation: u32,
-        /// Which counts.
+        /// The number in the roster.
         now: u32,
     },
     /// The log cannot be opened.
@@ -71,7 +71,7 @@ pub enum OpenError {
     Recover(String),
 }
 
-/// Which node this is, of which federation.
+/// The identity of this node and its federation.
 pub(crate) struct NodeIdentity {
     pub(crate) genesis: Arc<Genesis>,
     pub(crate) member: MemberId,
@@ -80,11 +80,12 @@ pub(crate) struct NodeIdentity {
 }
 
 impl Consensus {
-    /// Opens the log and rebuilds the list from it. Nothing is sent or decided before [`Self::start`], so that the peer port can be opened
-    /// in between.
+    /// Opens the log and rebuilds the list from it. Nothing is sent or decided before [`Self::start`], so that the peer
+    /// port can be opened first.
     ///
     /// # Errors
-    /// The member does not vote and nothing says that it will, or the log is in use, damaged, or somebody else's.
+    /// The member has no vote and is not about to be admitted, or the log is in use, damaged, or belongs to another
+    /// node.
     #[boxed]
     pub async fn open(config: ConsensusConfig) -> Result<Self, OpenError> {
         let ConsensusConfig {
@@ -139,7 +140,7 @@ impl Consensus {
             // A leader without answers from a quorum stays silent for this time, then tries again. Otherwise the nodes that still hear it
             // would prevent the others from electing a leader that a quorum hears.
             quorum_loss_probe_interval: Some(3 * timing.election_max_ms),
-            // A snapshot costs nothing, and allows the log before it to be purged.
+            // A snapshot copies no data, and allows the log before it to be purged.
             snapshot_policy: SnapshotPolicy::LogsSinceLast(tuning.snapshot_every_entries),
             max_in_snapshot_log_to_keep: tuning.keep_entries,
             max_payload_entries: 512,

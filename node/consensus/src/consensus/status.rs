@@ -10,7 +10,7 @@ use openraft::async_runtime::WatchReceiver as _;
 use super::Consensus;
 use crate::route::Detour;
 
-/// How this node stands.
+/// The status of this node in consensus.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct ListStatus {
     /// The member whose node leads, as far as this node knows.
@@ -29,8 +29,8 @@ pub struct ListStatus {
     pub commands: u64,
     /// Leaves of the public log.
     pub publications: u64,
-    /// If this node leads: how long ago a quorum last answered it, in milliseconds. A leader that is cut off still believes that it leads,
-    /// and this value shows it.
+    /// If this node leads: how long ago a quorum last answered it, in milliseconds. A disconnected leader still reports
+    /// itself as leader, but this value grows.
     pub quorum_age_ms: Option<u64>,
     /// The members whose nodes vote in consensus, and which of their nodes, as far as this node knows. They follow the roster: a new node
     /// votes once it has caught up.
@@ -51,7 +51,7 @@ impl Consensus {
         self.peers.detour(member)
     }
 
-    /// How this node stands.
+    /// The current status of this node in consensus.
     pub fn status(&self) -> ListStatus {
         let position = *self.applied.position().borrow();
         let Some(part) = &self.part else {

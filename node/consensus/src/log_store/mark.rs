@@ -1,6 +1,8 @@
-//! What is stored in `consensus.db` because that file is never restored from a copy. The first is how far this node had offered its access
-//! log to the other members: they remember it too, and know more than a file that was restored. The second is what this node last cosigned
-//! of their access logs. If it were lost with a restored store, this node could cosign another history.
+//! Two values that are stored in `consensus.db` because that file is never restored from a copy.
+//!
+//! The first is how far this node has offered its access log. The other members remember it too, so they can detect a
+//! restored file. The second is the last head that this node cosigned of each other member's log. If that were lost
+//! with a restored store, this node could cosign another history.
 
 use std::io;
 

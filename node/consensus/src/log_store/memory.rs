@@ -1,4 +1,4 @@
-//! A simulated disk in memory. It outlives its node. Data that was not synced when the node crashed is lost.
+//! A simulated disk in memory. It keeps its data when its node crashes, except data that was not synced.
 
 use std::collections::{BTreeMap, HashSet};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -24,11 +24,11 @@ use crate::types::{Command, Entry, LogId, StoredMembership, Vote};
 pub struct DiskHabits {
     /// The longest time for a sync.
     pub sync_max_ms: u64,
-    /// On average one of this many syncs is the last thing that the node does, either before or after the data is written. Never for 0.
+    /// On average the node crashes in one of this many syncs, before or after the data is written. 0 means never.
     pub dies_once_in: u64,
 }
 
-/// A simulated disk. Clones are the same disk.
+/// A simulated disk. Clones share its data.
 #[derive(Clone)]
 pub struct SimulatedDisk(Arc<Mutex<Disk>>);
 

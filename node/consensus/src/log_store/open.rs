@@ -76,41 +76,41 @@ pub enum OpenLogError {
     /// The folder or the lock file cannot be used.
     #[error("{}: {source}", path.display())]
     Folder {
-        /// What.
+        /// The folder or the lock file.
         path: PathBuf,
-        /// Why.
+        /// The error of the operating system.
         source: io::Error,
     },
     /// Another process has it open.
     #[error("{}: another comity-node has this log open: stop it first", path.display())]
     InUse {
-        /// The file.
+        /// The path of `consensus.db`.
         path: PathBuf,
     },
-    /// SQLite refused.
+    /// SQLite reported an error.
     #[error("{}: {source}", path.display())]
     Database {
-        /// The file.
+        /// The path of `consensus.db`.
         path: PathBuf,
-        /// Why.
+        /// The error of SQLite.
         source: sqlx::Error,
     },
     /// Its content cannot be read.
     #[error("{}: {source}", path.display())]
     Content {
-        /// The file.
+        /// The path of `consensus.db`.
         path: PathBuf,
-        /// Why.
+        /// What is wrong with the content.
         source: io::Error,
     },
     /// It was written by newer software.
     #[error("{}: schema {found}, this software knows up to {known}: run the version that wrote it", path.display())]
     NewerSchema {
-        /// The file.
+        /// The path of `consensus.db`.
         path: PathBuf,
-        /// Its schema.
+        /// The schema version of the file.
         found: i64,
-        /// The newest known here.
+        /// The newest schema version that this software knows.
         known: i64,
     },
     /// It belongs to another federation.
@@ -119,21 +119,21 @@ pub enum OpenLogError {
         path.display()
     )]
     OtherFederation {
-        /// The file.
+        /// The path of `consensus.db`.
         path: PathBuf,
-        /// Its federation.
+        /// The federation in the file.
         found: Hex32,
-        /// The configured one.
+        /// The federation in the configuration.
         configured: Hex32,
     },
     /// It belongs to another member.
     #[error("{}: belongs to {found}, this node is configured for {configured}: name another folder", path.display())]
     OtherMember {
-        /// The file.
+        /// The path of `consensus.db`.
         path: PathBuf,
-        /// Whose it is.
+        /// The member in the file.
         found: String,
-        /// The configured member.
+        /// The member in the configuration.
         configured: String,
     },
 }

@@ -13,7 +13,7 @@ use crate::types::{LogId, Vote};
 pub(super) struct State {
     pub(super) vote: Option<Vote>,
     pub(super) committed: Option<LogId>,
-    /// The index of the first entry that exists for certain.
+    /// The index of the first entry that is certainly not purged.
     pub(super) first: u64,
     pub(super) last: Option<LogId>,
     /// The last entry that openraft does not need any more. The file may still have it.

@@ -108,7 +108,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         I::IntoIter: OptionalSend,
     {
         let entries: Vec<Entry> = entries.into_iter().collect();
-        // The digests of large texts are made here, not on the writer's time.
+        // The digests of large texts are computed here, so that the writer does not wait for them.
         for entry in &entries {
             if let EntryPayload::Normal(command) = &entry.payload {
                 command.text_digest();
@@ -142,7 +142,8 @@ impl RaftLogStorage<TypeConfig> for LogStore {
         Ok(())
     }
 
-    /// Notes it, and leaves it to the writer to do it between other things. What a crash leaves undone, openraft asks again.
+    /// Normally only notes the position, and the writer purges between other writes. After a crash openraft requests an
+    /// unfinished purge again.
     async fn purge(&mut self, upto: LogId) -> io::Result<()> {
         let beyond = {
             let mut state = lock(&self.0.state);
@@ -157,7 +158,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
             beyond
         };
         if beyond {
-            // The log begins anew above it.
+            // The next entry comes after `upto`, so the purge must be finished first.
             return self.written(|done| Write::Purge { upto, done: Some(done) }).await;
         }
         self.send(Write::Purge { upto, done: None }).await

@@ -47,17 +47,17 @@ impl PagingState {
 pub struct PeerHealth {
     /// When its last message arrived, including one that says there is nothing new.
     pub last_heard: Option<Timestamp>,
-    /// Whether everything that it has for this node had come by then.
+    /// Whether it had nothing more to send at that time.
     pub up_to_date: bool,
     /// Why the last stream failed. Cleared when the next one works.
     pub problem: Option<String>,
-    /// How many of its records this node holds that its own store has lost, as it said last.
+    /// How many of its records this node holds that its own store has lost, according to its last notice.
     pub lost: u64,
-    /// When its store was restored from a copy or begun again, as it said last.
+    /// When its store was restored from a copy or replaced by an empty one, according to its last notice.
     pub restored: Option<Timestamp>,
     /// Whether its last request had an unknown cursor and no position.
     pub is_position_unknown: bool,
-    /// When it last signed for a page of this node, or had everything.
+    /// When it last signed a receipt, or reported that it has everything.
     pub last_confirmed: Option<Timestamp>,
 }
 
@@ -65,21 +65,20 @@ pub struct PeerHealth {
 #[derive(Debug)]
 pub(crate) struct PartnerState {
     /// One page at a time: numbers are given in order.
-    pub(super) turn: tokio::sync::Mutex<PagingState>,
+    pub(super) paging: tokio::sync::Mutex<PagingState>,
     /// The streams that may be open at one time.
     pub(super) streams: Arc<Semaphore>,
-    /// What is still to be recorded as refused.
     pub(super) refusals: Refusals,
-    /// Whether something may be withheld from it; false once nothing is. Set while `turn` is held.
+    /// Whether something may be withheld from it; false once nothing is. Set while `paging` is held.
     pub(super) withholds: AtomicBool,
 }
 
-/// What was refused to a partner, and is neither recorded nor off the queue yet.
+/// The refused releases for a partner that are not yet recorded and removed from the queue.
 #[derive(Debug, Default)]
 pub(super) struct Refusals {
     waiting: Mutex<BTreeMap<RecordId, Refused>>,
     /// One at a time, so that nothing is recorded twice.
-    pub(super) turn: tokio::sync::Mutex<()>,
+    pub(super) recording: tokio::sync::Mutex<()>,
 }
 
 #[derive(Debug, Clone)]
@@ -96,7 +95,7 @@ impl Refusals {
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Leaves out what was refused already, and not queued again since.
+    /// Leaves out the rows that were refused already and not queued again since.
     pub(super) fn without(&self, mut pending: Vec<Candidate>) -> Vec<Candidate> {
         let waiting = self.waiting();
         pending.retain(|c| waiting.get(&c.record).is_none_or(|refused| refused.told || refused.ticket != c.ticket));
@@ -130,7 +129,7 @@ impl Ticks {
         Self { start: Instant::now(), every }
     }
 
-    /// Waits for the next one.
+    /// Waits for the next tick.
     pub(super) async fn next(&self) {
         let (since, every) = (self.start.elapsed().as_millis(), self.every.as_millis());
         let Some(ticks) = since.checked_div(every) else { return };
