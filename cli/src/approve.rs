@@ -4,20 +4,20 @@ mod change;
 mod seen;
 
 use clap::{Subcommand, ValueEnum};
+use comity_client::Node;
 use comity_client::answer::Approval;
 use comity_client::signing::{self, ToSign};
-use comity_client::{Node, collect};
 use comity_core::list::Command;
 use comity_core::same_subject::NameSearch;
 use comity_identity::SigningKeyFile;
 use comity_proto::v1;
 use serde::Serialize;
-use serde_json::Value;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::{Page, clean, table};
 use crate::refusal::Asked;
+use crate::selection::has_state;
 use crate::session::Session;
 use crate::{tabled_page, typed, when, wire};
 
@@ -124,18 +124,7 @@ async fn full_id(node: &Node, typed: String) -> Result<String, Failure> {
         return Ok(typed);
     }
     let asked = Asked::about(format!("approval {typed}"), "comity approve list --all");
-    let (approvals, _) = collect(WAITING_MAX, |page_size, page_token| {
-        let mut client = node.approvals();
-        async move {
-            let page = client
-                .list_approvals(v1::ListApprovalsRequest { page_size, page_token, all: true, ..Default::default() })
-                .await?;
-            let page = page.into_inner();
-            Ok((page.approvals, page.next_page_token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
+    let (approvals, _) = Approval::list(node, true, WAITING_MAX).await.map_err(|s| asked.refused(s))?;
     let ids = approvals.into_iter().map(|approval| approval.id);
     let mut found: Vec<String> =
         ids.filter(|id| id.strip_prefix("A-").is_some_and(|digits| digits.starts_with(begun))).collect();
@@ -155,8 +144,8 @@ async fn withdraw(session: &mut Session<'_>, id: String) -> Result<(), Failure> 
     let asked = Asked::about(format!("approval {id}"), format!("comity approve show {id}"));
     let request = v1::WithdrawApprovalRequest { id, ..Default::default() };
     let withdrawn = node.approvals().withdraw_approval(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    seen::forget(session, &withdrawn.id);
     let view = Approval::from(withdrawn);
+    seen::forget(session, &view.id);
     session.output.show(&view, |_| format!("{}  taken back: {}", clean(&view.id), clean(&view.summary)))
 }
 
@@ -165,12 +154,12 @@ async fn withdraw(session: &mut Session<'_>, id: String) -> Result<(), Failure> 
 pub(crate) async fn deferred(
     session: &mut Session<'_>,
     node: &Node,
-    approval: v1::Approval,
+    approval: impl Into<Approval>,
     is_asked: impl Fn(&Command) -> bool,
 ) -> Result<(), Failure> {
-    let approval = match (&approval.to_sign, node.signing_key()) {
-        (Some(to_sign), Some(key)) => {
-            let waiting = signing::read(node, to_sign, approval.tabled.as_ref())?;
+    let approval = approval.into();
+    let approval = match node.signing_key() {
+        Some(key) if let Some(waiting) = approval.to_sign(node)? => {
             if !is_asked(&waiting.command) {
                 let message = format!(
                     "approval {}: the node asks to sign something else than what was asked: {}; nothing was signed",
@@ -185,7 +174,7 @@ pub(crate) async fn deferred(
             ask_to_sign(session, &waiting, &key, false)?;
             add_signature(node, &approval.id, signing::sign(&waiting.command, &key)).await?
         }
-        (Some(_), None) => {
+        None if approval.needs_signature() => {
             session.output.note(&format!(
                 "this member requires personal signatures, and the context names no signing key\nnext:  comity approve sign {} \
                  with a context that names yours (comity context add ... --signing-key FILE)",
@@ -193,13 +182,12 @@ pub(crate) async fn deferred(
             ));
             approval
         }
-        (None, _) => approval,
+        _ => approval,
     };
     waits(session, approval)
 }
 
-fn waits(session: &mut Session<'_>, approval: v1::Approval) -> Result<(), Failure> {
-    let view = Approval::from(approval);
+fn waits(session: &mut Session<'_>, view: Approval) -> Result<(), Failure> {
     let waits = format!("waits for approval {0}: another person runs  comity approve yes {0}", clean(&view.id));
     session.output.show(&view, |_| format!("{}\n{waits}", clean(&view.summary)))?;
     if session.output.format() != crate::output::Format::Table {
@@ -208,21 +196,16 @@ fn waits(session: &mut Session<'_>, approval: v1::Approval) -> Result<(), Failur
     Ok(())
 }
 
-async fn get(node: &Node, id: &str) -> Result<v1::Approval, Failure> {
+async fn get(node: &Node, id: &str) -> Result<Approval, Failure> {
     let asked = Asked::about(format!("approval {id}"), "comity approve list --all");
-    let request = v1::GetApprovalRequest { id: id.to_owned() };
-    Ok(node.approvals().get_approval(request).await.map_err(|s| asked.refused(s))?.into_inner())
+    Approval::get(node, id).await.map_err(|s| asked.refused(s))
 }
 
-fn show(session: &mut Session<'_>, node: &Node, approval: v1::Approval) -> Result<(), Failure> {
-    let to_sign = match &approval.to_sign {
-        Some(to_sign) => Some(signing::read(node, to_sign, approval.tabled.as_ref())?),
-        None => None,
-    };
-    seen::remember(session, &approval);
-    let already: Vec<String> = approval.listed_already.iter().map(entry_or_ballot).collect();
-    let view = Approval::from(approval);
-    let over = view.details.as_ref().filter(|_| view.state == "pending").and_then(why_not_approvable);
+fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Failure> {
+    let to_sign = view.to_sign(node)?;
+    seen::remember(session, &view);
+    let already: Vec<String> = view.listed_already.iter().map(entry_or_ballot).collect();
+    let over = why_not_approvable(&view).filter(|_| view.state == "pending");
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("{}  {}", view.id, view.summary));
@@ -282,19 +265,18 @@ fn entry_or_ballot(found: &v1::ListedAlready) -> String {
 }
 
 /// The reason, if the action can no longer be approved.
-fn why_not_approvable(details: &Value) -> Option<String> {
-    if let Some(state) = details.get("ballot_closed").and_then(Value::as_str) {
+fn why_not_approvable(approval: &Approval) -> Option<String> {
+    if let Some(state) = approval.ballot_closed() {
         return Some(format!("Its ballot is closed: {state}."));
     }
-    if let Some(choice) = details.get("voted_since").and_then(Value::as_str) {
+    if let Some(choice) = approval.voted_since() {
         return Some(format!(
             "Another vote of this member came first: {choice}. An operator replaces it by voting with --correct."
         ));
     }
     // The author must make a new request for the newer text.
-    let is_outdated = details.get("changed_since").is_some();
     let why = "What this is about was changed or taken back since it was asked for, and you see it as it is now: have it asked for anew.";
-    is_outdated.then(|| why.to_owned())
+    approval.is_outdated().then(|| why.to_owned())
 }
 
 /// The state of an approval.
@@ -325,47 +307,30 @@ impl Filter {
         self.all || self.stands.is_some_and(|state| state != StateFilter::Pending)
     }
 
-    fn fits(&self, approval: &v1::Approval) -> bool {
-        let state = match self.stands {
-            None => None,
-            Some(StateFilter::Pending) => Some(v1::ApprovalState::Pending),
-            Some(StateFilter::Done) => Some(v1::ApprovalState::Done),
-            Some(StateFilter::Refused) => Some(v1::ApprovalState::Refused),
-            Some(StateFilter::Failed) => Some(v1::ApprovalState::Failed),
-            Some(StateFilter::Expired) => Some(v1::ApprovalState::Expired),
-        };
+    fn fits(&self, approval: &Approval) -> bool {
         let text = format!("{} {}", approval.id, approval.summary).to_lowercase();
         let is_subject = |name: NameSearch| approval.act.as_ref().is_some_and(|act| name.is_in(&act.subject, true));
         let has_name =
             |name: &str| text.contains(&name.trim().to_lowercase()) || NameSearch::new(name).is_some_and(is_subject);
-        state.is_none_or(|state| approval.state() == state) && self.name.as_deref().is_none_or(has_name)
+        has_state(self.stands, &approval.state) && self.name.as_deref().is_none_or(has_name)
     }
 }
 
 async fn list(session: &mut Session<'_>, wanted: &Filter, limit: usize) -> Result<(), Failure> {
     let all = wanted.is_all();
-    let client = session.node().await?.approvals();
+    let node = session.node().await?;
     let asked = Asked::about("approvals", "comity node status");
     // Pending approvals are sorted by expiry, so fetch all of them before applying the limit.
     let is_filtered = wanted.name.is_some() || wanted.stands.is_some();
     let looked_at = if all && !is_filtered { limit } else { WAITING_MAX };
-    let (mut approvals, mut more) = collect(looked_at, |page_size, page_token| {
-        let mut client = client.clone();
-        async move {
-            let request = v1::ListApprovalsRequest { page_size, page_token, all, ..Default::default() };
-            let page = client.list_approvals(request).await?.into_inner();
-            Ok((page.approvals, page.next_page_token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
+    let (mut approvals, mut more) = Approval::list(&node, all, looked_at).await.map_err(|s| asked.refused(s))?;
     approvals.retain(|approval| wanted.fits(approval));
     if !all {
-        approvals.sort_by_key(|approval| approval.expire_time.as_ref().map(|at| (at.seconds, at.nanos)));
+        approvals.sort_by_key(|approval| approval.expire_time);
     }
     more |= approvals.len() > limit;
     approvals.truncate(limit);
-    let view = ApprovalsView { approvals: approvals.into_iter().map(Approval::from).collect() };
+    let view = ApprovalsView { approvals };
     session.output.show(&view, |style| {
         let rows = view.approvals.iter().map(|a| {
             let expires = when::local(a.expire_time);
@@ -384,10 +349,7 @@ async fn approve(session: &mut Session<'_>, id: String, yes: bool) -> Result<(),
     let id = full_id(&node, id).await?;
     let approval = get(&node, &id).await?;
     seen::ensure_unchanged(session, &approval)?;
-    let signature = match &approval.to_sign {
-        Some(to_sign) => Some(signed(session, &node, to_sign, approval.tabled.as_ref(), yes)?),
-        None => None,
-    };
+    let signature = approval.to_sign(&node)?.map(|waiting| signed(session, &node, &waiting, yes)).transpose()?;
     let request = v1::DecideApprovalRequest { id, approve: true, signature, etag: approval.etag, ..Default::default() };
     decide(session, &node, request).await
 }
@@ -396,11 +358,11 @@ async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Fa
     let node = session.node().await?;
     let id = &full_id(&node, id).await?;
     let approval = get(&node, id).await?;
-    let Some(to_sign) = &approval.to_sign else {
+    let Some(waiting) = approval.to_sign(&node)? else {
         let message = format!("approval {id}: there is nothing to sign");
         return Err(Failure::new(Exit::Conflict, message).next(format!("comity approve show {id}")));
     };
-    let signature = signed(session, &node, to_sign, approval.tabled.as_ref(), yes)?;
+    let signature = signed(session, &node, &waiting, yes)?;
     let approval = add_signature(&node, id, signature).await?;
     waits(session, approval)
 }
@@ -409,18 +371,16 @@ async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Fa
 fn signed(
     session: &mut Session<'_>,
     node: &Node,
-    to_sign: &v1::SignedCommand,
-    tabled: Option<&v1::Tabled>,
+    waiting: &ToSign,
     yes: bool,
 ) -> Result<v1::PersonalSignature, Failure> {
-    let waiting = signing::read(node, to_sign, tabled)?;
     let path = node.signing_key().ok_or_else(|| {
         Failure::error("this member requires personal signatures, and the context names no signing key")
             .next("comity context add NAME ... --signing-key FILE; comity pki person makes one")
     })?;
     waiting.ensure_text()?;
     let key = signing::load(path)?;
-    ask_to_sign(session, &waiting, &key, yes)?;
+    ask_to_sign(session, waiting, &key, yes)?;
     Ok(signing::sign(&waiting.command, &key))
 }
 
@@ -439,24 +399,23 @@ fn ask_to_sign(session: &mut Session<'_>, waiting: &ToSign, key: &SigningKeyFile
     session.confirm(&format!("your key {id} will sign: {words}"), "sign", yes)
 }
 
-async fn add_signature(node: &Node, id: &str, signature: v1::PersonalSignature) -> Result<v1::Approval, Failure> {
+async fn add_signature(node: &Node, id: &str, signature: v1::PersonalSignature) -> Result<Approval, Failure> {
     let asked = Asked::about(format!("approval {id}"), format!("comity approve show {id}"));
     let request = v1::SignApprovalRequest { id: id.to_owned(), signature: Some(signature), ..Default::default() };
-    Ok(node.approvals().sign_approval(request).await.map_err(|s| asked.refused(s))?.into_inner())
+    Ok(node.approvals().sign_approval(request).await.map_err(|s| asked.refused(s))?.into_inner().into())
 }
 
 async fn decide(session: &mut Session<'_>, node: &Node, request: v1::DecideApprovalRequest) -> Result<(), Failure> {
     let id = &request.id;
     let asked = Asked::about(format!("approval {id}"), format!("comity approve show {id}"));
     let approval = node.approvals().decide_approval(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let state = approval.state();
-    seen::forget(session, &approval.id);
     let view = Approval::from(approval);
+    seen::forget(session, &view.id);
     session.output.show(&view, |_| {
         let outcome = if view.outcome.is_empty() { String::new() } else { format!("\n{}", clean(&view.outcome)) };
         format!("{}  {}: {}{outcome}", clean(&view.id), view.state, clean(&view.summary))
     })?;
-    if state == v1::ApprovalState::Failed {
+    if view.state == "failed" {
         let message = format!("approval {}: approved, and not carried out: {}", view.id, view.outcome);
         return Err(Failure::new(Exit::Error, message).next(format!("comity approve show {}", view.id)));
     }

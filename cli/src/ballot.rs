@@ -4,9 +4,9 @@ mod show;
 
 use clap::{Subcommand, ValueEnum};
 use comity_client::answer::Ballot;
-use comity_client::{Node, Tabled, collect, signing};
+use comity_client::{BallotAction, Node, collect, signing};
 use comity_core::MemberId;
-use comity_core::list::{self, Command};
+use comity_core::list;
 use comity_proto::v1;
 use serde::Serialize;
 
@@ -163,14 +163,6 @@ impl Choice {
             Self::Abstain => list::Choice::Abstain,
         }
     }
-
-    fn to_proto(self) -> v1::Choice {
-        match self {
-            Self::Yes => v1::Choice::Yes,
-            Self::No => v1::Choice::No,
-            Self::Abstain => v1::Choice::Abstain,
-        }
-    }
 }
 
 pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -187,76 +179,39 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
             show(session, &node, ballot)
         }
         BallotCommand::Vote { ballot, choice, reason, correct, yes } => {
-            let (node, id, asked) = found(session, &ballot).await?;
-            if choice == Choice::No && get(&node, &id).await?.silence.is_some() {
-                let digits = wire::digits(&id);
-                let what =
-                    format!("silence decides ballot {digits}: a no objects to it and ends it, which cannot be undone");
-                session.confirm(&what, &digits, yes)?;
-            }
-            let said = (!reason.is_empty()).then(|| reason.clone());
-            let request = v1::CastVoteRequest {
-                ballot: id.clone(),
-                choice: choice.to_proto().into(),
-                reason,
-                correct,
-                ..Default::default()
-            };
-            let approval = node.ballots().cast_vote(request).await.map_err(|s| asked.refused(s))?.into_inner();
-            let is_asked = |command: &Command| match command {
-                Command::Vote(vote) => {
-                    vote.choice == choice.to_core() && vote.reason == said && (correct || vote.replaces.is_none())
-                }
-                _ => false,
-            };
-            approve::deferred(session, &node, approval, |c| is_about(c, &id) && is_asked(c)).await
+            ask(session, &ballot, BallotAction::Vote { choice: choice.to_core(), reason, correct }, yes).await
         }
         BallotCommand::Acknowledge { ballot } => acknowledge(session, &ballot).await,
-        BallotCommand::Hold { ballot, reason } => {
-            let (node, id, asked) = found(session, &ballot).await?;
-            let request = v1::PlaceHoldRequest { ballot: id.clone(), reason: reason.clone(), ..Default::default() };
-            let approval = node.ballots().place_hold(request).await.map_err(|s| asked.refused(s))?.into_inner();
-            let is_asked = |c: &Command| matches!(c, Command::Hold(hold) if hold.reason == reason);
-            approve::deferred(session, &node, approval, |c| is_about(c, &id) && is_asked(c)).await
-        }
+        BallotCommand::Hold { ballot, reason } => ask(session, &ballot, BallotAction::Hold { reason }, false).await,
         BallotCommand::ExtendHold { ballot, holder } => {
-            let (node, id, asked) = found(session, &ballot).await?;
-            let request =
-                v1::ExtendHoldRequest { ballot: id.clone(), holder: holder.to_string(), ..Default::default() };
-            let approval = node.ballots().extend_hold(request).await.map_err(|s| asked.refused(s))?.into_inner();
-            let is_asked = |c: &Command| matches!(c, Command::ExtendHold(extend) if extend.holder == holder);
-            approve::deferred(session, &node, approval, |c| is_about(c, &id) && is_asked(c)).await
+            ask(session, &ballot, BallotAction::ExtendHold { holder: holder.to_string() }, false).await
         }
-        BallotCommand::Lift { ballot } => {
-            let (node, id, asked) = found(session, &ballot).await?;
-            let request = v1::LiftHoldRequest { ballot: id.clone(), ..Default::default() };
-            let approval = node.ballots().lift_hold(request).await.map_err(|s| asked.refused(s))?.into_inner();
-            let is_asked = |c: &Command| matches!(c, Command::LiftHold(_));
-            approve::deferred(session, &node, approval, |c| is_about(c, &id) && is_asked(c)).await
-        }
+        BallotCommand::Lift { ballot } => ask(session, &ballot, BallotAction::LiftHold, false).await,
         BallotCommand::Object { ballot, reason, yes } => {
-            let (node, id, asked) = found(session, &ballot).await?;
-            let digits = wire::digits(&id);
-            session.confirm(&format!("an objection ends ballot {digits}, which cannot be undone"), &digits, yes)?;
-            let request = v1::ObjectRequest { ballot: id.clone(), reason: reason.clone(), ..Default::default() };
-            let approval = node.ballots().object(request).await.map_err(|s| asked.refused(s))?.into_inner();
-            let is_asked = |c: &Command| matches!(c, Command::Object(object) if object.reason == reason);
-            approve::deferred(session, &node, approval, |c| is_about(c, &id) && is_asked(c)).await
+            ask(session, &ballot, BallotAction::Object { reason }, yes).await
         }
-        BallotCommand::Withdraw { ballot, yes } => {
-            let (node, id, asked) = found(session, &ballot).await?;
-            let digits = wire::digits(&id);
-            session.confirm(&format!("ballot {digits} will be withdrawn, which cannot be undone"), &digits, yes)?;
-            let request = v1::WithdrawBallotRequest { ballot: id.clone(), ..Default::default() };
-            let approval = node.ballots().withdraw_ballot(request).await.map_err(|s| asked.refused(s))?.into_inner();
-            let is_asked = |c: &Command| matches!(c, Command::Withdraw(_));
-            approve::deferred(session, &node, approval, |c| is_about(c, &id) && is_asked(c)).await
-        }
+        BallotCommand::Withdraw { ballot, yes } => ask(session, &ballot, BallotAction::Withdraw, yes).await,
     }
 }
 
-fn is_about(command: &Command, ballot: &str) -> bool {
-    command.ballot().is_some_and(|id| id.to_string() == ballot)
+/// Asks for approval of an action. One that ends the ballot must be confirmed first.
+async fn ask(session: &mut Session<'_>, ballot: &str, action: BallotAction, yes: bool) -> Result<(), Failure> {
+    let (node, id, asked) = found(session, ballot).await?;
+    let digits = wire::digits(&id);
+    let ends = match action {
+        BallotAction::Vote { choice: list::Choice::No, .. } => {
+            let silence = Ballot::from(get(&node, &id).await?).silence;
+            silence.map(|_| format!("silence decides ballot {digits}: a no objects to it and ends it"))
+        }
+        BallotAction::Object { .. } => Some(format!("an objection ends ballot {digits}")),
+        BallotAction::Withdraw => Some(format!("ballot {digits} will be withdrawn")),
+        _ => None,
+    };
+    if let Some(ends) = ends {
+        session.confirm(&format!("{ends}, which cannot be undone"), &digits, yes)?;
+    }
+    let approval = action.ask(&node, &id, String::new()).await.map_err(|s| asked.refused(s))?;
+    approve::deferred(session, &node, approval, |command| action.matches(command, &id)).await
 }
 
 /// The node, the ballot's full id, and the context for error messages.
@@ -285,27 +240,17 @@ fn show(session: &mut Session<'_>, node: &Node, ballot: v1::Ballot) -> Result<()
 
 async fn acknowledge(session: &mut Session<'_>, ballot: &str) -> Result<(), Failure> {
     let (node, id, asked) = found(session, ballot).await?;
-    let mut request = v1::AcknowledgeBallotRequest { ballot: id.clone(), ..Default::default() };
+    let request = v1::AcknowledgeBallotRequest { ballot: id.clone(), ..Default::default() };
     let mut answer = node.ballots().acknowledge_ballot(request.clone()).await.map_err(|s| asked.refused(s));
     // Only the node knows whether the member requires personal signatures; the same command is then handed in signed.
     if let (Err(failure), Some(path)) = (&answer, node.signing_key())
         && failure.reason() == Some("SIGNATURE_MISSING")
     {
         let key = signing::load(path)?;
-        let shown = get(&node, &id).await?;
-        let ballot = Ballot::id_of(&shown)?;
-        if ballot.to_string() != id {
-            let message = format!("ballot {id} was asked for, the node answers with {ballot}; nothing was signed");
-            return Err(Failure::new(Exit::VerificationFailed, message).next("comity ballot list"));
-        }
-        let tabled = Tabled::read(&node, ballot, shown.tabled.as_ref())?;
+        let (ballot, tabled) = Ballot::tabled(&node, &id, &get(&node, &id).await?)?;
         tabled.ensure_text(ballot)?;
         session.output.note(&format!("signing with key {}: notice of {}", signing::key_id(&key), tabled.in_words()));
-        let command_id = signing::command_id()?;
-        let (federation, member) = (node.genesis().federation(), node.member());
-        let command = Command::Acknowledge(list::Acknowledge { federation, command_id, member, ballot });
-        request.command_id = command_id.to_string();
-        request.signature = Some(signing::sign(&command, &key));
+        let request = signing::sign_notice(&node, ballot, &key, request)?;
         answer = node.ballots().acknowledge_ballot(request).await.map_err(|s| asked.refused(s));
     }
     show(session, &node, answer?.into_inner())

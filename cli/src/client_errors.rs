@@ -147,7 +147,7 @@ impl From<WrongBallot> for Failure {
     fn from(error: WrongBallot) -> Self {
         let next = match error {
             WrongBallot::Tabled(error) => return error.into(),
-            WrongBallot::Id { .. } => "comity ballot list",
+            WrongBallot::Id { .. } | WrongBallot::OtherBallot { .. } => "comity ballot list",
             WrongBallot::OtherThing { .. } => "comity node status",
         };
         Self::new(Exit::VerificationFailed, error).next(next)

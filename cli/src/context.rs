@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
+use comity_client::answer::NodeStatus;
 use comity_client::{Context, ContextError, ContextsFile};
 use comity_identity::certificate::Leaf;
 use comity_identity::key_file;
-use comity_proto::v1;
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use serde::Serialize;
@@ -178,8 +178,7 @@ fn show(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), 
 async fn check(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), Failure> {
     let node = session.connect(context).await?;
     let asked = Asked::about(format!("context {name}"), "comity context show");
-    let status =
-        node.node().get_node_status(v1::GetNodeStatusRequest {}).await.map_err(|s| asked.refused(s))?.into_inner();
+    let status = NodeStatus::get(&node).await.map_err(|s| asked.refused(s))?;
     let federation = node.genesis().federation().to_string();
     if status.federation != federation {
         let message = format!(

@@ -1,7 +1,7 @@
 //! `comity delisting`: requests that an entry leave the list, registered where they came in and answered by whoever proposed the entry.
 
 use clap::{Subcommand, ValueEnum};
-use comity_client::answer::DelistingRequest;
+use comity_client::answer::{Approval, DelistingRequest};
 use comity_core::RecordId;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
@@ -101,7 +101,7 @@ pub(crate) async fn run(command: DelistingCommand, session: &mut Session<'_>) ->
         }
     };
     let v1::DelistingAnswer { id, approval, to } = answer.into_inner();
-    let Some(approval) = approval else {
+    let Some(approval) = approval.map(Approval::from) else {
         let done = Registered { id };
         return session.output.show(&done, |_| format!("{}  done: no other member has to be told", clean(&done.id)));
     };

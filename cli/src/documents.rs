@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
+use comity_client::answer::{Released, ViewDocument};
 use comity_core::designation::Designation;
 use comity_core::document::{Attribution, Collected, CustodyEvent, Document, ReadBody, SourcesBody};
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::marking::Marking;
 use comity_core::proposal::{IncidentMention, Involvement, MeasureSought, Proposal, PublicPart, Source};
 use comity_core::subject::{Address, Link, NameKind, NameQuality, Subject};
-use comity_core::view::{DiscoverView, LinksView, ReadSourcesView, ReadView};
 use serde_json::Value;
 
 use crate::page::{Page, Style, table};
@@ -125,31 +125,25 @@ pub(crate) fn public_part(page: &mut Page, part: &PublicPart) {
 }
 
 /// What a partner released, document by document.
-pub(crate) fn view(page: &mut Page, name: &str, document: &[u8]) {
-    match name {
-        "discover" if let Ok(view) = comity_core::canonical::from_slice::<DiscoverView>(document) => {
+pub(crate) fn view(page: &mut Page, released: &ViewDocument) {
+    match released.read() {
+        Some(Released::Discover(view)) => {
             marking(page, &view.marking);
             let terms = view.terms.unwrap_or_default();
             page.field("held until", terms.until.map(when::local_core).unwrap_or_default());
             page.field("released for", terms.purpose.unwrap_or_default());
         }
-        "read" if let Ok(view) = comity_core::canonical::from_slice::<ReadView>(document) => {
-            body(page, &view.body);
-        }
-        "read_sources" if let Ok(view) = comity_core::canonical::from_slice::<ReadSourcesView>(document) => {
-            sources_body(page, &view.body);
-        }
-        "links" if let Ok(view) = comity_core::canonical::from_slice::<LinksView>(document) => {
-            links(page, view.links.iter().map(ToString::to_string));
-        }
-        _ => unknown(page, name, document),
+        Some(Released::Read(view)) => body(page, &view.body),
+        Some(Released::ReadSources(view)) => sources_body(page, &view.body),
+        Some(Released::Links(view)) => links(page, view.links.iter().map(ToString::to_string)),
+        None => unknown(page, &released.view, released.document.as_ref()),
     }
 }
 
 /// A document that this version has no page for.
-pub(crate) fn unknown(page: &mut Page, heading: &str, document: &[u8]) {
+pub(crate) fn unknown(page: &mut Page, heading: &str, document: Option<&Value>) {
     page.heading(heading);
-    page.json(&crate::wire::embedded(document).unwrap_or(Value::Null));
+    page.json(document.unwrap_or(&Value::Null));
 }
 
 fn marking(page: &mut Page, marking: &Marking) {

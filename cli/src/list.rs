@@ -14,9 +14,9 @@ mod watch;
 use std::path::PathBuf;
 
 use clap::Subcommand;
+use comity_client::answer::ListStatus;
 use comity_core::list::{Command, EntryId, Ground, Motion};
 use comity_proto::v1;
-use serde::Serialize;
 
 pub(crate) use self::entries::get as entry;
 pub(crate) use self::proven::{FILE_MAX_BYTES, proven};
@@ -232,10 +232,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
 async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("list", "comity node status");
-    let status =
-        node.list().get_list_status(v1::GetListStatusRequest {}).await.map_err(|s| asked.refused(s))?.into_inner();
-    let list_time = when::local(status.list_time.as_ref());
-    let view = StatusView::from(status);
+    let view = ListStatus::get(&node).await.map_err(|s| asked.refused(s))?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&view.name);
@@ -245,7 +242,7 @@ async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
         page.field("commands", format!("{}, of which {} agreed", view.commands, view.agreed_commands));
         page.field("cosigned by", format!("{} ({} are needed)", view.cosigners.join(", "), view.cosigners_needed));
         page.field("missing", view.cosigners_missing.join(", "));
-        page.field("list time", list_time);
+        page.field("list time", when::local(view.list_time));
         page.field("rules version", view.rules_version.to_string());
         page.field("leader", if view.leader.is_empty() { "none is known" } else { view.leader.as_str() });
         page.finish()
@@ -256,43 +253,4 @@ async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
             .note("ALARM: two roots of one size were seen. The evidence is kept on the node: call the other members.");
     }
     Ok(())
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct StatusView {
-    federation: String,
-    name: String,
-    entries: u64,
-    commands: u64,
-    publications: u64,
-    agreed_publications: u64,
-    agreed_commands: u64,
-    cosigners: Vec<String>,
-    cosigners_needed: i32,
-    cosigners_missing: Vec<String>,
-    list_time: Option<String>,
-    rules_version: u32,
-    leader: String,
-    fork_alarm: bool,
-}
-
-impl From<v1::ListStatus> for StatusView {
-    fn from(status: v1::ListStatus) -> Self {
-        Self {
-            list_time: when::rfc3339(status.list_time.as_ref()),
-            federation: status.federation,
-            name: status.name,
-            entries: status.entries,
-            commands: status.commands,
-            publications: status.publications,
-            agreed_publications: status.agreed_publications,
-            agreed_commands: status.agreed_commands,
-            cosigners: status.cosigners,
-            cosigners_needed: status.cosigners_needed,
-            cosigners_missing: status.cosigners_missing,
-            rules_version: status.rules_version,
-            leader: status.leader,
-            fork_alarm: status.fork_alarm,
-        }
-    }
 }

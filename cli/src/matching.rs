@@ -5,6 +5,7 @@ mod review;
 
 use clap::{Args, Subcommand};
 use comity_client::Node;
+use comity_client::answer::{Candidate, MatchDecision, MatchedSubject};
 use comity_core::subject::SourceRecord;
 use comity_proto::v1;
 use serde::Serialize;
@@ -95,7 +96,7 @@ async fn find(name: String, limit: Limit, session: &mut Session<'_>) -> Result<(
     let request = v1::ListSubjectsRequest { name, ..Default::default() };
     let mut found = node.matches().list_subjects(request).await.map_err(|s| asked.refused(s))?.into_inner().subjects;
     let left_out = limit.cut(&mut found, session.output.format());
-    let view = SubjectsView { subjects: found.into_iter().map(SubjectView::from).collect() };
+    let view = SubjectsView { subjects: found.into_iter().map(MatchedSubject::from).collect() };
     session.output.show(&view, |style| {
         let rows = view.subjects.iter().map(|subject| {
             let records = subject.records.iter().map(|record| record.record.as_str()).collect::<Vec<_>>().join(", ");
@@ -114,8 +115,7 @@ pub(crate) async fn undecided(node: &Node) -> Result<usize, Failure> {
 
 /// Whether a list that was imported, or the agreed one, has a record.
 pub(crate) async fn is_known(node: &Node, record: &SourceRecord) -> Result<bool, Failure> {
-    let answer = node.matches().get_subject(v1::GetSubjectRequest { record: record.to_string() }).await;
-    match answer {
+    match MatchedSubject::get(node, &record.to_string()).await {
         Ok(_) => Ok(true),
         Err(status) if status.code() == Code::NotFound => Ok(false),
         Err(status) => Err(Asked::about(record.to_string(), "comity import lists").refused(status)),
@@ -124,7 +124,7 @@ pub(crate) async fn is_known(node: &Node, record: &SourceRecord) -> Result<bool,
 
 async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let found = candidates(&session.node().await?, options).await?;
-    let view = CandidatesView { candidates: found.into_iter().map(CandidateView::from).collect() };
+    let view = CandidatesView { candidates: found };
     session.output.show(&view, |style| {
         let rows = view.candidates.iter().map(|c| {
             let because = c.because.join("; ");
@@ -147,8 +147,9 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
 async fn decided(options: DecideOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let DecideOptions { a, b, because } = options;
     let request = v1::DecideMatchRequest { a: a.to_string(), b: b.to_string(), is_same, because, ..Default::default() };
-    let view = DecisionView::from(decide(&session.node().await?, request).await?);
-    session.output.show(&view, |_| view.line())?;
+    let view = decide(&session.node().await?, request).await?;
+    let what = if view.is_same { "one subject" } else { "two subjects" };
+    session.output.show(&view, |_| format!("{} and {} are {what}", view.a, view.b))?;
     session.output.note(&format!("next:  comity match show {a}"));
     Ok(())
 }
@@ -158,10 +159,10 @@ async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {
     let asked = Asked::about("decisions", "comity node status");
     let answer = node.matches().list_match_decisions(v1::ListMatchDecisionsRequest::default()).await;
     let found = answer.map_err(|s| asked.refused(s))?.into_inner().decisions;
-    let decided: Vec<String> = found.iter().map(|decision| when::minute(decision.time.as_ref())).collect();
-    let view = DecisionsView { decisions: found.into_iter().map(DecisionView::from).collect() };
+    let view = DecisionsView { decisions: found.into_iter().map(MatchDecision::from).collect() };
     session.output.show(&view, |style| {
-        let rows = view.decisions.iter().zip(decided).map(|(d, decided)| {
+        let rows = view.decisions.iter().map(|d| {
+            let decided = when::minute(d.time);
             let what = if d.is_same { "same" } else { "different" };
             vec![d.a.clone(), d.b.clone(), what.to_owned(), decided, wire::short_id(&d.author), d.because.clone()]
         });
@@ -172,9 +173,7 @@ async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {
 async fn show(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(record.to_string(), format!("comity import lists --of {}", record.list));
-    let request = v1::GetSubjectRequest { record: record.to_string() };
-    let found = node.matches().get_subject(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = SubjectView::from(found);
+    let view = MatchedSubject::get(&node, &record.to_string()).await.map_err(|s| asked.refused(s))?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&view.name);
@@ -209,94 +208,15 @@ async fn show(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Fa
 
 #[derive(Debug, Clone, Serialize)]
 struct SubjectsView {
-    subjects: Vec<SubjectView>,
+    subjects: Vec<MatchedSubject>,
 }
 
 #[derive(Debug, Clone, Serialize)]
 struct CandidatesView {
-    candidates: Vec<CandidateView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct CandidateView {
-    a: String,
-    b: String,
-    name_a: String,
-    name_b: String,
-    score: u32,
-    because: Vec<String>,
-}
-
-impl From<v1::Candidate> for CandidateView {
-    fn from(c: v1::Candidate) -> Self {
-        let v1::Candidate { a, b, name_a, name_b, because, score } = c;
-        Self { a, b, name_a, name_b, score, because }
-    }
+    candidates: Vec<Candidate>,
 }
 
 #[derive(Debug, Clone, Serialize)]
 struct DecisionsView {
-    decisions: Vec<DecisionView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct DecisionView {
-    a: String,
-    b: String,
-    is_same: bool,
-    because: String,
-    author: String,
-    time: Option<String>,
-}
-
-impl DecisionView {
-    fn line(&self) -> String {
-        format!("{} and {} are {}", self.a, self.b, if self.is_same { "one subject" } else { "two subjects" })
-    }
-}
-
-impl From<v1::MatchDecision> for DecisionView {
-    fn from(d: v1::MatchDecision) -> Self {
-        let time = when::rfc3339(d.time.as_ref());
-        Self { a: d.a, b: d.b, is_same: d.is_same, because: d.because, author: d.author, time }
-    }
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct SubjectView {
-    name: String,
-    records: Vec<RecordView>,
-    joins: Vec<JoinView>,
-    is_in_scope: bool,
-    /// The reason of the rule that includes or excludes it.
-    scope: String,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct RecordView {
-    record: String,
-    name: String,
-    delisted_on: String,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct JoinView {
-    because: String,
-    records: Vec<String>,
-}
-
-impl From<v1::MatchedSubject> for SubjectView {
-    fn from(subject: v1::MatchedSubject) -> Self {
-        let records = subject.records.into_iter();
-        let joins = subject.joins.into_iter();
-        Self {
-            name: subject.name,
-            records: records
-                .map(|r| RecordView { record: r.record, name: r.name, delisted_on: r.delisted_on })
-                .collect(),
-            joins: joins.map(|join| JoinView { because: join.because, records: join.records }).collect(),
-            is_in_scope: subject.is_in_scope,
-            scope: subject.scope,
-        }
-    }
+    decisions: Vec<MatchDecision>,
 }

@@ -139,8 +139,7 @@ async fn end(session: &mut Session<'_>, entry: &EntryId, id: &MeasureId, ended: 
 
 async fn list(session: &mut Session<'_>, id: &EntryId, all: bool) -> Result<(), Failure> {
     let entry = entry(&session.node().await?, id).await?;
-    let measures =
-        entry.measures.into_iter().map(answer::Measure::from).filter(|measure| all || !measure.standing().is_over());
+    let measures = entry.measures.into_iter().filter(|measure| all || !measure.standing().is_over());
     let view = MeasuresView { entry: id.to_string(), measures: measures.collect() };
     session.output.show(&view, |style| {
         let rows = view.measures.iter().map(|m| {

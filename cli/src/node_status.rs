@@ -4,7 +4,7 @@ mod partner;
 
 use clap::Subcommand;
 use comity_client::Node;
-use comity_client::answer::NodeStatus;
+use comity_client::answer::{ArchivedSegment, LostLeaves, NodeStatus};
 use comity_core::counted;
 use comity_proto::v1;
 use serde::Serialize;
@@ -106,9 +106,9 @@ async fn rotate_store_key(session: &mut Session<'_>) -> Result<(), Failure> {
     Ok(())
 }
 
-async fn status_of(node: &Node) -> Result<v1::NodeStatus, Failure> {
+async fn status_of(node: &Node) -> Result<NodeStatus, Failure> {
     let asked = Asked::about("node", "comity context check");
-    Ok(node.node().get_node_status(v1::GetNodeStatusRequest {}).await.map_err(|s| asked.refused(s))?.into_inner())
+    NodeStatus::get(node).await.map_err(|s| asked.refused(s))
 }
 
 async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result<(), Failure> {
@@ -116,7 +116,8 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
     let status = status_of(&node).await?;
     let lost: Vec<String> = status.lost.iter().map(lost_range).collect();
     if !lost.is_empty() {
-        let unheard: Vec<&str> = status.witnesses.iter().filter(|w| w.size < 0).map(|w| w.member.as_str()).collect();
+        let unheard: Vec<&str> =
+            status.witnesses.iter().filter(|w| w.size.is_none()).map(|w| w.member.as_str()).collect();
         if !unheard.is_empty() {
             let unheard = unheard.join(", ");
             session.output.note(&format!(
@@ -159,7 +160,7 @@ async fn archive(session: &mut Session<'_>, before: When) -> Result<(), Failure>
         if done.remaining > 0 {
             session.output.note(&format!("{}; {} to go", segment.file, counted(done.remaining, "leaf")));
         }
-        segments.push(SegmentView::from(segment));
+        segments.push(ArchivedSegment::from(segment));
     }
     let view = SegmentsView { segments };
     session.output.show(&view, |style| segments_table(style, &view))?;
@@ -188,37 +189,16 @@ pub(crate) fn segments_table(style: &Style, view: &SegmentsView) -> String {
 /// Archived leaves as `-o json` writes them.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct SegmentsView {
-    pub(crate) segments: Vec<SegmentView>,
+    pub(crate) segments: Vec<ArchivedSegment>,
 }
 
-#[derive(Debug, Clone, Serialize)]
-pub(crate) struct SegmentView {
-    pub(crate) first: u64,
-    pub(crate) last: u64,
-    pub(crate) file: String,
-    sha256: String,
-    pub(crate) is_there: bool,
-}
-
-impl From<v1::ArchivedSegment> for SegmentView {
-    fn from(segment: v1::ArchivedSegment) -> Self {
-        Self {
-            first: segment.first,
-            last: segment.end.saturating_sub(1),
-            sha256: hex::encode(&segment.digest),
-            file: segment.file,
-            is_there: segment.is_there,
-        }
-    }
-}
-
-fn lost_range(lost: &v1::LostRange) -> String {
-    format!("leaves {} to {} of {}", lost.first, lost.end.saturating_sub(1), lost.origin)
+fn lost_range(lost: &LostLeaves) -> String {
+    format!("leaves {} to {} of {}", lost.first, lost.last, lost.origin)
 }
 
 async fn show(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let view = NodeStatus::from(status_of(&node).await?);
+    let view = status_of(&node).await?;
     session.output.show(&view, |style| page(style, &view))?;
     match view.standing.as_str() {
         "waiting" => session.output.note(&format!(
@@ -292,10 +272,7 @@ fn page(style: &Style, view: &NodeStatus) -> String {
         page.field("", format!("UNCONFIRMED for {}", span(view.unconfirmed_seconds)));
     }
     page.field("witnessed", witnessed(view));
-    page.fields(
-        "MISSING",
-        view.lost.iter().map(|lost| format!("leaves {} to {} of {}", lost.first, lost.last, lost.origin)),
-    );
+    page.fields("MISSING", view.lost.iter().map(lost_range));
     let mut text = page.finish();
     if !view.peers.is_empty() {
         text.push('\n');

@@ -5,7 +5,8 @@ mod people;
 mod trials;
 
 use clap::Subcommand;
-use comity_client::{Node, collect};
+use comity_client::answer::{Policy, PolicyCheck};
+use comity_client::collect;
 use comity_core::counted;
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
@@ -151,8 +152,9 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
         PolicyCommand::Explain { record, party } => trials::explain(session, record, party).await,
         PolicyCommand::Simulate { party, file } => trials::simulate(session, party, &file).await,
         PolicyCommand::Show { party, number } => {
-            let policy = get(&session.node().await?, party, number.unwrap_or(0)).await?;
-            show(session, policy)
+            let asked = Asked::about(format!("policy for {party}"), "comity policy list");
+            let policy = Policy::get(&session.node().await?, party.as_str(), number.unwrap_or(0)).await;
+            show(session, &policy.map_err(|s| asked.refused(s))?)
         }
         PolicyCommand::List => list(session).await,
         PolicyCommand::History { party } => history(session, party).await,
@@ -165,15 +167,7 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
 async fn check(session: &mut Session<'_>, party: MemberId, text: String, file: &str) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(format!("policy for {party}"), "comity policy list");
-    let request = v1::CheckPolicyRequest { party: party.to_string(), text };
-    let answer = node.policies().check_policy(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = CheckView {
-        party: party.to_string(),
-        valid: answer.valid,
-        problems: answer.problems,
-        warnings: answer.warnings,
-        policy_ids: answer.policy_ids,
-    };
+    let view = PolicyCheck::get(&node, party, text).await.map_err(|s| asked.refused(s))?;
     session.output.show(&view, |_| {
         let mut text = match view.valid {
             true if view.policy_ids.is_empty() => format!("valid, and without any policy: {party} would see nothing"),
@@ -201,19 +195,11 @@ async fn check(session: &mut Session<'_>, party: MemberId, text: String, file: &
         .next(format!("correct it, then comity policy check --party {party} {file}")))
 }
 
-async fn get(node: &Node, party: MemberId, version: i64) -> Result<v1::Policy, Failure> {
-    let asked = Asked::about(format!("policy for {party}"), "comity policy list");
-    let request = v1::GetPolicyRequest { party: party.to_string(), version };
-    Ok(node.policies().get_policy(request).await.map_err(|s| asked.refused(s))?.into_inner())
-}
-
-fn show(session: &mut Session<'_>, policy: v1::Policy) -> Result<(), Failure> {
-    let applied = when::local(policy.apply_time.as_ref());
-    let view = PolicyView::from(policy);
-    session.output.show(&view, |style| {
+fn show(session: &mut Session<'_>, view: &Policy) -> Result<(), Failure> {
+    session.output.show(view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("Policy for {}, version {}", view.party, view.version));
-        page.field("applied", applied);
+        page.field("applied", when::local(view.apply_time));
         page.field("author", &view.author);
         page.field("approver", &view.approver);
         page.field("sha256", &view.sha256);
@@ -227,16 +213,8 @@ fn show(session: &mut Session<'_>, policy: v1::Policy) -> Result<(), Failure> {
 async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("policies", "comity node status");
-    let policies = node
-        .policies()
-        .list_policies(v1::ListPoliciesRequest::default())
-        .await
-        .map_err(|s| asked.refused(s))?
-        .into_inner()
-        .policies;
-    let applied: Vec<String> = policies.iter().map(|p| when::local(p.apply_time.as_ref())).collect();
-    let view = PoliciesView { policies: policies.into_iter().map(PolicyView::from).collect() };
-    show_all(session, &view, applied)
+    let policies = Policy::in_force(&node).await.map_err(|s| asked.refused(s))?;
+    show_all(session, &PoliciesView { policies })
 }
 
 async fn history(session: &mut Session<'_>, party: MemberId) -> Result<(), Failure> {
@@ -252,9 +230,8 @@ async fn history(session: &mut Session<'_>, party: MemberId) -> Result<(), Failu
     })
     .await
     .map_err(|s| asked.refused(s))?;
-    let applied: Vec<String> = policies.iter().map(|p| when::local(p.apply_time.as_ref())).collect();
-    let view = PoliciesView { policies: policies.into_iter().map(PolicyView::from).collect() };
-    show_all(session, &view, applied)?;
+    let view = PoliciesView { policies: policies.into_iter().map(Policy::from).collect() };
+    show_all(session, &view)?;
     match view.policies.first() {
         Some(newest) => {
             let number = newest.version;
@@ -265,9 +242,10 @@ async fn history(session: &mut Session<'_>, party: MemberId) -> Result<(), Failu
     Ok(())
 }
 
-fn show_all(session: &mut Session<'_>, view: &PoliciesView, applied: Vec<String>) -> Result<(), Failure> {
+fn show_all(session: &mut Session<'_>, view: &PoliciesView) -> Result<(), Failure> {
     session.output.show(view, |style| {
-        let rows = view.policies.iter().zip(applied).map(|(p, applied)| {
+        let rows = view.policies.iter().map(|p| {
+            let applied = when::local(p.apply_time);
             let sha256 = wire::digits(&p.sha256);
             let (author, approver) = (wire::short_id(&p.author), wire::short_id(&p.approver));
             vec![p.party.clone(), p.version.to_string(), applied, author, approver, sha256, p.policy_ids.join(",")]
@@ -277,44 +255,6 @@ fn show_all(session: &mut Session<'_>, view: &PoliciesView, applied: Vec<String>
 }
 
 #[derive(Debug, Clone, Serialize)]
-struct CheckView {
-    party: String,
-    valid: bool,
-    problems: Vec<String>,
-    warnings: Vec<String>,
-    policy_ids: Vec<String>,
-}
-
-/// A policy as `-o json` writes it.
-#[derive(Debug, Clone, Serialize)]
-struct PolicyView {
-    party: String,
-    version: i64,
-    sha256: String,
-    author: String,
-    approver: String,
-    apply_time: Option<String>,
-    #[serde(skip_serializing_if = "String::is_empty")]
-    text: String,
-    policy_ids: Vec<String>,
-}
-
-#[derive(Debug, Clone, Serialize)]
 struct PoliciesView {
-    policies: Vec<PolicyView>,
-}
-
-impl From<v1::Policy> for PolicyView {
-    fn from(policy: v1::Policy) -> Self {
-        Self {
-            apply_time: when::rfc3339(policy.apply_time.as_ref()),
-            party: policy.party,
-            version: policy.version,
-            sha256: policy.sha256,
-            author: policy.author,
-            approver: policy.approver,
-            text: policy.text,
-            policy_ids: policy.policy_ids,
-        }
-    }
+    policies: Vec<Policy>,
 }

@@ -7,10 +7,9 @@ pub(crate) mod proposal;
 mod view;
 
 use clap::{Args, ValueEnum};
-use comity_client::answer::Record;
-use comity_client::{Node, Tabled, collect};
+use comity_client::answer::{Approval, Reached, Record, Withdrawal};
+use comity_client::{Node, collect};
 use comity_core::document::Document;
-use comity_core::list::Command;
 use comity_core::{MemberId, RecordId, RecordKind, counted};
 use comity_proto::v1;
 
@@ -87,7 +86,7 @@ impl StateFilter {
     }
 
     /// Distinguishes the states that the node's filter treats as one.
-    fn fits(self, record: &v1::Record) -> bool {
+    fn fits(self, record: &Record) -> bool {
         match self {
             Self::Tabled => !record.ballot.is_empty(),
             Self::NotAdopted => record.ballot.is_empty(),
@@ -194,17 +193,15 @@ async fn edit(
     session.output.show(&view, |_| format!("{}  {}  changed: version {}", view.id, view.banner, view.etag))
 }
 
-async fn get(node: &Node, id: RecordId) -> Result<v1::Record, Failure> {
+async fn get(node: &Node, id: RecordId) -> Result<Record, Failure> {
     let asked = Asked::about(format!("{} {id}", id.kind()), format!("comity {} list", noun(id.kind())));
-    let request = v1::GetRecordRequest { id: id.to_string() };
-    Ok(node.records().get_record(request).await.map_err(|s| asked.refused(s))?.into_inner())
+    Record::get(node, &id.to_string()).await.map_err(|s| asked.refused(s))
 }
 
 async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Result<(), Failure> {
     ensure_kind(kind, id)?;
-    let record = get(&session.node().await?, id).await?;
-    let view = Record::from(record.clone());
-    session.output.show(&view, |style| view::page(style, &view, &record, kind))
+    let view = get(&session.node().await?, id).await?;
+    session.output.show(&view, |style| view::page(style, &view, kind))
 }
 
 async fn list(
@@ -213,7 +210,7 @@ async fn list(
     about: Option<RecordId>,
     options: &ListOptions,
 ) -> Result<(), Failure> {
-    let client = session.node().await?.records();
+    let node = &session.node().await?;
     let asked = Asked::about(format!("{kind} records"), "comity node status");
     let limit = options.limit as usize;
     let wanted = v1::ListRecordsRequest {
@@ -224,17 +221,16 @@ async fn list(
         ..Default::default()
     };
     let (records, more) = collect(limit, |page_size, page_token| {
-        let (mut client, wanted) = (client.clone(), wanted.clone());
+        let request = v1::ListRecordsRequest { page_size, page_token, ..wanted.clone() };
         async move {
-            let request = v1::ListRecordsRequest { page_size, page_token, ..wanted };
-            let mut page = client.list_records(request).await?.into_inner();
-            page.records.retain(|record| options.stands.is_none_or(|state| state.fits(record)));
-            Ok((page.records, page.next_page_token))
+            let (mut records, token) = Record::page(node, request).await?;
+            records.retain(|record| options.stands.is_none_or(|state| state.fits(record)));
+            Ok((records, token))
         }
     })
     .await
     .map_err(|s| asked.refused(s))?;
-    let view = RecordsView { records: records.into_iter().map(Record::from).collect() };
+    let view = RecordsView { records };
     session.output.show(&view, |style| {
         let rows = view.records.iter().map(|r| {
             let changed = when::local(r.update_time);
@@ -266,8 +262,8 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
         [id] => asked(*id),
         ids => Asked::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),
     };
-    match node.records().preview_share(request.clone()).await {
-        Ok(preview) => warn_of_hidden_records(session, &preview.into_inner().reached),
+    match Reached::preview(&node, request.clone()).await {
+        Ok(reached) => warn_of_hidden_records(session, &reached),
         // A node of the first release has no preview.
         Err(status) if status.code() == tonic::Code::Unimplemented => {}
         Err(status) => return Err(asked.refused(status)),
@@ -282,32 +278,27 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
 pub(crate) async fn warn_if_hidden_from_originator(
     session: &mut Session<'_>,
     node: &Node,
-    approval: &v1::Approval,
+    approval: &Approval,
     about: RecordId,
 ) {
     warn_if_hidden_from(session, node, approval, about.originator().to_string()).await;
 }
 
 /// Like [`warn_if_hidden_from_originator`], for any party.
-pub(crate) async fn warn_if_hidden_from(
-    session: &mut Session<'_>,
-    node: &Node,
-    approval: &v1::Approval,
-    party: String,
-) {
+pub(crate) async fn warn_if_hidden_from(session: &mut Session<'_>, node: &Node, approval: &Approval, party: String) {
     let records = vec![v1::RecordVersion { id: approval.resource.clone(), etag: String::new() }];
     let request = v1::ShareRecordsRequest { records, parties: vec![party], ..Default::default() };
     // The approval exists already, so a failed preview is ignored.
-    if let Ok(preview) = node.records().preview_share(request).await {
-        warn_of_hidden_records(session, &preview.into_inner().reached);
+    if let Ok(reached) = Reached::preview(node, request).await {
+        warn_of_hidden_records(session, &reached);
     }
 }
 
 /// Warns of the partners that would see nothing of a record, with the reasons.
-fn warn_of_hidden_records(session: &mut Session<'_>, reached: &[v1::Reached]) {
+fn warn_of_hidden_records(session: &mut Session<'_>, reached: &[Reached]) {
     for nothing in reached.iter().filter(|reached| reached.sees.is_empty()) {
         let (party, record) = (clean(&nothing.party), clean(&nothing.record));
-        let why = nothing.missing.first().map(|missing| format!(": {}", clean(missing))).unwrap_or_default();
+        let why = nothing.missing.as_ref().map(|missing| format!(": {}", clean(missing))).unwrap_or_default();
         session.output.note(&format!(
             "{party} would see nothing of {record}{why}\nnext:  comity policy explain {record} --party {party}"
         ));
@@ -321,22 +312,12 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
     let etag = get(&node, id).await?.etag;
     let request = v1::WithdrawRecordRequest { id: id.to_string(), etag, ..Default::default() };
     let answer = node.records().withdraw_record(request).await.map_err(|s| asked(id).refused(s))?.into_inner();
-    match answer.result {
-        Some(v1::withdraw_record_response::Result::Approval(approval)) => {
-            // The node chooses the ballot. Check with its tabling command that it is this proposal's.
-            let tabled = approval.tabled.clone();
-            let is_asked = |command: &Command| match command {
-                Command::Withdraw(c) => {
-                    Tabled::read(&node, c.ballot, tabled.as_ref()).is_ok_and(|tabled| tabled.proposal() == Some(id))
-                }
-                _ => false,
-            };
-            approve::deferred(session, &node, approval, is_asked).await
+    match Withdrawal::read(answer) {
+        Some(Withdrawal::Waits(approval)) => {
+            approve::deferred(session, &node, (*approval).clone(), |command| approval.withdraws(&node, command, id))
+                .await
         }
-        Some(v1::withdraw_record_response::Result::Record(record)) => {
-            let view = Record::from(record);
-            session.output.show(&view, |_| format!("{}  {}", view.id, view.state))
-        }
+        Some(Withdrawal::Done(view)) => session.output.show(&view, |_| format!("{}  {}", view.id, view.state)),
         None => Err(Failure::error(format!("{id}: the node's answer says nothing")).next(show_command(id))),
     }
 }

@@ -1,6 +1,7 @@
 //! `comity release`: requests for onward release, and their answers.
 
 use clap::{Subcommand, ValueEnum};
+use comity_client::answer::{Approval, OnwardRelease};
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use serde::Serialize;
@@ -13,7 +14,7 @@ use crate::refusal::Asked;
 use crate::selection::{Selection, has_state};
 use crate::session::Session;
 use crate::when::Until;
-use crate::{approve, when, wire};
+use crate::{approve, when};
 
 /// The verbs of `comity release`.
 #[derive(Debug, Clone, Subcommand)]
@@ -101,7 +102,8 @@ pub(crate) async fn run(command: ReleaseCommand, session: &mut Session<'_>) -> R
                 ..Default::default()
             };
             let approval = node.releases().request_release(request).await.map_err(|s| asked(record).refused(s))?;
-            warn_if_hidden_from_originator(session, &node, approval.get_ref(), record).await;
+            let approval = Approval::from(approval.into_inner());
+            warn_if_hidden_from_originator(session, &node, &approval, record).await;
             until.iter().for_each(|until| session.output.note(&until.said()));
             approval
         }
@@ -116,7 +118,7 @@ pub(crate) async fn run(command: ReleaseCommand, session: &mut Session<'_>) -> R
             };
             let approval = node.releases().answer_release(request).await.map_err(|s| asked(about).refused(s))?;
             until.iter().for_each(|until| session.output.note(&until.said()));
-            approval
+            approval.into_inner().into()
         }
         ReleaseCommand::Refuse { request: about, because } => {
             let request = v1::AnswerReleaseRequest {
@@ -127,31 +129,31 @@ pub(crate) async fn run(command: ReleaseCommand, session: &mut Session<'_>) -> R
                 until: None,
                 ..Default::default()
             };
-            node.releases().answer_release(request).await.map_err(|s| asked(about).refused(s))?
+            node.releases().answer_release(request).await.map_err(|s| asked(about).refused(s))?.into_inner().into()
         }
     };
-    approve::deferred(session, &node, approval.into_inner(), |_| false).await
+    approve::deferred(session, &node, approval, |_| false).await
 }
 
 async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection: &Selection) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("onward releases", "comity node status");
-    let found =
-        node.releases().list_releases(v1::ListReleasesRequest::default()).await.map_err(|s| asked.refused(s))?;
-    let mut found = found.into_inner().releases;
+    let request = v1::ListReleasesRequest::default();
+    let (mut found, _) = OnwardRelease::page(&node, request).await.map_err(|s| asked.refused(s))?;
     found.retain(|it| {
-        has_state(stands, &wire::lower(it.state().as_str_name(), "RELEASE_STATE"))
+        has_state(stands, &it.state)
             && selection.matches(&[&it.request, &it.grant, &it.record, &it.requested_by, &it.to, &it.purpose])
     });
     if session.output.format() == Format::Table {
         // Open requests come first, then the grants that end first.
-        found.sort_by_key(|it| (it.state(), it.until.as_ref().map_or(i64::MAX, |until| until.seconds)));
+        let place = |state: &str| ["open", "granted", "refused", "ended"].iter().position(|it| *it == state);
+        found.sort_by_key(|it| (place(&it.state), it.until.map_or(i64::MAX, |until| until.as_second())));
     }
     let left_out = selection.limit.cut(&mut found, session.output.format());
-    let ends: Vec<String> = found.iter().map(|release| when::local(release.until.as_ref())).collect();
-    let view = ReleasesView { releases: found.into_iter().map(ReleaseView::from).collect() };
+    let view = ReleasesView { releases: found };
     session.output.show(&view, |style| {
-        let rows = view.releases.iter().zip(ends).map(|(r, until)| {
+        let rows = view.releases.iter().map(|r| {
+            let until = when::local(r.until);
             vec![
                 if r.request.is_empty() { r.grant.clone() } else { r.request.clone() },
                 r.state.clone(),
@@ -170,33 +172,5 @@ async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection:
 
 #[derive(Debug, Clone, Serialize)]
 struct ReleasesView {
-    releases: Vec<ReleaseView>,
-}
-
-/// An onward release as `-o json` writes it.
-#[derive(Debug, Clone, Serialize)]
-struct ReleaseView {
-    request: String,
-    grant: String,
-    record: String,
-    requested_by: String,
-    to: String,
-    purpose: String,
-    until: Option<String>,
-    state: String,
-}
-
-impl From<v1::OnwardRelease> for ReleaseView {
-    fn from(release: v1::OnwardRelease) -> Self {
-        Self {
-            state: wire::lower(release.state().as_str_name(), "RELEASE_STATE"),
-            until: when::rfc3339(release.until.as_ref()),
-            request: release.request,
-            grant: release.grant,
-            record: release.record,
-            requested_by: release.requested_by,
-            to: release.to,
-            purpose: release.purpose,
-        }
-    }
+    releases: Vec<OnwardRelease>,
 }

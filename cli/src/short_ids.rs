@@ -4,6 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use comity_client::answer::Record;
 use comity_client::collect;
 use comity_core::{MemberId, RecordId, RecordKind};
 use comity_proto::v1;
@@ -78,15 +79,11 @@ fn is_short_for(short: &str, id: &str) -> bool {
 }
 
 async fn find(session: &Session<'_>, short: &str) -> Result<RecordId, Failure> {
-    let client = session.node().await?.records();
+    let node = session.node().await?;
     let asked = Asked::about(format!("a record whose id begins with {short}"), "comity proposal list");
     let found = collect(LOOKED_AT_MAX, |page_size, page_token| {
-        let (mut client, id_begins) = (client.clone(), short.to_owned());
-        async move {
-            let request = v1::ListRecordsRequest { page_size, page_token, id_begins, ..Default::default() };
-            let page = client.list_records(request).await?.into_inner();
-            Ok((page.records, page.next_page_token))
-        }
+        let id_begins = short.to_owned();
+        Record::page(&node, v1::ListRecordsRequest { page_size, page_token, id_begins, ..Default::default() })
     });
     let (records, _) = found.await.map_err(|s| asked.refused(s)).map_err(|failure| match failure.exit() {
         Exit::RoleMayNot => {

@@ -1,7 +1,6 @@
 //! Parses, converts and formats instants.
 
-pub(crate) use comity_client::wire::rfc3339;
-use comity_client::wire::{instant, to_wire};
+use comity_client::wire::to_wire;
 use comity_import::text::plain_digits;
 use comity_import::typed_date;
 use jiff::civil::{Date, DateTime};
@@ -240,31 +239,14 @@ fn in_zone(at: Timestamp, offset: Offset) -> String {
     at.to_zoned_datetime(offset.to_time_zone()).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string()
 }
 
-/// An optional instant, in the client's type or the wire type.
-pub(crate) trait MaybeInstant {
-    fn instant(self) -> Option<Timestamp>;
-}
-
-impl MaybeInstant for Option<Timestamp> {
-    fn instant(self) -> Option<Timestamp> {
-        self
-    }
-}
-
-impl MaybeInstant for Option<&prost_types::Timestamp> {
-    fn instant(self) -> Option<Timestamp> {
-        instant(self)
-    }
-}
-
 /// In the zone of the reader, for people; empty where there is none.
-pub(crate) fn local(at: impl MaybeInstant) -> String {
-    at.instant().map(local_instant).unwrap_or_default()
+pub(crate) fn local(at: Option<Timestamp>) -> String {
+    at.map(local_instant).unwrap_or_default()
 }
 
 /// Formats a list time in the local zone, labelled as list time.
-pub(crate) fn by_list(at: impl MaybeInstant) -> String {
-    at.instant().map(|at| format!("{} (list time)", local_instant(at))).unwrap_or_default()
+pub(crate) fn by_list(at: Option<Timestamp>) -> String {
+    at.map(|at| format!("{} (list time)", local_instant(at))).unwrap_or_default()
 }
 
 /// In the zone of the reader, with its name.
@@ -277,20 +259,15 @@ pub(crate) fn stated(at: Timestamp) -> String {
     at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string()
 }
 
-/// A domain instant from the wire; nothing where that carries none.
-pub(crate) fn core_instant(at: Option<&prost_types::Timestamp>) -> Option<comity_core::Timestamp> {
-    instant(at).map(comity_core::Timestamp::from_jiff)
-}
-
 /// A domain instant, in the zone of the reader.
 pub(crate) fn local_core(at: comity_core::Timestamp) -> String {
     local_instant(at.to_jiff())
 }
 
 /// In the zone of the reader, to the minute, for narrow columns; empty where there is none.
-pub(crate) fn minute(at: impl MaybeInstant) -> String {
+pub(crate) fn minute(at: Option<Timestamp>) -> String {
     let text = |at: Timestamp| at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M %Z").to_string();
-    at.instant().map(text).unwrap_or_default()
+    at.map(text).unwrap_or_default()
 }
 
 /// Formats a duration with its two largest units.
@@ -429,6 +406,6 @@ mod tests {
     #[test]
     fn a_broken_instant_on_the_wire_is_shown_as_none() {
         let broken = prost_types::Timestamp { seconds: i64::MAX, nanos: -1 };
-        assert_eq!(local(Some(&broken)), "");
+        assert_eq!(local(comity_client::wire::instant(Some(&broken))), "");
     }
 }

@@ -1,6 +1,6 @@
 //! Small conversions from what the wire carries to what is shown.
 
-pub(crate) use comity_client::wire::{embedded, lower};
+pub(crate) use comity_client::wire::embedded;
 
 /// The name within a SPIFFE id, for tables: `operator/desk-7`.
 pub(crate) fn short_id(id: &str) -> String {

@@ -4,6 +4,7 @@ use comity_core::edtf::DateRange;
 use serde_json::Value;
 
 use crate::page::Page;
+use comity_client::answer::Reached;
 use comity_client::changes::{Difference, differences};
 
 /// The fields of the details that have their own section. The others are shown as JSON.
@@ -40,26 +41,20 @@ pub(super) fn show(page: &mut Page, details: &Value, is_pending: bool) -> Value 
         }
         found.iter().for_each(|difference| field(page, difference));
     }
-    let reaches: Vec<&Value> = details.get("reaches").and_then(Value::as_array).into_iter().flatten().collect();
+    let reaches = Reached::in_details(&details).unwrap_or_default();
     let parties: Vec<&str> =
         details.get("parties").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str).collect();
     if !reaches.is_empty() || !parties.is_empty() {
         page.heading("Whom it reaches");
     }
-    for reached in reaches {
-        let text = |name: &str| reached.get(name).and_then(Value::as_str).unwrap_or_default();
-        let why = reached
-            .get("missing")
-            .and_then(Value::as_array)
-            .and_then(|missing| missing.first())
-            .and_then(Value::as_str);
-        let sees = match text("sees") {
-            "" => format!("NOTHING of {}{}", text("record"), why.map(|why| format!(": {why}")).unwrap_or_default()),
-            "discover" => format!("that {} exists, and its marking", text("record")),
-            "read" => format!("{} without its sources", text("record")),
-            _ => format!("{} with its sources", text("record")),
+    for Reached { party, record, sees, missing } in reaches {
+        let sees = match sees.as_str() {
+            "" => format!("NOTHING of {record}{}", missing.map(|why| format!(": {why}")).unwrap_or_default()),
+            "discover" => format!("that {record} exists, and its marking"),
+            "read" => format!("{record} without its sources"),
+            _ => format!("{record} with its sources"),
         };
-        page.field(text("party"), sees);
+        page.field(&party, sees);
     }
     page.field("members", parties.join(", "));
     rest

@@ -3,8 +3,8 @@
 use std::fs;
 use std::path::PathBuf;
 
+use comity_client::answer::Approval;
 use comity_core::canonical::Hex32;
-use comity_proto::v1;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -18,7 +18,7 @@ fn file(session: &Session<'_>, id: &str) -> Option<PathBuf> {
 }
 
 /// Remembers what was shown.
-pub(super) fn remember(session: &mut Session<'_>, approval: &v1::Approval) {
+pub(super) fn remember(session: &mut Session<'_>, approval: &Approval) {
     // A node of the first release sends no etag.
     let Some(file) = file(session, &approval.id).filter(|_| !approval.etag.is_empty()) else { return };
     let written = file.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(&file, &approval.etag));
@@ -31,7 +31,7 @@ pub(super) fn remember(session: &mut Session<'_>, approval: &v1::Approval) {
 }
 
 /// Refuses what has changed since this person looked at it.
-pub(super) fn ensure_unchanged(session: &Session<'_>, approval: &v1::Approval) -> Result<(), Failure> {
+pub(super) fn ensure_unchanged(session: &Session<'_>, approval: &Approval) -> Result<(), Failure> {
     let seen = file(session, &approval.id).and_then(|file| fs::read_to_string(file).ok());
     if approval.etag.is_empty() || seen.is_none_or(|seen| seen == approval.etag) {
         return Ok(());

@@ -5,6 +5,7 @@ use std::ops::ControlFlow;
 use std::time::Duration;
 
 use clap::Args;
+use comity_client::accesses::{LoggedAccess, LoggedResource};
 use comity_client::collect;
 use comity_proto::v1;
 use serde::Serialize;
@@ -53,10 +54,8 @@ pub(crate) async fn run(session: &mut Session<'_>, options: LogOptions) -> Resul
     } else {
         newest(session, &options.filter, limit).await?
     };
-    let view = RecordsView { records: records.into_iter().map(RecordView::from).collect() };
-    session
-        .output
-        .show(&view, |style| table(style, &HEADINGS, view.records.iter().map(RecordView::cells).collect()))?;
+    let view = RecordsView { records };
+    session.output.show(&view, |style| table(style, &HEADINGS, view.records.iter().map(cells).collect()))?;
     if view.records.is_empty() {
         session.output.note(&options.filter.why_empty());
     }
@@ -72,7 +71,7 @@ async fn newest(
     session: &mut Session<'_>,
     filter: &Filter,
     limit: usize,
-) -> Result<(Vec<v1::AccessRecord>, bool), Failure> {
+) -> Result<(Vec<LoggedAccess>, bool), Failure> {
     let node = session.node().await?;
     let (client, wanted) = (node.audit(), filter.to_proto(&node)?);
     let asked = Asked::about("access log", "comity node status");
@@ -83,7 +82,7 @@ async fn newest(
         async move {
             let page = client.list_access_records(request).await?.into_inner();
             archived.set(page.archived);
-            Ok((page.records, page.next_page_token))
+            Ok((page.records.into_iter().map(LoggedAccess::from).collect(), page.next_page_token))
         }
     })
     .await
@@ -96,7 +95,7 @@ async fn oldest(
     session: &mut Session<'_>,
     filter: &Filter,
     limit: usize,
-) -> Result<(Vec<v1::AccessRecord>, bool), Failure> {
+) -> Result<(Vec<LoggedAccess>, bool), Failure> {
     let (mut records, mut more) = (Vec::new(), false);
     walk(session, filter, Reach::Present, |_, record| {
         more = records.len() >= limit;
@@ -117,10 +116,9 @@ async fn follow(session: &mut Session<'_>, options: LogOptions) -> Result<(), Fa
         session.output.line(&line(&HEADINGS.map(str::to_owned)))?;
         session.output.flush()?;
     }
-    walk(session, &options.filter, reach, |session, record| {
-        let view = RecordView::from(record);
+    walk(session, &options.filter, reach, |session, view| {
         let text = match session.output.format() {
-            Format::Table => line(&view.cells()),
+            Format::Table => line(&cells(&view)),
             Format::Json => crate::page::clean_json(
                 &serde_json::to_string(&view)
                     .map_err(|e| Failure::error(format!("the record cannot be written as JSON: {e}")))?,
@@ -145,97 +143,41 @@ fn line<T: AsRef<str>>(cells: &[T]) -> String {
     cells.collect::<Vec<_>>().join("  ").trim_end().to_owned()
 }
 
-/// An access as `-o json` writes it.
-#[derive(Debug, Clone, Serialize)]
-struct RecordView {
-    leaf: u64,
-    time: Option<String>,
-    who: String,
-    role: String,
-    member: String,
-    from: String,
-    action: String,
-    outcome: String,
-    reason: String,
-    touched: Vec<TouchedView>,
-    request_id: String,
-    count: u64,
-    #[serde(skip)]
-    stated: String,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct TouchedView {
-    resource: String,
-    version: String,
-    view: String,
-    because: Vec<String>,
-}
-
-impl TouchedView {
-    fn line(&self) -> String {
-        let view = if self.view.is_empty() { String::new() } else { format!(" {}", self.view) };
-        let because = if self.because.is_empty() { String::new() } else { format!(" [{}]", self.because.join(" ")) };
-        format!("{}{view}{because}", self.resource)
-    }
+fn touched_line(touched: &LoggedResource) -> String {
+    let view = if touched.view.is_empty() { String::new() } else { format!(" {}", touched.view) };
+    let because = if touched.because.is_empty() { String::new() } else { format!(" [{}]", touched.because.join(" ")) };
+    format!("{}{view}{because}", touched.resource)
 }
 
 #[derive(Debug, Clone, Serialize)]
 struct RecordsView {
-    records: Vec<RecordView>,
+    records: Vec<LoggedAccess>,
 }
 
-impl RecordView {
-    /// One line each, whatever was logged.
-    fn cells(&self) -> Vec<String> {
-        let who = match (self.who.as_str(), self.from.as_str()) {
-            ("", from) => from.to_owned(),
-            (who, _) => wire::whose(&self.member, who),
-        };
-        let action = if self.count > 1 { format!("{} x{}", self.action, self.count) } else { self.action.clone() };
-        let reason = if self.reason.is_empty() { "-" } else { &self.reason };
-        let mut touched: Vec<String> = self.touched.iter().take(TOUCHED_SHOWN).map(TouchedView::line).collect();
-        if self.touched.len() > TOUCHED_SHOWN {
-            touched.push(format!("and {} more", self.touched.len() - TOUCHED_SHOWN));
-        }
-        let cells = [&self.leaf.to_string(), &self.stated, &who, &action, &self.outcome, reason, &touched.join(", ")];
-        cells.map(one_line).to_vec()
+/// One line each, whatever was logged.
+fn cells(access: &LoggedAccess) -> Vec<String> {
+    let who = match (access.who.as_str(), access.from.as_str()) {
+        ("", from) => from.to_owned(),
+        (who, _) => wire::whose(&access.member, who),
+    };
+    let action = if access.count > 1 { format!("{} x{}", access.action, access.count) } else { access.action.clone() };
+    let reason = if access.reason.is_empty() { "-" } else { &access.reason };
+    let mut touched: Vec<String> = access.touched.iter().take(TOUCHED_SHOWN).map(touched_line).collect();
+    if access.touched.len() > TOUCHED_SHOWN {
+        touched.push(format!("and {} more", access.touched.len() - TOUCHED_SHOWN));
     }
-}
-
-impl From<v1::AccessRecord> for RecordView {
-    fn from(record: v1::AccessRecord) -> Self {
-        let touched = record.touched.into_iter().map(|t| TouchedView {
-            resource: t.resource,
-            version: t.version,
-            view: t.view,
-            because: t.because,
-        });
-        Self {
-            time: when::rfc3339(record.time.as_ref()),
-            stated: when::core_instant(record.time.as_ref()).map(|at| when::stated(at.to_jiff())).unwrap_or_default(),
-            touched: touched.collect(),
-            leaf: record.leaf,
-            who: record.who,
-            role: record.role,
-            member: record.member,
-            from: record.from,
-            action: record.action,
-            outcome: record.outcome,
-            reason: record.reason,
-            request_id: record.request_id,
-            count: record.count,
-        }
-    }
+    let time = access.time.map(when::stated).unwrap_or_default();
+    let cells = [&access.leaf.to_string(), &time, &who, &action, &access.outcome, reason, &touched.join(", ")];
+    cells.map(one_line).to_vec()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn hostile() -> RecordView {
+    fn hostile() -> LoggedAccess {
         let words = "x\n99  2026-01-01 00:00:00+00:00  FR admin/ops-1\x1b[2J\u{9b}\u{202e}";
-        RecordView::from(v1::AccessRecord {
+        LoggedAccess::from(v1::AccessRecord {
             leaf: 7,
             time: Some(prost_types::Timestamp { seconds: 1_800_000_000, nanos: 0 }),
             who: words.into(),
@@ -252,8 +194,8 @@ mod tests {
     #[test]
     fn logged_text_is_shown_on_one_line_without_control_characters() {
         let view = hostile();
-        let shown = table(&crate::page::Style { colour: false, is_terminal: false }, &HEADINGS, vec![view.cells()]);
-        for text in [line(&view.cells()), shown.lines().nth(1).unwrap().to_owned()] {
+        let shown = table(&crate::page::Style { colour: false, is_terminal: false }, &HEADINGS, vec![cells(&view)]);
+        for text in [line(&cells(&view)), shown.lines().nth(1).unwrap().to_owned()] {
             assert!(!text.chars().any(|c| c.is_control() || c == '\u{202e}'), "{text:?}");
             assert!(text.contains("\\u{a}99") && text.contains("and 5 more"), "{text}");
         }
@@ -262,7 +204,7 @@ mod tests {
 
     #[test]
     fn a_row_shows_its_offset_from_utc() {
-        let cells = hostile().cells();
+        let cells = cells(&hostile());
         assert!(cells[1].starts_with("2027-01-15 ") && cells[1].as_bytes()[19..].len() == 6, "{}", cells[1]);
     }
 }

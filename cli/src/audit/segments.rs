@@ -1,10 +1,10 @@
 //! `comity audit segments`: the archived ranges of leaves.
 
 use comity_client::Node;
-use comity_proto::v1;
+use comity_client::answer::ArchivedSegment;
 
 use crate::failure::Failure;
-use crate::node_status::{SegmentView, SegmentsView, segments_table};
+use crate::node_status::{SegmentsView, segments_table};
 use crate::refusal::Asked;
 use crate::session::Session;
 
@@ -20,17 +20,7 @@ pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
 }
 
 /// Every archive that the log names.
-pub(super) async fn all(node: &Node) -> Result<Vec<SegmentView>, Failure> {
+pub(super) async fn all(node: &Node) -> Result<Vec<ArchivedSegment>, Failure> {
     let asked = Asked::about("access log", "comity node status");
-    let (mut segments, mut from) = (Vec::<SegmentView>::new(), 0);
-    loop {
-        let request = v1::ListArchivedSegmentsRequest { from, ..Default::default() };
-        let page = node.audit().list_archived_segments(request).await.map_err(|s| asked.refused(s))?.into_inner();
-        segments.extend(page.segments.into_iter().map(SegmentView::from));
-        match segments.last() {
-            // Stop when an answer makes no progress.
-            Some(last) if last.last >= from => from = last.last + 1,
-            _ => return Ok(segments),
-        }
-    }
+    ArchivedSegment::all(node).await.map_err(|s| asked.refused(s))
 }

@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use comity_client::Node;
+use comity_client::accesses::SentLeaf;
+use comity_client::answer::ArchivedSegment;
 use comity_client::log_proof::{LogProof, Older, Proof, Tampering};
-use comity_core::access::AccessLeaf;
-use comity_core::canonical::Hex32;
 use comity_core::counted;
 use comity_proto::v1;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -17,7 +17,6 @@ use super::trust::{Signed, TrustOptions, losses_of};
 use super::verdict::{LossView, losses};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::node_status::SegmentView;
 use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -110,9 +109,9 @@ pub(crate) async fn run(
 }
 
 /// Checks that the archive files exist. Without them only the hashes of their leaves are left.
-fn expect_archives(segments: &[SegmentView]) -> Result<(), Failure> {
+fn expect_archives(segments: &[ArchivedSegment]) -> Result<(), Failure> {
     const NAMED_MAX: usize = 3;
-    let absent: Vec<&SegmentView> = segments.iter().filter(|segment| !segment.is_there).collect();
+    let absent: Vec<&ArchivedSegment> = segments.iter().filter(|segment| !segment.is_there).collect();
     if absent.is_empty() {
         return Ok(());
     }
@@ -182,23 +181,15 @@ async fn prove(session: &Session<'_>, node: &Node, signed: &Signed, older: Vec<O
             if leaf.leaf >= note.checkpoint.size && proof.wanted().is_none() {
                 break;
             }
-            if !leaf.archived_hash.is_empty() {
-                let hash: [u8; 32] = leaf.archived_hash.as_slice().try_into().map_err(|_| {
-                    let message = format!("access log: NOT PROVEN: the hash of archived leaf {} is none", leaf.leaf);
-                    Failure::new(Exit::VerificationFailed, message).next("comity node status")
-                })?;
-                proof.push_archived(leaf.leaf, Hex32(hash))?;
-                continue;
-            }
-            let salt: [u8; 32] = leaf.salt.as_slice().try_into().map_err(|_| {
-                let message = format!(
-                    "access log: NOT PROVEN: leaf {} has a salt of {} bytes, expected 32",
-                    leaf.leaf,
-                    leaf.salt.len()
-                );
-                Failure::new(Exit::VerificationFailed, message).next("comity node status")
+            let number = leaf.leaf;
+            let sent = SentLeaf::try_from(leaf).map_err(|error| {
+                Failure::new(Exit::VerificationFailed, format!("access log: NOT PROVEN: {error}"))
+                    .next("comity node status")
             })?;
-            proof.push(leaf.leaf, &AccessLeaf { salt: Hex32(salt), record: leaf.record, annex: leaf.annex })?;
+            match sent {
+                SentLeaf::Whole(leaf) => proof.push(number, &leaf)?,
+                SentLeaf::Archived(hash) => proof.push_archived(number, hash)?,
+            }
         }
         bar.set_position(proof.wanted().unwrap_or(note.checkpoint.size));
     }

@@ -3,7 +3,7 @@
 use std::ops::ControlFlow;
 use std::time::Duration;
 
-use comity_client::accesses::{InOrder, InvalidAccess};
+use comity_client::accesses::{InOrder, InvalidAccess, LoggedAccess};
 use comity_proto::v1;
 
 use super::filter::Filter;
@@ -32,7 +32,7 @@ pub(super) enum Reach {
 /// Passes the matching accesses to `take`, in order, until it breaks.
 pub(super) async fn walk<T>(session: &mut Session<'_>, filter: &Filter, reach: Reach, take: T) -> Result<(), Failure>
 where
-    T: FnMut(&mut Session<'_>, v1::AccessRecord) -> Result<ControlFlow<()>, Failure>,
+    T: FnMut(&mut Session<'_>, LoggedAccess) -> Result<ControlFlow<()>, Failure>,
 {
     if !filter.time.files.is_empty() {
         return match reach {
@@ -70,7 +70,7 @@ struct Walk<'a, T> {
 
 impl<T> following::Feed for Walk<'_, T>
 where
-    T: FnMut(&mut Session<'_>, v1::AccessRecord) -> Result<ControlFlow<()>, Failure>,
+    T: FnMut(&mut Session<'_>, LoggedAccess) -> Result<ControlFlow<()>, Failure>,
 {
     fn next(&self) -> u64 {
         self.order.next().unwrap_or_default()
@@ -120,12 +120,12 @@ where
 
 impl<T> Walk<'_, T>
 where
-    T: FnMut(&mut Session<'_>, v1::AccessRecord) -> Result<ControlFlow<()>, Failure>,
+    T: FnMut(&mut Session<'_>, LoggedAccess) -> Result<ControlFlow<()>, Failure>,
 {
     fn taken(&mut self, session: &mut Session<'_>, records: Vec<v1::AccessRecord>) -> Result<ControlFlow<()>, Failure> {
         for record in records {
             self.order.take(record.leaf).map_err(invalid)?;
-            if (self.take)(session, record)?.is_break() {
+            if (self.take)(session, record.into())?.is_break() {
                 return Ok(ControlFlow::Break(()));
             }
         }

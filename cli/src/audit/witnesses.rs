@@ -1,7 +1,6 @@
 //! `comity audit witnesses` and `comity audit conflicts`: who cosigns the access log, how far, and what others' logs contradict.
 
-use comity_client::answer::Witness;
-use comity_core::checkpoint::SignedCheckpoint;
+use comity_client::answer::{NodeStatus, Witness, WitnessConflict, WitnessedLog};
 use comity_core::counted;
 use comity_proto::v1;
 use serde::Serialize;
@@ -10,13 +9,12 @@ use crate::failure::Failure;
 use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::when::{self, span};
+use crate::when::span;
 
 pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("access log", "comity node status");
-    let status = node.node().get_node_status(v1::GetNodeStatusRequest {}).await.map_err(|s| asked.refused(s))?;
-    let view = WitnessesView::from(status.into_inner());
+    let view = WitnessesView::from(NodeStatus::get(&node).await.map_err(|s| asked.refused(s))?);
     session.output.show(&view, |style| page(style, &view))?;
     if view.conflicts > 0 {
         session.output.note(&format!(
@@ -81,7 +79,7 @@ pub(crate) async fn conflicts(session: &mut Session<'_>) -> Result<(), Failure> 
     let asked = Asked::about("access log", "comity node status");
     let answer = node.audit().list_witness_conflicts(v1::ListWitnessConflictsRequest::default()).await;
     let answer = answer.map_err(|s| asked.refused(s))?.into_inner();
-    let view = ConflictsView { conflicts: answer.conflicts.into_iter().map(ConflictView::from).collect() };
+    let view = ConflictsView { conflicts: answer.conflicts.into_iter().map(WitnessConflict::from).collect() };
     session.output.show(&view, |style| {
         let rows = view.conflicts.iter().map(|conflict| {
             let words = match conflict.why.as_str() {
@@ -92,7 +90,7 @@ pub(crate) async fn conflicts(session: &mut Session<'_>) -> Result<(), Failure> 
             };
             let size = |size: Option<u64>| size.map_or_else(|| "unreadable".to_owned(), |size| size.to_string());
             vec![
-                conflict.time.clone().unwrap_or_default(),
+                conflict.time.map(|time| time.to_string()).unwrap_or_default(),
                 conflict.member.clone(),
                 size(conflict.known_size),
                 size(conflict.offered_size),
@@ -121,37 +119,23 @@ struct WitnessesView {
     needed: u32,
     interval_seconds: u32,
     witnesses: Vec<Witness>,
-    others: Vec<OtherView>,
+    others: Vec<WitnessedLog>,
     conflicts: u64,
     /// Who started the node before enough members had confirmed its log.
     unconfirmed_by: String,
 }
 
-#[derive(Debug, Clone, Serialize)]
-struct OtherView {
-    member: String,
-    incarnation: u64,
-    size: u64,
-    cosigned_seconds: i64,
-}
-
-impl From<v1::NodeStatus> for WitnessesView {
-    fn from(status: v1::NodeStatus) -> Self {
-        let others = status.witnessed.into_iter().map(|log| OtherView {
-            member: log.member,
-            incarnation: log.incarnation,
-            size: log.size,
-            cosigned_seconds: log.cosigned_seconds,
-        });
+impl From<NodeStatus> for WitnessesView {
+    fn from(status: NodeStatus) -> Self {
         Self {
-            others: others.collect(),
+            others: status.witnessed,
             member: status.member,
             leaves: status.access_log_size,
             incarnation: status.access_log_incarnation,
             witnessed: status.access_log_witnessed,
             needed: status.witnesses_needed,
             interval_seconds: status.checkpoint_interval_seconds,
-            witnesses: status.witnesses.into_iter().map(Witness::from).collect(),
+            witnesses: status.witnesses,
             conflicts: status.witness_conflicts,
             unconfirmed_by: status.unconfirmed_by,
         }
@@ -160,32 +144,5 @@ impl From<v1::NodeStatus> for WitnessesView {
 
 #[derive(Debug, Clone, Serialize)]
 struct ConflictsView {
-    conflicts: Vec<ConflictView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct ConflictView {
-    member: String,
-    why: String,
-    time: Option<String>,
-    known_size: Option<u64>,
-    offered_size: Option<u64>,
-    /// C2SP signed notes, exactly.
-    known: String,
-    offered: String,
-}
-
-impl From<v1::WitnessConflict> for ConflictView {
-    fn from(conflict: v1::WitnessConflict) -> Self {
-        let size = |note: &[u8]| SignedCheckpoint::from_bytes(note).ok().map(|note| note.checkpoint.size);
-        Self {
-            known_size: size(&conflict.known),
-            offered_size: size(&conflict.offered),
-            time: when::rfc3339(conflict.time.as_ref()),
-            member: conflict.member,
-            why: conflict.why,
-            known: String::from_utf8_lossy(&conflict.known).into_owned(),
-            offered: String::from_utf8_lossy(&conflict.offered).into_owned(),
-        }
-    }
+    conflicts: Vec<WitnessConflict>,
 }

@@ -1,6 +1,7 @@
 //! The gap report, and dismissed gaps.
 
 use comity_client::Node;
+use comity_client::answer::{GapJudgement, Gaps};
 use comity_core::gaps::GapKind;
 use comity_core::{MemberId, Role, counted};
 use comity_proto::v1;
@@ -28,18 +29,13 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
     let node = session.node_for_long().await?;
     let asked = Asked::about("gaps", "comity import lists");
     let request = v1::ListGapsRequest { filter: Some(filter.to_proto()), ..Default::default() };
-    let mut answers = node.gaps().list_gaps(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let mut view = GapsView::default();
-    let mut is_whole = false;
-    while let Some(answer) = answers.message().await.map_err(|s| asked.refused(s))? {
-        view.gaps.extend(answer.gaps.into_iter().map(|gap| GapView::of(gap, node.member())));
-        view.dismissed = answer.dismissed;
-        view.idle_rules = answer.idle_rules;
-        is_whole = answer.done;
-    }
-    if !is_whole {
+    let Some(Gaps { gaps, dismissed, idle_rules, .. }) =
+        Gaps::get(&node, request).await.map_err(|s| asked.refused(s))?
+    else {
         return Err(Failure::error("gaps: the line to the node was cut").next("comity gaps"));
-    }
+    };
+    let gaps = gaps.into_iter().map(|gap| GapView::of(gap, node.member())).collect();
+    let view = GapsView { gaps, dismissed, idle_rules };
     let shown = if all { usize::MAX } else { GAPS_SHOWN };
     // Only operators can act on gaps.
     let is_operator = node.caller().role() == Role::Operator;
@@ -99,7 +95,7 @@ pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Ses
     let request = v1::DismissGapRequest { id: gap.to_string(), because, reopen, ..Default::default() };
     let node = session.node().await?;
     let judged = node.gaps().dismiss_gap(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = JudgementView::from(judged);
+    let view = GapJudgement::from(judged);
     session.output.show(&view, |_| {
         let what = if view.is_dismissed { "dismissed" } else { "open again" };
         format!("{}  {what}: {}, {}", view.id, view.subject, view.what)
@@ -110,13 +106,14 @@ pub(super) async fn dismissed(selection: &Selection, session: &mut Session<'_>) 
     let node = session.node().await?;
     let asked = Asked::about("dismissed gaps", "comity node status");
     let answer = node.gaps().list_dismissed_gaps(v1::ListDismissedGapsRequest::default()).await;
-    let mut found = answer.map_err(|s| asked.refused(s))?.into_inner().dismissed;
+    let found = answer.map_err(|s| asked.refused(s))?.into_inner().dismissed;
+    let mut found: Vec<GapJudgement> = found.into_iter().map(GapJudgement::from).collect();
     found.retain(|it| selection.matches(&[&it.id, &it.subject, &it.what, &it.because]));
     let left_out = selection.limit.cut(&mut found, session.output.format());
-    let decided: Vec<String> = found.iter().map(|judged| when::minute(judged.time.as_ref())).collect();
-    let view = DismissedView { dismissed: found.into_iter().map(JudgementView::from).collect() };
+    let view = DismissedView { dismissed: found };
     session.output.show(&view, |style| {
-        let rows = view.dismissed.iter().zip(decided).map(|(d, decided)| {
+        let rows = view.dismissed.iter().map(|d| {
+            let decided = when::minute(d.time);
             let what = format!("{}: {}", d.kind.replace('_', " "), d.what);
             vec![d.id.clone(), d.subject.clone(), what, decided, wire::short_id(&d.author), d.because.clone()]
         });
@@ -126,7 +123,7 @@ pub(super) async fn dismissed(selection: &Selection, session: &mut Session<'_>) 
     Ok(())
 }
 
-#[derive(Debug, Clone, Default, Serialize)]
+#[derive(Debug, Clone, Serialize)]
 struct GapsView {
     gaps: Vec<GapView>,
     /// How many match and were dismissed.
@@ -197,34 +194,5 @@ impl GapView {
 
 #[derive(Debug, Clone, Serialize)]
 struct DismissedView {
-    dismissed: Vec<JudgementView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct JudgementView {
-    id: String,
-    kind: String,
-    entry: String,
-    subject: String,
-    what: String,
-    because: String,
-    is_dismissed: bool,
-    author: String,
-    time: Option<String>,
-}
-
-impl From<v1::GapJudgement> for JudgementView {
-    fn from(judged: v1::GapJudgement) -> Self {
-        Self {
-            time: when::rfc3339(judged.time.as_ref()),
-            id: judged.id,
-            kind: judged.kind,
-            entry: judged.entry,
-            subject: judged.subject,
-            what: judged.what,
-            because: judged.because,
-            is_dismissed: judged.is_dismissed,
-            author: judged.author,
-        }
-    }
+    dismissed: Vec<GapJudgement>,
 }

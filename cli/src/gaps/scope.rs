@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Subcommand;
+use comity_client::answer::ScopeVersion;
 use comity_client::{Node, read_bounded};
 use comity_core::canonical;
 use comity_core::counted;
@@ -123,9 +124,9 @@ fn asked() -> Asked {
     Asked::about("scope", "comity gaps scope show")
 }
 
-async fn get(node: &Node, version: u64) -> Result<v1::ScopeVersion, Failure> {
+async fn get(node: &Node, version: u64) -> Result<ScopeVersion, Failure> {
     let answer = node.gaps().get_scope(v1::GetScopeRequest { version }).await;
-    Ok(answer.map_err(|s| asked().refused(s))?.into_inner())
+    Ok(answer.map_err(|s| asked().refused(s))?.into_inner().into())
 }
 
 async fn current(node: &Node) -> Result<(Scope, u64), Failure> {
@@ -133,12 +134,8 @@ async fn current(node: &Node) -> Result<(Scope, u64), Failure> {
     Ok((read(&found)?, found.version))
 }
 
-fn read(found: &v1::ScopeVersion) -> Result<Scope, Failure> {
-    if found.version == 0 {
-        return Ok(Scope::default());
-    }
-    canonical::from_slice(&found.document)
-        .map_err(|error| Failure::error(format!("scope: the node's answer cannot be read: {error}")))
+fn read(found: &ScopeVersion) -> Result<Scope, Failure> {
+    found.scope().map_err(|error| Failure::error(format!("scope: the node's answer cannot be read: {error}")))
 }
 
 async fn show(version: u64, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -157,7 +154,7 @@ async fn show(version: u64, session: &mut Session<'_>) -> Result<(), Failure> {
 async fn apply(node: &Node, scope: &Scope, replaces: u64, session: &mut Session<'_>) -> Result<(), Failure> {
     let request = v1::ApplyScopeRequest { document: canonical::to_vec(scope), replaces, ..Default::default() };
     let applied = node.gaps().apply_scope(request).await.map_err(|s| asked().refused(s))?.into_inner();
-    let view = VersionView::from(applied);
+    let view = ScopeVersion::from(applied);
     session.output.show(&view, |_| {
         let (include, exclude) = (scope.include.len(), scope.exclude.len());
         let include = counted(include, "rule");
@@ -180,11 +177,10 @@ async fn history(limit: Limit, session: &mut Session<'_>) -> Result<(), Failure>
     });
     let (mut found, _) = pages.await.map_err(|s| asked().refused(s))?;
     let left_out = limit.cut(&mut found, session.output.format());
-    let applied: Vec<String> = found.iter().map(|version| when::minute(version.time.as_ref())).collect();
-    let view = HistoryView { versions: found.into_iter().map(VersionView::from).collect() };
+    let view = HistoryView { versions: found.into_iter().map(ScopeVersion::from).collect() };
     session.output.show(&view, |style| {
-        let rows = view.versions.iter().zip(applied);
-        let rows = rows.map(|(v, applied)| vec![v.version.to_string(), applied, wire::short_id(&v.author)]);
+        let rows =
+            view.versions.iter().map(|v| vec![v.version.to_string(), when::minute(v.time), wire::short_id(&v.author)]);
         table(style, &["VERSION", "APPLIED", "BY"], rows.collect())
     })?;
     left_out.tell(session.output);
@@ -194,18 +190,5 @@ async fn history(limit: Limit, session: &mut Session<'_>) -> Result<(), Failure>
 #[derive(Debug, Clone, Serialize)]
 struct HistoryView {
     /// Newest first.
-    versions: Vec<VersionView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct VersionView {
-    version: u64,
-    author: String,
-    time: Option<String>,
-}
-
-impl From<v1::ScopeVersion> for VersionView {
-    fn from(found: v1::ScopeVersion) -> Self {
-        Self { version: found.version, time: when::rfc3339(found.time.as_ref()), author: found.author }
-    }
+    versions: Vec<ScopeVersion>,
 }

@@ -2,23 +2,18 @@
 
 use clap::Args;
 use comity_client::Node;
-use comity_core::canonical;
-use comity_core::designation::Designation;
-use comity_core::edtf::PartialDate;
+use comity_client::answer::{ChangedRecord, ListChanges, NamedRecord, Snapshot};
 use comity_core::subject::Slug;
-use comity_proto::v1;
 use jiff::civil::Date;
 use serde::Serialize;
 
-use super::lists::{SnapshotView, every_snapshot};
+use super::lists::snapshots;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::{Page, Style};
 use crate::refusal::Asked;
 use crate::selection::{LeftOut, Limit};
 use crate::session::Session;
-use crate::{when, wire};
-use comity_client::changes::changed_fields;
 
 /// What `comity import diff` takes.
 #[derive(Debug, Clone, Args)]
@@ -41,12 +36,12 @@ pub(crate) struct DiffOptions {
 pub(super) async fn run(options: DiffOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let DiffOptions { list, from, to, exit_code, limit } = options;
     let node = session.node().await?;
-    let all = every_snapshot(&node, &list).await?;
+    let all = snapshots(&node, Some(&list)).await?;
     let Some(newest) = all.first() else {
         let message = format!("{list}: no such list was imported");
         return Err(Failure::new(Exit::NotFound, message).next("comity import lists"));
     };
-    let on = |day: Date| all.iter().find(|snapshot| day_of(snapshot).is_some_and(|of| of <= day));
+    let on = |day: Date| all.iter().find(|snapshot| snapshot.day().is_some_and(|of| of <= day));
     let to = match to {
         None => newest,
         Some(day) => on(day).ok_or_else(|| {
@@ -58,9 +53,9 @@ pub(super) async fn run(options: DiffOptions, session: &mut Session<'_>) -> Resu
         None => all.iter().find(|snapshot| snapshot.number < to.number),
         Some(day) => on(day).filter(|snapshot| snapshot.number <= to.number),
     };
-    let changes = changes(&node, &list, from.map_or(0, |from| from.number), to.number).await?;
-    let (from, to) = (from.cloned().map(SnapshotView::from), SnapshotView::from(to.clone()));
-    let mut view = DiffView { list: list.to_string(), from, to, ..changes };
+    let ListChanges { added, changed, removed } =
+        changes(&node, &list, from.map_or(0, |from| from.number), to.number).await?;
+    let mut view = DiffView { list: list.to_string(), from: from.cloned(), to: to.clone(), added, changed, removed };
     let format = session.output.format();
     let left_out = limit.cut(&mut view.added, format).0
         + limit.cut(&mut view.changed, format).0
@@ -73,35 +68,16 @@ pub(super) async fn run(options: DiffOptions, session: &mut Session<'_>) -> Resu
     Ok(())
 }
 
-/// A snapshot's date of publication, or else of its import.
-fn day_of(snapshot: &v1::Snapshot) -> Option<Date> {
-    let published: Option<PartialDate> = snapshot.published.parse().ok();
-    match published {
-        Some(day) => Date::new(day.year(), day.month().unwrap_or(1), day.day().unwrap_or(1)).ok(),
-        None => {
-            let imported = when::core_instant(snapshot.time.as_ref())?;
-            Some(imported.to_jiff().to_zoned_datetime(jiff::tz::TimeZone::system()).date())
-        }
-    }
-}
-
-async fn changes(node: &Node, list: &Slug, from: u64, to: u64) -> Result<DiffView, Failure> {
+async fn changes(node: &Node, list: &Slug, from: u64, to: u64) -> Result<ListChanges, Failure> {
     let asked = Asked::about(format!("list {list}"), format!("comity import lists --of {list}"));
-    let request = v1::DiffSnapshotsRequest { list: list.to_string(), from, to };
-    let mut answers = node.imports().diff_snapshots(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let mut view = DiffView::default();
-    while let Some(answer) = answers.message().await.map_err(|s| asked.refused(s))? {
-        answer.changes.into_iter().for_each(|change| view.put(change));
-        if answer.done {
-            return Ok(view);
-        }
-    }
-    Err(Failure::error(format!("{list}: the line to the node was cut")).next(format!("comity import diff {list}")))
+    ListChanges::get(node, list, from, to).await.map_err(|s| asked.refused(s))?.ok_or_else(|| {
+        Failure::error(format!("{list}: the line to the node was cut")).next(format!("comity import diff {list}"))
+    })
 }
 
 fn page(style: &Style, view: &DiffView) -> String {
     let mut page = Page::new(style);
-    let day = |snapshot: &SnapshotView| match snapshot.published.as_str() {
+    let day = |snapshot: &Snapshot| match snapshot.published.as_str() {
         "" => format!("snapshot {}", snapshot.number),
         published => format!("{published} (snapshot {})", snapshot.number),
     };
@@ -121,46 +97,17 @@ fn page(style: &Style, view: &DiffView) -> String {
 }
 
 /// What differs, as `-o json` writes it.
-#[derive(Debug, Clone, Default, Serialize)]
+#[derive(Debug, Clone, Serialize)]
 struct DiffView {
     list: String,
-    from: Option<SnapshotView>,
-    to: SnapshotView,
+    from: Option<Snapshot>,
+    to: Snapshot,
     added: Vec<NamedRecord>,
-    changed: Vec<Changed>,
+    changed: Vec<ChangedRecord>,
     removed: Vec<NamedRecord>,
 }
 
-#[derive(Debug, Clone, Serialize)]
-struct NamedRecord {
-    record: String,
-    subject: String,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct Changed {
-    record: String,
-    subject: String,
-    fields: Vec<String>,
-}
-
 impl DiffView {
-    fn put(&mut self, change: v1::DesignationChange) {
-        let name = |document: &[u8]| {
-            let read: Option<Designation> = canonical::from_slice(document).ok();
-            read.map(|designation| designation.subject.primary_name().to_owned()).unwrap_or_default()
-        };
-        let v1::DesignationChange { record, before, after } = change;
-        match (wire::embedded(&before), wire::embedded(&after)) {
-            (Some(old), Some(new)) => {
-                let fields = changed_fields(&old, &new);
-                self.changed.push(Changed { record, subject: name(&after), fields });
-            }
-            (None, _) => self.added.push(NamedRecord { record, subject: name(&after) }),
-            (_, None) => self.removed.push(NamedRecord { record, subject: name(&before) }),
-        }
-    }
-
     fn is_empty(&self) -> bool {
         self.added.is_empty() && self.changed.is_empty() && self.removed.is_empty()
     }

@@ -1,39 +1,28 @@
 //! `comity import show`, and `--record` of the verbs that read a list: one subject as an official list has it.
 
-use comity_core::canonical;
+use comity_client::answer::ImportedRecord;
 use comity_core::designation::Designation;
 use comity_core::document::Document;
 use comity_core::gaps;
 use comity_core::marking::Marking;
 use comity_core::subject::SourceRecord;
-use comity_proto::v1;
-use serde::Serialize;
-use serde_json::Value;
 
-use super::lists::SnapshotView;
 use crate::failure::Failure;
 use crate::output::Format;
 use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{documents, records, wire};
+use crate::{documents, records};
 
 pub(super) async fn run(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(record.to_string(), format!("comity import lists --of {}", record.list));
-    let request = v1::GetDesignationRequest { record: record.to_string() };
-    let found = node.imports().get_designation(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let read: Result<Designation, _> = canonical::from_slice(&found.designation);
-    let versions = found
-        .versions
-        .into_iter()
-        .map(|version| VersionView { is_there: version.is_there, snapshot: version.snapshot.map(SnapshotView::from) });
-    let view = RecordView { designation: wire::embedded(&found.designation), versions: versions.collect() };
+    let view = ImportedRecord::get(&node, &record.to_string()).await.map_err(|s| asked.refused(s))?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
-        match &read {
+        match &view.unchecked() {
             Ok(designation) => documents::designation(&mut page, designation),
-            Err(_) => documents::unknown(&mut page, &record.to_string(), &found.designation),
+            Err(_) => documents::unknown(&mut page, &record.to_string(), view.designation.as_ref()),
         }
         page.heading("In the imported lists");
         page.fields(
@@ -56,19 +45,6 @@ pub(super) async fn run(record: &SourceRecord, session: &mut Session<'_>) -> Res
     })?;
     session.output.note(&format!("next:  comity match show {record}"));
     Ok(())
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct RecordView {
-    designation: Option<Value>,
-    /// Newest first.
-    versions: Vec<VersionView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct VersionView {
-    is_there: bool,
-    snapshot: Option<SnapshotView>,
 }
 
 /// Shows a record read from a file. With a marking, prints or stores it as a draft.

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use comity_client::answer::Snapshot;
 use comity_core::counted;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
@@ -16,7 +17,6 @@ use jiff::civil::Date;
 use serde::Serialize;
 use tokio::sync::mpsc;
 
-use super::lists::SnapshotView;
 use super::reading::Reading;
 use super::show;
 use crate::exit::Exit;
@@ -247,7 +247,7 @@ fn report(
         format: what.format.to_string(),
         tally,
         kept,
-        snapshot: snapshot.map(SnapshotView::from),
+        snapshot: snapshot.map(Snapshot::from),
         unchanged,
     };
     session.output.show(&view, |style| {
@@ -269,7 +269,7 @@ fn report(
         }
         page.fields("kept as notes", view.tally.noted.iter().map(|(place, count)| format!("{place}: {count}")));
         if let Some(snapshot) = &view.snapshot {
-            let SnapshotView { number, added, changed, removed, .. } = snapshot;
+            let Snapshot { number, added, changed, removed, .. } = snapshot;
             let came = format!("{added} added, {changed} changed, {removed} removed");
             page.field(
                 "snapshot",
@@ -320,7 +320,7 @@ struct ImportView {
     tally: Tally,
     /// How many designations matched the filter.
     kept: u64,
-    snapshot: Option<SnapshotView>,
+    snapshot: Option<Snapshot>,
     /// Whether the list is the same as that snapshot.
     unchanged: bool,
 }

@@ -4,13 +4,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use comity_client::answer::ListStatus;
 use comity_client::{Node, answer, read_bounded, read_genesis};
 use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
 use comity_core::export::{ListExport, PublicEntry, PublicList, PublishedStatus};
 use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, Measure, MeasureId};
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::exit::Exit;
@@ -86,8 +86,7 @@ impl Positions {
         }
         let Some(node) = &self.node else { return Err(Failure::error("no node")) };
         let asked = Asked::about("list", "comity node status");
-        let request = v1::GetListStatusRequest {};
-        let status = node.list().get_list_status(request).await.map_err(|s| asked.refused(s))?.into_inner();
+        let status = ListStatus::get(node).await.map_err(|s| asked.refused(s))?;
         let size = match at {
             "agreed" => status.agreed_publications,
             digits => digits.parse().map_err(|_| {

@@ -15,17 +15,14 @@ use crate::session::Session;
 use crate::{documents, when};
 
 /// An entry, with its text.
-pub(crate) async fn get(node: &Node, id: &EntryId) -> Result<v1::Entry, Failure> {
+pub(crate) async fn get(node: &Node, id: &EntryId) -> Result<Entry, Failure> {
     let asked = Asked::about(format!("entry {id}"), "comity list list --all");
-    let request = v1::GetEntryRequest { id: id.to_string() };
-    Ok(node.list().get_entry(request).await.map_err(|s| asked.refused(s))?.into_inner())
+    Entry::get(node, &id.to_string()).await.map_err(|s| asked.refused(s))
 }
 
 pub(super) async fn show(session: &mut Session<'_>, id: &EntryId) -> Result<(), Failure> {
-    let entry = get(&session.node().await?, id).await?;
-    let text = entry.public_part.clone();
-    let view = Entry::from(entry);
-    session.output.show(&view, |style| page(style, &view, &text))?;
+    let view = get(&session.node().await?, id).await?;
+    session.output.show(&view, |style| page(style, &view))?;
     if !view.agreed {
         session
             .output
@@ -37,7 +34,7 @@ pub(super) async fn show(session: &mut Session<'_>, id: &EntryId) -> Result<(), 
     Ok(())
 }
 
-fn page(style: &Style, view: &Entry, text: &[u8]) -> String {
+fn page(style: &Style, view: &Entry) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("{}  {}", view.id, view.subject));
     page.field("status", standing(view, &when::by_list(view.end_time)));
@@ -63,14 +60,14 @@ fn page(style: &Style, view: &Entry, text: &[u8]) -> String {
     for line in view.measures.iter().flat_map(measure_lines) {
         page.line(&format!("  {line}"));
     }
-    if text.is_empty() {
+    if view.public_part.is_none() {
         page.heading("Text");
         page.prose("There is none: it was annulled and erased.");
         return page.finish();
     }
-    match comity_core::canonical::from_slice(text) {
-        Ok(part) => documents::public_part(&mut page, &part),
-        Err(_) => documents::unknown(&mut page, "Public part", text),
+    match view.unchecked_text() {
+        Some(part) => documents::public_part(&mut page, &part),
+        None => documents::unknown(&mut page, "Public part", view.public_part.as_ref()),
     }
     page.finish()
 }

@@ -2,7 +2,7 @@
 
 use comity_client::answer::{Publication, PublicationJson};
 use comity_client::changes;
-use comity_core::list::{EntryId, PublishedEvent, Statement};
+use comity_core::list::EntryId;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -32,9 +32,7 @@ pub(super) async fn run(session: &mut Session<'_>, entry: &EntryId) -> Result<()
 fn text_changes(leaves: &[Publication]) -> Vec<Vec<String>> {
     let mut before: Option<Value> = None;
     let changed = leaves.iter().map(|leaf| {
-        let describes =
-            matches!(leaf.publication.event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. });
-        let text = describes.then(|| wire::embedded(&leaf.text)).flatten();
+        let text = leaf.sets_text().then(|| wire::embedded(&leaf.text)).flatten();
         let fields = match (&before, &text) {
             (Some(before), Some(text)) => changes::changed_fields(before, text),
             _ => Vec::new(),
@@ -57,8 +55,8 @@ fn page(style: &Style, entry: &EntryId, leaves: &[Publication], changes: &[Vec<S
             page.field(label, who);
         }
         page.fields("changed", changed);
-        if let Ok(statement) = comity_core::canonical::from_slice::<Statement>(&leaf.text) {
-            page.field("statement", statement.statement);
+        if let Some(statement) = leaf.statement() {
+            page.field("statement", statement);
         }
     }
     page.finish()

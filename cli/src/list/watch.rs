@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use comity_client::answer::Publication;
-use comity_core::proposal::PublicPart;
 use comity_proto::v1;
 
 use crate::exit::Exit;
@@ -103,7 +102,7 @@ impl Feed {
 
 fn line(leaf: &Publication) -> String {
     let agreed = if leaf.agreed { "agreed" } else { "not yet" };
-    let subject = PublicPart::from_json(&leaf.text).map(|part| part.subject.primary_name().to_owned());
+    let subject = leaf.public_part().map(|part| part.subject.primary_name().to_owned());
     let subject = subject.map(|name| format!("  {}", clean(&name))).unwrap_or_default();
     let (time, what) = (when::local_core(leaf.publication.list_time), clean(&in_words(&leaf.publication)));
     format!("{:>6}  {time}  {agreed:7}  {what}{subject}", leaf.number)

@@ -2,6 +2,7 @@
 
 use clap::Args;
 use comity_client::Node;
+use comity_client::answer::{Candidate, MatchDecision};
 use comity_proto::v1;
 
 use crate::failure::Failure;
@@ -18,14 +19,15 @@ pub(crate) struct CandidateOptions {
     pub(super) limit: i32,
 }
 
-pub(super) async fn candidates(node: &Node, options: &CandidateOptions) -> Result<Vec<v1::Candidate>, Failure> {
+pub(super) async fn candidates(node: &Node, options: &CandidateOptions) -> Result<Vec<Candidate>, Failure> {
     let asked = Asked::about("candidates", "comity import lists");
     let request = v1::ListCandidatesRequest { limit: options.limit, all: options.all, ..Default::default() };
-    Ok(node.matches().list_candidates(request).await.map_err(|s| asked.refused(s))?.into_inner().candidates)
+    let answer = node.matches().list_candidates(request).await.map_err(|s| asked.refused(s))?.into_inner();
+    Ok(answer.candidates.into_iter().map(Candidate::from).collect())
 }
 
-pub(super) async fn decide(node: &Node, request: v1::DecideMatchRequest) -> Result<v1::MatchDecision, Failure> {
+pub(super) async fn decide(node: &Node, request: v1::DecideMatchRequest) -> Result<MatchDecision, Failure> {
     // One of them may be in no list.
     let asked = Asked::about(format!("{} and {}", request.a, request.b), "comity match list");
-    Ok(node.matches().decide_match(request).await.map_err(|s| asked.refused(s))?.into_inner())
+    Ok(node.matches().decide_match(request).await.map_err(|s| asked.refused(s))?.into_inner().into())
 }

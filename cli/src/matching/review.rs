@@ -3,9 +3,7 @@
 use std::io;
 
 use comity_client::Node;
-use comity_core::canonical;
-use comity_core::designation::Designation;
-use comity_core::proposal::PublicPart;
+use comity_client::answer::{Entry, ImportedRecord};
 use comity_core::subject::{SourceRecord, Subject};
 use comity_proto::v1;
 
@@ -72,13 +70,9 @@ async fn subject(node: &Node, record: &str) -> Result<Subject, Failure> {
     let parsed: Option<SourceRecord> = record.parse().ok();
     let unreadable = |problem: String| Failure::error(format!("{record}: the node's answer cannot be read: {problem}"));
     if let Some(entry) = parsed.and_then(|record| record.entry()) {
-        let request = v1::GetEntryRequest { id: entry.to_string() };
-        let found = node.list().get_entry(request).await.map_err(|s| asked.refused(s))?.into_inner();
-        let part = PublicPart::from_json(&found.public_part).map_err(|e| unreadable(e.to_string()))?;
-        return Ok(part.subject);
+        let found = Entry::get(node, &entry.to_string()).await.map_err(|s| asked.refused(s))?;
+        return Ok(found.text().map_err(|e| unreadable(e.to_string()))?.subject);
     }
-    let request = v1::GetDesignationRequest { record: record.to_owned() };
-    let found = node.imports().get_designation(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let read: Designation = canonical::from_slice(&found.designation).map_err(|e| unreadable(e.to_string()))?;
-    Ok(read.subject)
+    let found = ImportedRecord::get(node, record).await.map_err(|s| asked.refused(s))?;
+    Ok(found.unchecked().map_err(|e| unreadable(e.to_string()))?.subject)
 }

@@ -33,7 +33,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: ContactOptions) -> R
     let member = node.member();
     let before = roster::of(&node, member).await?.contact.unwrap_or_default();
     // What is not named stays.
-    let part = |given: Option<String>, before: String| Some(given.unwrap_or(before)).filter(|text| !text.is_empty());
+    let part = |given: Option<String>, before: Option<String>| given.or(before).filter(|text| !text.is_empty());
     let contact = Contact {
         email: part(options.email, before.email),
         web: part(options.web, before.web),

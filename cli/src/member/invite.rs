@@ -3,6 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use comity_client::answer::ListStatus;
 use comity_client::{read_bounded, write_whole};
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
@@ -91,8 +92,7 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
     let node = session.node().await?;
     let asked = Asked::about("invitation", "comity list status");
     // Without a quorum the latest position is unknown.
-    let status = node.list().get_list_status(v1::GetListStatusRequest {}).await;
-    let decided = status.map_or(0, |status| status.into_inner().commands);
+    let decided = ListStatus::get(&node).await.map_or(0, |status| status.commands);
     let mut parts = node.members().invite(v1::InviteRequest {}).await.map_err(|s| asked.refused(s))?.into_inner();
     let (mut genesis, mut export) = (Vec::new(), Vec::new());
     while let Some(answer) = parts.message().await.map_err(|s| asked.refused(s))? {

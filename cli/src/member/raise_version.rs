@@ -1,9 +1,9 @@
 //! `comity member raise-version`: explains the consequences, and then asks for the motion.
 
 use comity_client::Node;
+use comity_client::answer::Member;
 use comity_core::counted;
 use comity_core::list::{ListState, Motion};
-use comity_proto::v1;
 
 use crate::failure::Failure;
 use crate::member::roster;
@@ -45,10 +45,10 @@ async fn prepare(session: &mut Session<'_>, node: &Node, next: u32) -> Result<St
 }
 
 /// The voting members whose nodes cannot follow a version yet.
-struct Behind<'a>(Vec<&'a v1::Member>);
+struct Behind<'a>(Vec<&'a Member>);
 
 impl<'a> Behind<'a> {
-    fn among(members: &'a [v1::Member], version: u32) -> Self {
+    fn among(members: &'a [Member], version: u32) -> Self {
         let voters = members.iter().filter(|member| member.voting && member.status == "active");
         Self(voters.filter(|member| member.supports_rules < version).collect())
     }
@@ -65,6 +65,8 @@ impl<'a> Behind<'a> {
 
 #[cfg(test)]
 mod tests {
+    use comity_proto::v1;
+
     use super::*;
 
     #[test]
@@ -82,7 +84,8 @@ mod tests {
             member("DE", "active", true, 1),
             member("FR", "active", true, 2),
             member("OPCW", "active", false, 0),
-        ];
+        ]
+        .map(Member::from);
         let words = Behind::among(&members, 2).in_words(2);
         assert_eq!(
             words,

@@ -1,12 +1,10 @@
 //! `comity member list` and `comity member show`: the current roster.
 
 use comity_client::Node;
-use comity_client::answer::Member;
+use comity_client::answer::{Member, Roster};
 use comity_core::counted;
 use comity_core::dsse::PublicKey;
 use comity_core::{KeyId, MemberId};
-use comity_proto::v1;
-use serde::Serialize;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -15,13 +13,13 @@ use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;
 
-pub(super) async fn fetch(node: &Node) -> Result<v1::ListMembersResponse, Failure> {
+pub(super) async fn fetch(node: &Node) -> Result<Roster, Failure> {
     let asked = Asked::about("members", "comity node status");
-    Ok(node.members().list_members(v1::ListMembersRequest::default()).await.map_err(|s| asked.refused(s))?.into_inner())
+    Roster::get(node).await.map_err(|s| asked.refused(s))
 }
 
 /// One member or recipient, as the node has it.
-pub(super) async fn of(node: &Node, member: MemberId) -> Result<v1::Member, Failure> {
+pub(super) async fn of(node: &Node, member: MemberId) -> Result<Member, Failure> {
     let found = fetch(node).await?.members.into_iter().find(|standing| standing.member == member.as_str());
     found.ok_or_else(|| {
         Failure::new(Exit::NotFound, format!("{member}: neither a member nor a recipient")).next("comity member list")
@@ -29,21 +27,11 @@ pub(super) async fn of(node: &Node, member: MemberId) -> Result<v1::Member, Fail
 }
 
 pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
-    let node = session.node().await?;
-    let answer = fetch(&node).await?;
-    let view = RosterView {
-        federation: node.genesis().federation().to_string(),
-        name: node.genesis().document().name.clone(),
-        rules_version: answer.rules_version,
-        rules: answer.rules.into_iter().map(|rule| RuleView { kind: rule.kind, rule: rule.rule }).collect(),
-        reverse_silence_days: answer.reverse_silence_days,
-        review_months: answer.review_months,
-        members: answer.members.into_iter().map(Member::from).collect(),
-    };
+    let view = fetch(&session.node().await?).await?;
     session.output.show(&view, |style| page(style, &view))
 }
 
-fn page(style: &Style, view: &RosterView) -> String {
+fn page(style: &Style, view: &Roster) -> String {
     let rows = view.members.iter().map(|m| {
         vec![
             m.member.clone(),
@@ -84,8 +72,7 @@ fn page(style: &Style, view: &RosterView) -> String {
 }
 
 pub(super) async fn show(session: &mut Session<'_>, member: MemberId) -> Result<(), Failure> {
-    let standing = of(&session.node().await?, member).await?;
-    let view = Member::from(standing);
+    let view = of(&session.node().await?, member).await?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("{}  {}", view.member, view.status));
@@ -124,23 +111,6 @@ pub(super) async fn show(session: &mut Session<'_>, member: MemberId) -> Result<
 fn with_id(key: &str) -> String {
     let id = key.parse::<PublicKey>().map(|key| KeyId::of(&key.0));
     id.map_or_else(|_| key.to_owned(), |id| format!("{id} {key}"))
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct RosterView {
-    federation: String,
-    name: String,
-    rules_version: u32,
-    rules: Vec<RuleView>,
-    reverse_silence_days: u32,
-    review_months: u32,
-    members: Vec<Member>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct RuleView {
-    kind: String,
-    rule: String,
 }
 
 fn part(member: &Member) -> &'static str {

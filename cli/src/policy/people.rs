@@ -1,5 +1,6 @@
 //! The clearances of this member's own people.
 
+use comity_client::answer::Policy;
 use comity_core::clearance::People;
 use comity_proto::v1;
 use serde::Serialize;
@@ -35,21 +36,21 @@ pub(super) async fn show(session: &mut Session<'_>) -> Result<(), Failure> {
         }
         asked.refused(status)
     });
-    let found = found?.into_inner();
-    let applied = when::local(found.apply_time.as_ref());
-    let people = People::from_json(found.text.as_bytes())
+    let found = Policy::from(found?.into_inner());
+    let people = found
+        .people()
         .map_err(|violations| Failure::error("the node's clearances cannot be read").fields(&violations))?;
     let view = PeopleView {
         version: found.version,
         author: found.author,
         approver: found.approver,
-        apply_time: when::rfc3339(found.apply_time.as_ref()),
+        apply_time: found.apply_time,
         people,
     };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&format!("Clearances, version {}", view.version));
-        page.field("applied", applied);
+        page.field("applied", when::local(view.apply_time));
         page.field("author", &view.author);
         page.field("approver", &view.approver);
         let mut text = page.finish();
@@ -71,7 +72,7 @@ struct PeopleView {
     version: i64,
     author: String,
     approver: String,
-    apply_time: Option<String>,
+    apply_time: Option<jiff::Timestamp>,
     #[serde(flatten)]
     people: People,
 }

@@ -1,5 +1,6 @@
 //! Trying policies: cases, explanations, and what a change would do.
 
+use comity_client::answer::{CaseOutcome, Explanation, PolicyState, Simulation};
 use comity_core::counted;
 use comity_core::{MemberId, RecordId, Role};
 use comity_proto::v1;
@@ -14,7 +15,6 @@ use crate::page::{Page, Style, clean, table};
 use crate::records::show_command;
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::when;
 
 /// Cases to begin from.
 pub(super) const CASES_EXAMPLE: &str = include_str!("cases.yaml");
@@ -35,7 +35,7 @@ pub(super) async fn test(
     let asked = Asked::about("cases", "comity policy test --example");
     let answer = node.policies().test_policy(request).await.map_err(|s| asked.refused(s))?.into_inner();
     ensure_valid(&answer.problems)?;
-    let view = TestView { cases: answer.outcomes.into_iter().map(CaseView::from).collect() };
+    let view = TestView { cases: answer.outcomes.into_iter().map(CaseOutcome::from).collect() };
     let failed = view.cases.iter().filter(|case| !case.passed).count();
     session.output.show(&view, |style| {
         let rows = view.cases.iter().map(|case| {
@@ -78,16 +78,16 @@ pub(super) async fn explain(session: &mut Session<'_>, record: RecordId, party: 
     };
     let asked = Asked::about(format!("{record} for {party}"), look);
     let answer = node.policies().explain_release(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = ExplainView::of(record, party, answer);
+    let view = Explanation::of(record, party, answer);
     session.output.show(&view, |style| page(style, &view))
 }
 
-fn page(style: &Style, view: &ExplainView) -> String {
+fn page(style: &Style, view: &Explanation) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("{} for {}", view.record, view.party));
     for action in &view.actions {
         let word = if action.allow { "yes" } else { "no" };
-        let until = action.until.as_ref().map(|until| format!(", until {until}")).unwrap_or_default();
+        let until = action.until.map(|until| format!(", until {until}")).unwrap_or_default();
         page.field(&action.action, format!("{word}: {}{until}", action.because.join(", ")));
     }
     page.heading("Hard rules, which no policy lifts");
@@ -95,7 +95,7 @@ fn page(style: &Style, view: &ExplainView) -> String {
         page.field(rule.rule.trim_start_matches("hard:"), if rule.forbids { "FORBIDS" } else { "passes" });
     }
     for action in &view.actions {
-        let policies: Vec<&PolicyView> = action.policies.iter().filter(|policy| policy.covers).collect();
+        let policies: Vec<&PolicyState> = action.policies.iter().filter(|policy| policy.covers).collect();
         if policies.is_empty() {
             continue;
         }
@@ -126,18 +126,9 @@ fn page(style: &Style, view: &ExplainView) -> String {
 pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &str) -> Result<(), Failure> {
     let text = read_policy(file)?;
     let node = session.node().await?;
-    let request = v1::SimulatePolicyRequest { party: party.to_string(), text };
     let asked = Asked::about(format!("policy for {party}"), format!("comity policy check --party {party} {file}"));
-    let answer = node.policies().simulate_policy(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    ensure_valid(&answer.problems)?;
-    let view = SimulationView {
-        party: party.to_string(),
-        considered: answer.considered,
-        gained: answer.gained,
-        lost: answer.lost,
-        unnamed: answer.unnamed,
-        changes: answer.changes.into_iter().map(ChangeView::from).collect(),
-    };
+    let view = Simulation::get(&node, party.as_str(), text).await.map_err(|s| asked.refused(s))?;
+    ensure_valid(&view.problems)?;
     session.output.show(&view, |style| {
         let mut text = format!(
             "{party} would see more of {} and less of {}, of {} that concern it",
@@ -163,146 +154,5 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
 
 #[derive(Debug, Clone, Serialize)]
 struct TestView {
-    cases: Vec<CaseView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct CaseView {
-    name: String,
-    party: String,
-    expected: String,
-    found: String,
-    because: Vec<String>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    expected_because: Vec<String>,
-    passed: bool,
-}
-
-impl From<v1::CaseOutcome> for CaseView {
-    fn from(case: v1::CaseOutcome) -> Self {
-        Self {
-            name: case.name,
-            party: case.party,
-            expected: case.expected,
-            found: case.found,
-            because: case.because,
-            expected_because: case.expected_because,
-            passed: case.passed,
-        }
-    }
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct ExplainView {
-    record: String,
-    party: String,
-    actions: Vec<ActionView>,
-    rules: Vec<RuleView>,
-    missing: Vec<String>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct ActionView {
-    action: String,
-    allow: bool,
-    because: Vec<String>,
-    until: Option<String>,
-    policies: Vec<PolicyView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct RuleView {
-    rule: String,
-    forbids: bool,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct PolicyView {
-    id: String,
-    permits: bool,
-    covers: bool,
-    applies: String,
-    ended: Option<String>,
-    conditions: Vec<ConditionView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct ConditionView {
-    unless: bool,
-    conjuncts: Vec<ConjunctView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct ConjunctView {
-    text: String,
-    truth: String,
-}
-
-impl ExplainView {
-    fn of(record: RecordId, party: MemberId, answer: v1::ExplainReleaseResponse) -> Self {
-        let actions = answer.actions.into_iter().map(|action| ActionView {
-            action: action.action,
-            allow: action.allow,
-            because: action.because,
-            until: when::rfc3339(action.until.as_ref()),
-            policies: action.policies.into_iter().map(PolicyView::from).collect(),
-        });
-        let rules = answer.rules.into_iter().map(|rule| RuleView { rule: rule.rule, forbids: rule.forbids });
-        Self {
-            record: record.to_string(),
-            party: party.to_string(),
-            actions: actions.collect(),
-            rules: rules.collect(),
-            missing: answer.missing,
-        }
-    }
-}
-
-impl From<v1::PolicyState> for PolicyView {
-    fn from(policy: v1::PolicyState) -> Self {
-        let conjunct = |c: v1::PolicyConjunct| ConjunctView { text: c.text, truth: c.truth };
-        let conditions = policy.conditions.into_iter().map(|condition| ConditionView {
-            unless: condition.unless,
-            conjuncts: condition.conjuncts.into_iter().map(conjunct).collect(),
-        });
-        Self {
-            conditions: conditions.collect(),
-            ended: when::rfc3339(policy.end_time.as_ref()),
-            id: policy.id,
-            permits: policy.permits,
-            covers: policy.covers,
-            applies: policy.applies,
-        }
-    }
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct SimulationView {
-    party: String,
-    considered: u64,
-    gained: u64,
-    lost: u64,
-    unnamed: u64,
-    changes: Vec<ChangeView>,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct ChangeView {
-    record: String,
-    banner: String,
-    before: String,
-    after: String,
-    because: Vec<String>,
-}
-
-impl From<v1::SimulatedChange> for ChangeView {
-    fn from(change: v1::SimulatedChange) -> Self {
-        Self {
-            record: change.record,
-            banner: change.banner,
-            before: change.before,
-            after: change.after,
-            because: change.because,
-        }
-    }
+    cases: Vec<CaseOutcome>,
 }

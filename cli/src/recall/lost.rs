@@ -1,7 +1,7 @@
 //! What partners hold of this member's records that its node's store has lost.
 
+use comity_client::answer::{LostRecords, NodeStatus};
 use comity_proto::v1;
-use serde::Serialize;
 use tonic::Response;
 
 use crate::failure::Failure;
@@ -15,20 +15,8 @@ fn about_lost() -> Asked {
 
 pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let (mut records, mut withheld): (Vec<LostView>, Vec<WithheldView>) = Default::default();
-    let mut page_token = String::new();
-    loop {
-        let page = v1::ListLostRecordsRequest { page_token, ..Default::default() };
-        let found = node.recalls().list_lost_records(page).await.map_err(|s| about_lost().refused(s))?.into_inner();
-        records.extend(found.records.into_iter().map(LostView::from));
-        withheld.extend(found.withheld.into_iter().map(|w| WithheldView { record: w.record, parties: w.parties }));
-        page_token = found.next_page_token;
-        if page_token.is_empty() {
-            break;
-        }
-    }
-    let open = records.iter().filter(|lost| lost.recall.is_none()).count();
-    let view = LostRecordsView { records, withheld };
+    let view = LostRecords::get(&node).await.map_err(|s| about_lost().refused(s))?;
+    let open = view.records.iter().filter(|lost| lost.recall.is_none()).count();
     session.output.show(&view, |style| {
         let rows = view.records.iter().map(|lost| {
             vec![lost.record.clone(), lost.parties.join(", "), lost.recall.clone().unwrap_or_else(|| "-".to_owned())]
@@ -57,8 +45,8 @@ pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
 /// Names the parties that have not reported their copies, because what is listed or recalled is incomplete without them.
 async fn note_unknown_holdings(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let status = node.node().get_node_status(v1::GetNodeStatusRequest {}).await.map_err(|s| about_lost().refused(s))?;
-    for warning in status.into_inner().warnings.iter().filter(|warning| warning.reason == "HOLDINGS_UNKNOWN") {
+    let status = NodeStatus::get(&node).await.map_err(|s| about_lost().refused(s))?;
+    for warning in status.warnings.iter().filter(|warning| warning.reason == "HOLDINGS_UNKNOWN") {
         session.output.note(&format!("warning: {}", warning.message));
     }
     Ok(())
@@ -76,33 +64,4 @@ pub(super) async fn recall_all(
     let node = session.node().await?;
     let asked = node.recalls().recall_lost_records(v1::RecallLostRecordsRequest { reason, ..Default::default() }).await;
     asked.map_err(|s| about_lost().refused(s))
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct LostRecordsView {
-    records: Vec<LostView>,
-    withheld: Vec<WithheldView>,
-}
-
-/// A withheld share as `-o json` writes it.
-#[derive(Debug, Clone, Serialize)]
-struct WithheldView {
-    record: String,
-    parties: Vec<String>,
-}
-
-/// A lost record as `-o json` writes it.
-#[derive(Debug, Clone, Serialize)]
-struct LostView {
-    record: String,
-    /// Who holds it.
-    parties: Vec<String>,
-    recall: Option<String>,
-}
-
-impl From<v1::LostRecord> for LostView {
-    fn from(lost: v1::LostRecord) -> Self {
-        let recall = Some(lost.recall).filter(|recall| !recall.is_empty());
-        Self { record: lost.record, parties: lost.parties, recall }
-    }
 }

@@ -189,7 +189,7 @@ fn checked(evidence: Box<Evidence>) -> Result<Document, Failure> {
 async fn own(session: &mut Session<'_>, id: RecordId) -> Result<(Box<Evidence>, String), Failure> {
     ensure_kind(KIND, id)?;
     let record = get(&session.node().await?, id).await?;
-    match Document::from_json(KIND, &record.document) {
+    match record.own_document(KIND) {
         Ok(Document::Evidence(evidence)) => Ok((evidence, record.etag)),
         _ => Err(Failure::error(format!("{id} is {}'s: only its originator keeps its custody", record.originator))
             .next(format!("comity evidence show {id}"))),

@@ -1,6 +1,7 @@
 //! `comity opinion`: what this member thinks of partners' proposals, and they of its own.
 
 use clap::Subcommand;
+use comity_client::answer::Approval;
 use comity_core::document::Stance;
 use comity_core::{RecordId, RecordKind};
 use comity_proto::v1;
@@ -66,8 +67,9 @@ pub(crate) async fn run(command: OpinionCommand, session: &mut Session<'_>) -> R
                 ..Default::default()
             };
             let approval = node.records().give_opinion(request).await.map_err(|s| asked(about).refused(s))?;
-            super::warn_if_hidden_from_originator(session, &node, approval.get_ref(), about).await;
-            approve::deferred(session, &node, approval.into_inner(), |_| false).await
+            let approval = Approval::from(approval.into_inner());
+            super::warn_if_hidden_from_originator(session, &node, &approval, about).await;
+            approve::deferred(session, &node, approval, |_| false).await
         }
         OpinionCommand::Show { id } => super::show(session, KIND, id).await,
         OpinionCommand::List { on, options } => super::list(session, KIND, on, &options).await,

@@ -1,16 +1,15 @@
 //! `comity proposal`: drafting, showing, sharing, tabling and withdrawing cases for designation.
 
 use clap::Subcommand;
-use comity_client::expected_digest;
-use comity_core::list::{EntryId, Motion};
-use comity_core::proposal::Proposal;
+use comity_client::answer::Approval;
+use comity_core::list::{Command, EntryId, Motion};
 use comity_core::{RecordId, RecordKind};
 use comity_proto::v1;
 
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, only_checked, read_document};
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::{approve, draft_file, motions};
+use crate::{approve, draft_file};
 
 const KIND: RecordKind = RecordKind::Proposal;
 
@@ -121,7 +120,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
         ProposalCommand::Show { id, document: true } => {
             ensure_kind(KIND, id)?;
             let record = get(&session.node().await?, id).await?;
-            let document = Proposal::from_json(&record.document).map_err(|violations| {
+            let document = record.own_proposal().map_err(|violations| {
                 Failure::error(format!("{id}: only a part of it was released: there is nothing to edit"))
                     .fields(&violations)
             })?;
@@ -138,15 +137,16 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
 async fn table_it(session: &mut Session<'_>, id: RecordId, amends: Option<EntryId>) -> Result<(), Failure> {
     ensure_kind(KIND, id)?;
     let node = session.node().await?;
-    let v1::Record { etag, document, .. } = get(&node, id).await?;
+    let record = get(&node, id).await?;
     let motion = match amends.clone() {
         None => Motion::List { proposal: id },
         Some(entry) => Motion::Amend { entry, proposal: id },
     };
     let amends = amends.map(|entry| entry.to_string()).unwrap_or_default();
-    let request = v1::TableProposalRequest { id: id.to_string(), etag, amends, ..Default::default() };
+    let request =
+        v1::TableProposalRequest { id: id.to_string(), etag: record.etag.clone(), amends, ..Default::default() };
     let approval = node.records().table_proposal(request).await.map_err(|s| asked(id).refused(s))?.into_inner();
-    let document = Proposal::from_json(&document).ok();
-    let text = document.and_then(|d| expected_digest(&approval, comity_core::canonical::to_vec(&d.public_part())));
-    approve::deferred(session, &node, approval, |command| motions::tables(command, &motion, text)).await
+    let (approval, text) = (Approval::from(approval), record.own_proposal().map(|proposal| proposal.public_part()));
+    let is_asked = |command: &Command| text.as_ref().is_ok_and(|text| approval.tables(command, &motion, text));
+    approve::deferred(session, &node, approval.clone(), is_asked).await
 }

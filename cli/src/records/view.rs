@@ -1,10 +1,7 @@
 //! A record as it is shown.
 
-use comity_client::answer::Record;
-use comity_client::wire::instant;
+use comity_client::answer::{Record, Share};
 use comity_core::RecordKind;
-use comity_core::document::Document;
-use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 
@@ -16,7 +13,7 @@ pub(super) struct RecordsView {
     pub(super) records: Vec<Record>,
 }
 
-pub(super) fn page(style: &Style, view: &Record, record: &v1::Record, kind: RecordKind) -> String {
+pub(super) fn page(style: &Style, view: &Record, kind: RecordKind) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("{}  {}", view.id, view.banner));
     page.field("title", &view.title);
@@ -27,29 +24,29 @@ pub(super) fn page(style: &Style, view: &Record, record: &v1::Record, kind: Reco
     page.field("author", &view.author);
     page.field("created", when::local(view.create_time));
     page.field("changed", when::local(view.update_time));
-    page.fields("shared with", record.shares.iter().map(|share| shared(share, &view.state, Timestamp::now())));
+    page.fields("shared with", view.all_shares.iter().map(|share| shared(share, view, Timestamp::now())));
     page.field("ballot", &view.ballot);
-    if !record.document.is_empty() {
-        match Document::from_json(kind, &record.document) {
+    if view.document.is_some() {
+        match view.own_document(kind) {
             Ok(document) => documents::document(&mut page, &document),
-            Err(_) => documents::unknown(&mut page, "Document", &record.document),
+            Err(_) => documents::unknown(&mut page, "Document", view.document.as_ref()),
         }
     }
-    for document in &record.views {
-        documents::view(&mut page, &document.view, &document.document);
+    for document in &view.views {
+        documents::view(&mut page, document);
     }
     page.finish()
 }
 
 /// To whom it is shared and, where its party sees nothing, why not.
-fn shared(share: &v1::Share, state: &str, now: Timestamp) -> String {
-    let until = when::local(share.until.as_ref());
+fn shared(share: &Share, record: &Record, now: Timestamp) -> String {
+    let until = when::local(share.until);
     let until = if until.is_empty() { until } else { format!(" until {until}") };
     let onward = if share.grant.is_empty() { String::new() } else { format!(", onward by {}", share.grant) };
-    let is_over = instant(share.until.as_ref()).is_some_and(|until| until <= now);
+    let is_over = share.until.is_some_and(|until| until <= now);
     let blind = match share.sees_nothing {
         false => "",
-        true if matches!(state, "withdrawn" | "recalled") => ": sees nothing any more, for it was taken back",
+        true if record.is_taken_back() => ": sees nothing any more, for it was taken back",
         true if is_over => ": sees nothing any more, for that time is over",
         true => ": sees nothing, for no policy for it allows that",
     };
@@ -67,6 +64,8 @@ pub(super) fn state_in_words(record: &Record) -> &str {
 
 #[cfg(test)]
 mod tests {
+    use comity_proto::v1;
+
     use super::*;
 
     #[test]

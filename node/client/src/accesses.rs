@@ -1,11 +1,17 @@
 //! Reads access records from a node, checks them, and counts them: who did what to which record, how often, and when first and last.
 
 mod access;
+mod in_file;
+mod leaf;
+mod logged;
 mod tally;
 
 use comity_proto::v1;
 
 pub use self::access::{Access, InvalidAccess, Part, Touch};
+pub use self::in_file::search;
+pub use self::leaf::{InvalidLeaf, SentLeaf};
+pub use self::logged::{LoggedAccess, LoggedResource};
 pub use self::tally::{Seen, Tally};
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -77,7 +83,7 @@ pub async fn each(node: &Node, filter: v1::AccessRecordFilter, mut take: impl Fn
         archived = archived.max(answer.archived);
         for record in answer.records {
             order.take(record.leaf)?;
-            take(&Access::read(record)?);
+            take(&Access::read(record.into())?);
         }
         order.skip_to(answer.next)?;
         if answer.done {

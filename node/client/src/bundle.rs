@@ -11,7 +11,7 @@ use comity_core::access::{Attested, LogRoster, Unattested};
 use comity_core::canonical::Hex32;
 
 /// How much of a file is read at a time.
-const PIECE_BYTES: usize = 256 * 1024;
+pub(crate) const PIECE_BYTES: usize = 256 * 1024;
 
 /// What a bundle is verified against.
 #[derive(Debug, Clone)]

@@ -7,6 +7,7 @@
 
 pub mod accesses;
 pub mod answer;
+mod ballot_action;
 pub mod bundle;
 pub mod changes;
 mod connection;
@@ -23,6 +24,7 @@ pub mod signing;
 mod tabled;
 pub mod wire;
 
+pub use self::ballot_action::BallotAction;
 pub use self::connection::{Calling, Calls, Node, NotConnected};
 pub use self::contexts::{Context, ContextError, ContextsFile};
 pub use self::ending::CertificateEnding;
@@ -31,4 +33,4 @@ pub use self::freshness::Freshness;
 pub use self::pages::{collect, full_page};
 pub use self::refusal::{CallError, Refusal, Unreachable, UnreachableCause};
 pub use self::roster_files::{InvalidRow, RosterFileError, WrongRow, anchors, own_row, read_genesis, read_row};
-pub use self::tabled::{InvalidTabled, MissingText, NotTabled, Tabled, TabledText, expected_digest, fingerprints};
+pub use self::tabled::{InvalidTabled, MissingText, NotTabled, Tabled, TabledText, fingerprints};

@@ -4,9 +4,10 @@
 use std::path::Path;
 
 use comity_core::canonical::{Hex32, InvalidJson};
-use comity_core::list::{Choice, Command, CommandId};
+use comity_core::list::{Acknowledge, BallotId, Choice, Command, CommandId};
 use comity_core::{KeyId, MemberId};
-use comity_identity::{SigningKeyError, SigningKeyFile};
+use comity_identity::SigningKeyError;
+pub use comity_identity::SigningKeyFile;
 use comity_proto::v1;
 
 use crate::connection::Node;
@@ -72,10 +73,11 @@ pub enum WrongCommand {
 
 /// Reads the command that a node wants a person to sign. It must belong to this federation and this member and must have the standard
 /// encoding. What it is about is read from the command itself.
-///
-/// # Errors
-/// This person must not sign it.
-pub fn read(node: &Node, to_sign: &v1::SignedCommand, tabled: Option<&v1::Tabled>) -> Result<ToSign, InvalidToSign> {
+pub(crate) fn read(
+    node: &Node,
+    to_sign: &v1::SignedCommand,
+    tabled: Option<&v1::Tabled>,
+) -> Result<ToSign, InvalidToSign> {
     let known = Command::from_payload(&to_sign.payload_type, &to_sign.payload);
     let command = known.ok_or(WrongCommand::Unknown)?.map_err(WrongCommand::Malformed)?;
     if command.to_payload() != to_sign.payload {
@@ -113,6 +115,18 @@ pub fn sign(command: &Command, key: &SigningKeyFile) -> v1::PersonalSignature {
     // INVARIANT: an envelope that was just signed has exactly one signature.
     let sig = signature.map(|signature| signature.sig.to_vec()).unwrap_or_default();
     v1::PersonalSignature { keyid: key_id(key).to_string(), sig }
+}
+
+/// Adds a new acknowledgement of a ballot, signed with this key, to a request.
+pub fn sign_notice(
+    node: &Node,
+    ballot: BallotId,
+    key: &SigningKeyFile,
+    request: v1::AcknowledgeBallotRequest,
+) -> Result<v1::AcknowledgeBallotRequest, NoRandomBytes> {
+    let (federation, command_id, member) = (node.genesis().federation(), command_id()?, node.member());
+    let signature = Some(sign(&Command::Acknowledge(Acknowledge { federation, command_id, member, ballot }), key));
+    Ok(v1::AcknowledgeBallotRequest { command_id: command_id.to_string(), signature, ..request })
 }
 
 pub fn to_proto(command: &Command) -> v1::SignedCommand {

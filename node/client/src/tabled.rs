@@ -138,12 +138,6 @@ pub fn fingerprints(roots_pem: &[String]) -> Vec<String> {
     roots_pem.iter().map(|pem| fingerprint(pem).unwrap_or_else(|| "no certificate".to_owned())).collect()
 }
 
-/// The salted digest that a command must have if it tables this text. The node chose the salt.
-pub fn expected_digest(approval: &v1::Approval, text: Vec<u8>) -> Option<Hex32> {
-    let salt = approval.tabled.as_ref()?.text.as_ref()?.salt.as_slice().try_into().ok()?;
-    Some(PublicText { salt: Hex32(salt), bytes: text }.digest())
-}
-
 /// The ballot that a command acts on or creates.
 pub(crate) fn ballot_of(command: &Command) -> Option<BallotId> {
     match command {

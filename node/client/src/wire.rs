@@ -25,11 +25,6 @@ pub fn to_wire(at: Timestamp) -> prost_types::Timestamp {
     prost_types::Timestamp { seconds: at.as_second(), nanos: at.subsec_nanosecond() }
 }
 
-/// RFC 3339, for programs. `None` if there is no time, or an invalid one.
-pub fn rfc3339(at: Option<&prost_types::Timestamp>) -> Option<String> {
-    instant(at).map(|at| at.to_string())
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -45,6 +40,6 @@ mod tests {
     #[test]
     fn an_invalid_instant_is_none() {
         let broken = prost_types::Timestamp { seconds: i64::MAX, nanos: -1 };
-        assert_eq!((rfc3339(Some(&broken)), instant(None)), (None, None));
+        assert_eq!((instant(Some(&broken)), instant(None)), (None, None));
     }
 }

@@ -1,6 +1,6 @@
 //! Describes in one sentence what waits for a second person, for lists, titles and signatures.
 
-use comity_client::answer::{Act, Approval};
+use comity_client::answer::{Act, Approval, Record};
 use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
 use comity_core::action_name::ActionName;
@@ -8,7 +8,6 @@ use comity_core::delisting::{DelistingRefusal, DelistingRequest};
 use comity_core::document::Stance;
 use comity_core::list::{Command, Measure, Motion};
 use comity_core::{RecordId, Role};
-use comity_proto::v1;
 
 use crate::language::Language;
 use crate::motion;
@@ -146,9 +145,8 @@ pub(crate) async fn named(language: Language, node: &Node, approval: &Approval) 
     let Some((_, id)) = about.filter(|_| matches!(node.caller().role(), Role::Operator | Role::Approver)) else {
         return said;
     };
-    let (mut records, request) = (node.records(), v1::GetRecordRequest { id: id.to_owned() });
-    match Box::pin(records.get_record(request)).await {
-        Ok(proposal) if !proposal.get_ref().title.is_empty() => said.replace(id, &proposal.get_ref().title),
+    match Box::pin(Record::get(node, id)).await {
+        Ok(proposal) if !proposal.title.is_empty() => said.replace(id, &proposal.title),
         _ => said,
     }
 }

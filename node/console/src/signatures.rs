@@ -2,7 +2,7 @@
 //! after the text was checked against the bytes that are signed.
 
 use comity_client::answer::Approval;
-use comity_client::signing::{self, ToSign};
+use comity_client::signing::{self, SigningKeyFile, ToSign};
 use comity_core::list::Command;
 use comity_proto::v1;
 
@@ -23,49 +23,35 @@ texts! { struct Words {
 pub(crate) async fn deferred(
     visit: &Visit,
     to: String,
-    approval: v1::Approval,
+    approval: impl Into<Approval> + Send,
     is_asked: impl Fn(&Command) -> bool + Send,
 ) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
-    let what = visit.approval(&Approval::from(approval.clone())).await;
-    let banner = approval.act.as_ref().map(|act| act.banner.clone()).unwrap_or_default();
-    let Some(to_sign) = &approval.to_sign else {
-        return Ok(Done::new(to, fill(words.waits, &[&what])).marked(&banner));
-    };
-    if visit.node().signing_key().is_none() {
-        return Ok(Done::new(to, fill(words.no_key, &[&what, &approval.id])).marked(&banner));
+    let approval: Approval = approval.into();
+    let what = visit.approval(&approval).await;
+    if approval.needs_signature() && visit.node().signing_key().is_none() {
+        return Ok(Done::new(to, fill(words.no_key, &[&what, &approval.id])).marked(&approval.banner));
     }
-    let waiting = signing::read(visit.node(), to_sign, approval.tabled.as_ref())?;
+    let Some(waiting) = approval.to_sign(visit.node())? else {
+        return Ok(Done::new(to, fill(words.waits, &[&what])).marked(&approval.banner));
+    };
     if !is_asked(&waiting.command) {
         return Err(Problem::NotProved(fill(words.other, &[&visit.language.signed(&waiting)])));
     }
     let signature = Some(sign(visit, &waiting)?);
     let request = v1::SignApprovalRequest { id: approval.id, signature, ..Default::default() };
     visit.node().approvals().sign_approval(request).await?;
-    Ok(Done::new(to, fill(words.signed, &[&what])).marked(&banner))
-}
-
-/// What an approver must sign to approve. `None` if no signature is required.
-pub(crate) fn to_sign(visit: &Visit, approval: &v1::Approval) -> Result<Option<ToSign>, Problem> {
-    let Some(to_sign) = &approval.to_sign else { return Ok(None) };
-    Ok(Some(signing::read(visit.node(), to_sign, approval.tabled.as_ref())?))
-}
-
-/// The digest of what must be signed. Empty if nothing must be.
-pub(crate) fn digest(approval: &v1::Approval) -> String {
-    let payload = approval.to_sign.as_ref().map(|to_sign| to_sign.payload.as_slice());
-    payload.map(|payload| hex::encode(comity_core::sha256(payload))).unwrap_or_default()
+    Ok(Done::new(to, fill(words.signed, &[&what])).marked(&approval.banner))
 }
 
 /// Signs what waits for approval. Its text must be known.
 pub(crate) fn sign(visit: &Visit, waiting: &ToSign) -> Result<v1::PersonalSignature, Problem> {
     waiting.ensure_text()?;
-    sign_command(visit, &waiting.command)
+    Ok(signing::sign(&waiting.command, &key(visit)?))
 }
 
-/// Signs a command that was made here.
-pub(crate) fn sign_command(visit: &Visit, command: &Command) -> Result<v1::PersonalSignature, Problem> {
+/// The signing key of this person.
+pub(crate) fn key(visit: &Visit) -> Result<SigningKeyFile, Problem> {
     let path = visit.node().signing_key().ok_or_else(|| Problem::Key(String::new()))?;
-    let key = signing::load(path).map_err(|error| Problem::Key(error.to_string()))?;
-    Ok(signing::sign(command, &key))
+    signing::load(path).map_err(|error| Problem::Key(error.to_string()))
 }

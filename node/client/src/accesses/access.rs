@@ -4,9 +4,8 @@ use std::collections::BTreeSet;
 
 use comity_core::access::{AccessRecord, Outcome, PAGE_RECEIVED, PAGE_SENT, TABLED, Touched};
 use comity_core::{MemberId, Role, Timestamp};
-use comity_proto::v1;
 
-use crate::wire::instant;
+use super::logged::LoggedAccess;
 
 /// One leaf, parsed.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,7 +28,7 @@ impl Access {
     ///
     /// # Errors
     /// It is not an access record.
-    pub fn read(wire: v1::AccessRecord) -> Result<Self, InvalidAccess> {
+    pub fn read(wire: LoggedAccess) -> Result<Self, InvalidAccess> {
         let leaf = wire.leaf;
         record(wire).map(|record| Self { leaf, record }).map_err(|field| InvalidAccess::Record { leaf, field })
     }
@@ -87,8 +86,8 @@ fn key(touched: &Touched) -> Thing {
 }
 
 /// Parses the record. The error is the name of the invalid field.
-fn record(wire: v1::AccessRecord) -> Result<AccessRecord, &'static str> {
-    let at = instant(wire.time.as_ref()).map(Timestamp::from_jiff).ok_or("time")?;
+fn record(wire: LoggedAccess) -> Result<AccessRecord, &'static str> {
+    let at = wire.time.map(Timestamp::from_jiff).ok_or("time")?;
     let outcome = match wire.outcome.as_str() {
         "allowed" => Outcome::Allowed,
         "denied" => Outcome::Denied,
@@ -158,6 +157,8 @@ pub struct Touch {
 
 #[cfg(test)]
 mod tests {
+    use comity_proto::v1;
+
     use super::*;
 
     fn access(touched: Vec<Touched>) -> Access {
@@ -172,8 +173,8 @@ mod tests {
             outcome: "allowed".into(),
             ..Default::default()
         };
-        assert!(Access::read(good.clone()).is_ok());
-        let failed = Access::read(v1::AccessRecord { who: "king".into(), leaf: 9, ..good });
+        assert!(Access::read(good.clone().into()).is_ok());
+        let failed = Access::read(v1::AccessRecord { who: "king".into(), leaf: 9, ..good }.into());
         assert_eq!(failed, Err(InvalidAccess::Record { leaf: 9, field: "who" }));
     }
 

@@ -1,11 +1,18 @@
 //! Actions that need a second person.
 
-use comity_core::list::Motion;
+use comity_core::canonical::{self, Hex32};
+use comity_core::list::{Command, Motion, PublicText};
+use comity_core::{RecordId, SpiffeId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::Value;
+use tonic::Status;
 
+use crate::connection::Node;
+use crate::pages::collect;
+use crate::signing::{self, InvalidToSign, ToSign};
+use crate::tabled::Tabled;
 use crate::wire::{embedded, instant, lower};
 
 #[derive(Debug, Clone, Serialize)]
@@ -43,6 +50,91 @@ pub struct Approval {
     /// The content of `summary` in separate fields. `None` from older nodes.
     #[serde(skip)]
     pub act: Option<Act>,
+    /// The marking of the record that it is about, in one line. Empty if it is about none.
+    #[serde(skip)]
+    pub banner: String,
+    /// The version of what an approver sees. Empty from older nodes.
+    #[serde(skip)]
+    pub etag: String,
+    /// Entries and open ballots that seem to be about the same subject.
+    #[serde(skip)]
+    pub listed_already: Vec<v1::ListedAlready>,
+    #[serde(skip)]
+    to_sign: Option<v1::SignedCommand>,
+    #[serde(skip)]
+    tabled: Option<v1::Tabled>,
+}
+
+impl Approval {
+    pub async fn get(node: &Node, id: &str) -> Result<Self, Status> {
+        Ok(node.approvals().get_approval(v1::GetApprovalRequest { id: id.to_owned() }).await?.into_inner().into())
+    }
+
+    /// The newest approvals, and whether there are more. Decided ones only with `all`.
+    pub async fn list(node: &Node, all: bool, limit: usize) -> Result<(Vec<Self>, bool), Status> {
+        collect(limit, |page_size, page_token| async move {
+            let request = v1::ListApprovalsRequest { page_size, page_token, all, ..Default::default() };
+            let page = node.approvals().list_approvals(request).await?.into_inner();
+            Ok((page.approvals.into_iter().map(Self::from).collect(), page.next_page_token))
+        })
+        .await
+    }
+
+    /// Whether this person asked for it, in any role.
+    pub fn is_by(&self, person: &SpiffeId) -> bool {
+        self.author.parse::<SpiffeId>().is_ok_and(|author| author.is_same_person(person))
+    }
+
+    /// Whether the author took the request back.
+    pub fn is_taken_back(&self) -> bool {
+        self.decided_by.parse().is_ok_and(|decided_by| self.is_by(&decided_by))
+    }
+
+    /// Whether what it is about was changed after the request.
+    pub fn is_outdated(&self) -> bool {
+        self.detail("changed_since").is_some()
+    }
+
+    /// The final state of its ballot, if that has closed after the request.
+    pub fn ballot_closed(&self) -> Option<&str> {
+        self.detail("ballot_closed")?.as_str()
+    }
+
+    /// The choice of another vote of this member that came first.
+    pub fn voted_since(&self) -> Option<&str> {
+        self.detail("voted_since")?.as_str()
+    }
+
+    fn detail(&self, name: &str) -> Option<&Value> {
+        self.details.as_ref()?.get(name)
+    }
+
+    pub fn needs_signature(&self) -> bool {
+        self.to_sign.is_some()
+    }
+
+    /// The command that people must sign, after checking it. `None` if no signature is required.
+    pub fn to_sign(&self, node: &Node) -> Result<Option<ToSign>, InvalidToSign> {
+        self.to_sign.as_ref().map(|to_sign| signing::read(node, to_sign, self.tabled.as_ref())).transpose()
+    }
+
+    /// SHA-256 of what people must sign. Empty if no signature is required.
+    pub fn digest_to_sign(&self) -> String {
+        self.to_sign.as_ref().map(|to_sign| Hex32(sha256(&to_sign.payload)).to_string()).unwrap_or_default()
+    }
+
+    /// Whether a command tables exactly this motion and this text, with the salt that the node chose for this approval.
+    pub fn tables(&self, command: &Command, motion: &Motion, text: &impl Serialize) -> bool {
+        let salt = self.tabled.as_ref().and_then(|tabled| tabled.text.as_ref()?.salt.as_slice().try_into().ok());
+        let digest = salt.map(|salt| PublicText { salt: Hex32(salt), bytes: canonical::to_vec(text) }.digest());
+        matches!(command, Command::Table(table) if table.motion == *motion && Some(table.public_part) == digest)
+    }
+
+    /// Whether a command withdraws the ballot on this proposal. The node chooses the ballot, so its tabling command is checked.
+    pub fn withdraws(&self, node: &Node, command: &Command, proposal: RecordId) -> bool {
+        let Command::Withdraw(withdraw) = command else { return false };
+        Tabled::read(node, withdraw.ballot, self.tabled.as_ref()).is_ok_and(|it| it.proposal() == Some(proposal))
+    }
 }
 
 /// What will happen, so that it can be described in other languages.
@@ -72,7 +164,7 @@ impl From<v1::ApprovalAct> for Act {
             parties: act.parties,
             entry: act.entry,
             word: act.word,
-            motion: comity_core::canonical::from_slice(&act.motion).ok(),
+            motion: canonical::from_slice(&act.motion).ok(),
             records: act.records,
         }
     }
@@ -86,10 +178,15 @@ impl From<v1::Approval> for Approval {
             expire_time: instant(approval.expire_time.as_ref()),
             decide_time: instant(approval.decide_time.as_ref()),
             details: embedded(&approval.details),
-            command: approval.to_sign.and_then(|to_sign| embedded(&to_sign.payload)),
+            command: approval.to_sign.as_ref().and_then(|to_sign| embedded(&to_sign.payload)),
             signatures_needed: approval.signatures_needed,
             signed_by: approval.signed_by,
+            banner: approval.act.as_ref().map(|act| act.banner.clone()).unwrap_or_default(),
             act: approval.act.map(Act::from),
+            etag: approval.etag,
+            listed_already: approval.listed_already,
+            to_sign: approval.to_sign,
+            tabled: approval.tabled,
             id: approval.id,
             kind: approval.kind,
             author: approval.author,

@@ -152,14 +152,12 @@ pub enum WrongBallot {
     Tabled(#[from] InvalidTabled),
     #[error("ballot {ballot}: the node says another thing of it than its id stands for")]
     OtherThing { ballot: BallotId },
+    #[error("ballot {asked} was asked for, the node answers with {found}; nothing was signed")]
+    OtherBallot { asked: String, found: BallotId },
 }
 
 impl Ballot {
-    /// The ballot id in a node's answer.
-    ///
-    /// # Errors
-    /// It is not an id.
-    pub fn id_of(ballot: &v1::Ballot) -> Result<BallotId, WrongBallot> {
+    fn id_of(ballot: &v1::Ballot) -> Result<BallotId, WrongBallot> {
         ballot.id.parse().map_err(|_| WrongBallot::Id { found: ballot.id.clone() })
     }
 
@@ -174,6 +172,18 @@ impl Ballot {
             return Err(WrongBallot::OtherThing { ballot: id });
         }
         Ok((Self::from(ballot), tabled))
+    }
+
+    /// Reads only what was tabled from a node's answer about the ballot with the full id `asked`.
+    ///
+    /// # Errors
+    /// The answer is about another ballot, or does not match its id.
+    pub fn tabled(node: &Node, asked: &str, ballot: &v1::Ballot) -> Result<(BallotId, Tabled), WrongBallot> {
+        let found = Self::id_of(ballot)?;
+        if found.to_string() != asked {
+            return Err(WrongBallot::OtherBallot { asked: asked.to_owned(), found });
+        }
+        Ok((found, Tabled::read(node, found, ballot.tabled.as_ref())?))
     }
 
     /// How many members voted so.

@@ -1,11 +1,15 @@
 //! A subject on the agreed list.
 
+use comity_core::proposal::PublicPart;
+use comity_core::{Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::Value;
+use tonic::Status;
 
 use super::measure::Measure;
+use crate::connection::Node;
 use crate::wire::{embedded, instant};
 
 /// All times are in list time.
@@ -54,6 +58,24 @@ pub struct Entry {
     /// The leaves about it in the public log. Not in lists.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub history: Vec<u64>,
+    #[serde(skip)]
+    bytes: Vec<u8>,
+}
+
+impl Entry {
+    pub async fn get(node: &Node, id: &str) -> Result<Self, Status> {
+        Ok(node.list().get_entry(v1::GetEntryRequest { id: id.to_owned() }).await?.into_inner().into())
+    }
+
+    /// The text, checked by the rules for public parts.
+    pub fn text(&self) -> Result<PublicPart, Violations> {
+        PublicPart::from_json(&self.bytes)
+    }
+
+    /// The text, even if it breaks a rule. `None` if it is missing or has another form.
+    pub fn unchecked_text(&self) -> Option<PublicPart> {
+        canonical::from_slice(&self.bytes).ok()
+    }
 }
 
 impl From<v1::Entry> for Entry {
@@ -66,6 +88,7 @@ impl From<v1::Entry> for Entry {
             end_time: instant(entry.end_time.as_ref()),
             review_due_time: instant(entry.review_due_time.as_ref()),
             public_part: embedded(&entry.public_part),
+            bytes: entry.public_part,
             id: entry.id,
             status: entry.status,
             ground: entry.ground,

@@ -1,11 +1,46 @@
-//! A member or recipient, as it is in the roster now.
+//! The members and recipients, as they are in the roster now.
 
 use comity_core::contact::Contact;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
+use tonic::Status;
 
+use crate::connection::Node;
 use crate::wire::instant;
+
+/// All members and recipients, and the rules of the federation.
+#[derive(Debug, Clone, Serialize)]
+pub struct Roster {
+    pub federation: String,
+    pub name: String,
+    pub rules_version: u32,
+    pub rules: Vec<KindRule>,
+    pub reverse_silence_days: u32,
+    pub review_months: u32,
+    pub members: Vec<Member>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+pub struct KindRule {
+    pub kind: String,
+    pub rule: String,
+}
+
+impl Roster {
+    pub async fn get(node: &Node) -> Result<Self, Status> {
+        let answer = node.members().list_members(v1::ListMembersRequest::default()).await?.into_inner();
+        Ok(Self {
+            federation: node.genesis().federation().to_string(),
+            name: node.genesis().document().name.clone(),
+            rules_version: answer.rules_version,
+            rules: answer.rules.into_iter().map(|rule| KindRule { kind: rule.kind, rule: rule.rule }).collect(),
+            reverse_silence_days: answer.reverse_silence_days,
+            review_months: answer.review_months,
+            members: answer.members.into_iter().map(Member::from).collect(),
+        })
+    }
+}
 
 /// Keys and digests are in hexadecimal digits.
 #[derive(Debug, Clone, Serialize)]

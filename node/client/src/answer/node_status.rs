@@ -2,6 +2,9 @@
 
 use comity_proto::v1;
 use serde::Serialize;
+use tonic::Status;
+
+use crate::connection::Node;
 
 #[derive(Debug, Clone, Serialize)]
 pub struct NodeStatus {
@@ -60,6 +63,14 @@ pub struct NodeStatus {
     pub recipient: bool,
     /// What an administrator should do.
     pub warnings: Vec<Warning>,
+    #[serde(skip)]
+    pub witnessed: Vec<WitnessedLog>,
+}
+
+impl NodeStatus {
+    pub async fn get(node: &Node) -> Result<Self, Status> {
+        Ok(node.node().get_node_status(v1::GetNodeStatusRequest {}).await?.into_inner().into())
+    }
 }
 
 /// A problem that an administrator should solve.
@@ -80,6 +91,15 @@ pub struct Witness {
     pub cosigned_seconds: i64,
     /// Why it did not cosign when it was last asked. Empty if it did.
     pub problem: String,
+}
+
+/// How much of another member's access log the node has cosigned.
+#[derive(Debug, Clone, Serialize)]
+pub struct WitnessedLog {
+    pub member: String,
+    pub incarnation: u64,
+    pub size: u64,
+    pub cosigned_seconds: i64,
 }
 
 /// Leaves of the access log that others saw and that are missing here.
@@ -158,7 +178,14 @@ impl From<v1::PeerStatus> for Partner {
 impl From<v1::NodeStatus> for NodeStatus {
     fn from(status: v1::NodeStatus) -> Self {
         let warnings = status.warnings.into_iter();
+        let witnessed = status.witnessed.into_iter().map(|log| WitnessedLog {
+            member: log.member,
+            incarnation: log.incarnation,
+            size: log.size,
+            cosigned_seconds: log.cosigned_seconds,
+        });
         Self {
+            witnessed: witnessed.collect(),
             peers: status.peers.into_iter().map(Partner::from).collect(),
             witnesses: status.witnesses.into_iter().map(Witness::from).collect(),
             lost: status.lost.into_iter().map(LostLeaves::from).collect(),

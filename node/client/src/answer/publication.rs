@@ -1,8 +1,9 @@
 //! A leaf of the public log.
 
-use comity_core::canonical::{Hex32, InvalidJson};
+use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::export::ExportedText;
-use comity_core::list;
+use comity_core::list::{self, PublishedEvent, Statement};
+use comity_core::proposal::PublicPart;
 use comity_proto::v1;
 use serde::Serialize;
 use serde_json::Value;
@@ -40,6 +41,21 @@ impl Publication {
             .map_err(|problem| InvalidPublication { leaf: leaf.leaf, problem })?;
         let (number, text, agreed) = (leaf.leaf, leaf.text, leaf.agreed);
         Ok(Self { number, publication, bytes: leaf.publication, text, agreed })
+    }
+
+    /// Whether it gives an entry its first text or a new one.
+    pub fn sets_text(&self) -> bool {
+        matches!(self.publication.event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. })
+    }
+
+    /// The text, if it is about a subject.
+    pub fn public_part(&self) -> Option<PublicPart> {
+        PublicPart::from_json(&self.text).ok()
+    }
+
+    /// The text, if it is the statement for another motion.
+    pub fn statement(&self) -> Option<String> {
+        canonical::from_slice::<Statement>(&self.text).ok().map(|text| text.statement)
     }
 
     /// The text as in an export, but without its salt.

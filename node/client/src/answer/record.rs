@@ -1,10 +1,17 @@
 //! A record of this member, or what a partner released of one.
 
+use comity_core::document::{Document, Opinion, ReadBody, SourcesBody};
+use comity_core::proposal::Proposal;
+use comity_core::view::{DiscoverView, LinksView, ReadSourcesView, ReadView};
+use comity_core::{RecordKind, Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::Value;
+use tonic::Status;
 
+use super::approval::Approval;
+use crate::connection::Node;
 use crate::wire::{embedded, instant, lower};
 
 #[derive(Debug, Clone, Serialize)]
@@ -50,6 +57,68 @@ pub struct Record {
     /// The purpose of its onward release.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub purpose: String,
+    /// Every share, including those without special terms.
+    #[serde(skip)]
+    pub all_shares: Vec<Share>,
+    /// The entry whose new text a proposal was begun as. Empty if there is none.
+    #[serde(skip)]
+    pub amends: String,
+    #[serde(skip)]
+    bytes: Vec<u8>,
+}
+
+impl Record {
+    pub async fn get(node: &Node, id: &str) -> Result<Self, Status> {
+        Ok(node.records().get_record(v1::GetRecordRequest { id: id.to_owned() }).await?.into_inner().into())
+    }
+
+    /// One page of records, and the token of the next one.
+    pub async fn page(node: &Node, request: v1::ListRecordsRequest) -> Result<(Vec<Self>, String), Status> {
+        let page = node.records().list_records(request).await?.into_inner();
+        Ok((page.records.into_iter().map(Self::from).collect(), page.next_page_token))
+    }
+
+    /// Whether it was withdrawn or recalled.
+    pub fn is_taken_back(&self) -> bool {
+        matches!(self.state.as_str(), "withdrawn" | "recalled")
+    }
+
+    /// When it was created or, if the node does not say that, when it was last changed.
+    pub fn write_time(&self) -> Option<Timestamp> {
+        self.create_time.or(self.update_time)
+    }
+
+    /// The checked document of an own record.
+    pub fn own_document(&self, kind: RecordKind) -> Result<Document, Violations> {
+        Document::from_json(kind, &self.bytes)
+    }
+
+    /// The checked document of an own proposal.
+    pub fn own_proposal(&self) -> Result<Proposal, Violations> {
+        Proposal::from_json(&self.bytes)
+    }
+
+    /// An own opinion, or a partner's whose text was released.
+    pub fn opinion(&self) -> Option<Opinion> {
+        match self.read_body() {
+            Some(ReadBody::Opinion(opinion)) => Some(opinion),
+            _ => canonical::from_slice(&self.bytes).ok(),
+        }
+    }
+
+    /// What a partner released in the view `read`.
+    pub fn read_body(&self) -> Option<ReadBody> {
+        canonical::from_slice::<ReadView>(self.view("read")?).ok().map(|view| view.body)
+    }
+
+    /// What a partner released in the view `read_sources`.
+    pub fn sources_body(&self) -> Option<SourcesBody> {
+        canonical::from_slice::<ReadSourcesView>(self.view("read_sources")?).ok().map(|view| view.body)
+    }
+
+    fn view(&self, name: &str) -> Option<&[u8]> {
+        self.views.iter().find(|view| view.view == name).map(|view| view.bytes.as_slice())
+    }
 }
 
 /// A released document.
@@ -59,6 +128,48 @@ pub struct ViewDocument {
     pub view: String,
     /// As the originator signed it.
     pub document: Option<Value>,
+    #[serde(skip)]
+    bytes: Vec<u8>,
+}
+
+/// A released document, parsed.
+#[derive(Debug, Clone)]
+pub enum Released {
+    Discover(Box<DiscoverView>),
+    Read(Box<ReadView>),
+    ReadSources(Box<ReadSourcesView>),
+    Links(Box<LinksView>),
+}
+
+impl ViewDocument {
+    /// `None` if this version does not know the view, or cannot read its document.
+    pub fn read(&self) -> Option<Released> {
+        match self.view.as_str() {
+            "discover" => canonical::from_slice(&self.bytes).ok().map(Released::Discover),
+            "read" => canonical::from_slice(&self.bytes).ok().map(Released::Read),
+            "read_sources" => canonical::from_slice(&self.bytes).ok().map(Released::ReadSources),
+            "links" => canonical::from_slice(&self.bytes).ok().map(Released::Links),
+            _ => None,
+        }
+    }
+}
+
+/// The answer to a request to withdraw a record.
+#[derive(Debug, Clone)]
+pub enum Withdrawal {
+    Done(Box<Record>),
+    /// Another person must approve it.
+    Waits(Box<Approval>),
+}
+
+impl Withdrawal {
+    /// `None` if the answer says neither.
+    pub fn read(answer: v1::WithdrawRecordResponse) -> Option<Self> {
+        Some(match answer.result? {
+            v1::withdraw_record_response::Result::Record(record) => Self::Done(Box::new(record.into())),
+            v1::withdraw_record_response::Result::Approval(approval) => Self::Waits(Box::new(approval.into())),
+        })
+    }
 }
 
 /// A share with one party, and its terms.
@@ -79,7 +190,8 @@ pub struct Share {
 
 impl From<v1::Record> for Record {
     fn from(record: v1::Record) -> Self {
-        let views = record.views.iter().map(|v| ViewDocument { view: v.view.clone(), document: embedded(&v.document) });
+        let view =
+            |v: v1::ViewDocument| ViewDocument { view: v.view, document: embedded(&v.document), bytes: v.document };
         let shares = record.shares.iter().map(|share| Share {
             party: share.party.clone(),
             until: instant(share.until.as_ref()),
@@ -88,17 +200,20 @@ impl From<v1::Record> for Record {
             sees_nothing: share.sees_nothing,
         });
         Self {
-            views: views.collect(),
             // INVARIANT: a record is shown as shared only with parties that see something of it.
             shared_with: record.shares.iter().filter(|s| !s.sees_nothing).map(|s| s.party.clone()).collect(),
             // A share without special terms is shown only by its party's code.
-            shares: shares.filter(|s| s.until.is_some() || !s.grant.is_empty() || s.sees_nothing).collect(),
+            shares: shares.clone().filter(|s| s.until.is_some() || !s.grant.is_empty() || s.sees_nothing).collect(),
+            all_shares: shares.collect(),
             state: lower(record.state().as_str_name(), "RECORD_STATE"),
             kind: lower(record.kind().as_str_name(), "RECORD_KIND"),
             document: embedded(&record.document),
             create_time: instant(record.create_time.as_ref()),
             update_time: instant(record.update_time.as_ref()),
             until: instant(record.until.as_ref()),
+            views: record.views.into_iter().map(view).collect(),
+            bytes: record.document,
+            amends: record.amends,
             id: record.id,
             originator: record.originator,
             etag: record.etag,

@@ -9,14 +9,13 @@ mod words;
 
 use askama::Template;
 use comity_client::answer::{Approval, Ballot};
-use comity_client::collect;
 use comity_core::Role;
 use comity_core::list::BallotId;
 use comity_proto::v1;
 use futures::future::join_all;
 use jiff::Timestamp;
 
-use self::status::{banner, is_own, state};
+use self::status::state;
 use self::words::Words;
 use super::ballots::open_ballots;
 use super::subject::{Subject, Task};
@@ -56,30 +55,21 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     if visit.person.role != Role::Approver {
         return Ok(Vec::new());
     }
-    let (approvals, _) = collect(TASKS_MAX, |page_size, page_token| {
-        let mut client = visit.node().approvals();
-        async move {
-            let request = v1::ListApprovalsRequest { page_size, page_token, all: false, ..Default::default() };
-            let page = client.list_approvals(request).await?.into_inner();
-            Ok((page.approvals, page.next_page_token))
-        }
-    })
-    .await?;
-    let approvals = approvals.into_iter().map(|approval| (banner(&approval), Approval::from(approval)));
-    let approvals: Vec<(String, Approval)> =
-        approvals.filter(|(_, approval)| approval.state == "pending" && !is_own(visit, approval)).collect();
+    let (mut approvals, _) = Approval::list(visit.node(), false, TASKS_MAX).await?;
+    // Nobody approves their own requests.
+    approvals.retain(|approval| approval.state == "pending" && !approval.is_by(visit.node().caller()));
     // Approvals are shown even if too few nodes answer for the ballots to be read.
-    let ballots = match approvals.iter().any(|(_, approval)| approval.resource.parse::<BallotId>().is_ok()) {
+    let ballots = match approvals.iter().any(|approval| approval.resource.parse::<BallotId>().is_ok()) {
         true => open_ballots(visit, "").await.unwrap_or_default().0,
         false => Vec::new(),
     };
-    let said = join_all(approvals.iter().map(|(_, approval)| visit.approval(approval))).await;
-    let task = |((banner, approval), text): ((String, Approval), String)| Task {
+    let said = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
+    let task = |(approval, text): (Approval, String)| Task {
         to: format!("/approvals/{}", approval.id),
         note: visit.language.person(&approval.author),
         due: due(&approval, &ballots),
         text,
-        banner,
+        banner: approval.banner,
     };
     Ok(approvals.into_iter().zip(said).map(task).collect())
 }
@@ -106,9 +96,8 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         ..Default::default()
     };
     let answer = visit.node().approvals().list_approvals(request).await?.into_inner();
-    let marking =
-        HighestMarking::of(answer.approvals.iter().map(banner).collect::<Vec<_>>().iter().map(String::as_str));
     let approvals: Vec<Approval> = answer.approvals.into_iter().map(Approval::from).collect();
+    let marking = HighestMarking::of(approvals.iter().map(|approval| approval.banner.as_str()));
     let said = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
     let rows = approvals.iter().zip(said).map(|(approval, said)| {
         vec![
@@ -130,7 +119,8 @@ mod tests {
     #[test]
     fn an_objection_is_due_before_its_ballot_ends() {
         let at = |second| Timestamp::from_second(second).ok();
-        let approval = Approval { resource: "a6".into(), expire_time: at(14), ..v1::Approval::default().into() };
+        let mut approval = Approval::from(v1::Approval { resource: "a6".into(), ..Default::default() });
+        approval.expire_time = at(14);
         let ballot = |id: &str, due_time| Ballot { id: id.into(), due_time, ..v1::Ballot::default().into() };
         assert_eq!(due(&approval, &[ballot("b7", at(1)), ballot("a6", at(2))]), at(2));
         assert_eq!(due(&approval, &[ballot("a6", None)]), at(14));

@@ -6,7 +6,7 @@ use comity_proto::v1;
 use futures::future::join_all;
 use jiff::{SignedDuration, Timestamp};
 
-use super::approvals::status::{banner, is_own, is_taken_back, state};
+use super::approvals::status::state;
 use super::subject::Task;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
@@ -29,9 +29,8 @@ const NEWEST_MAX: i32 = 50;
 /// How long these are shown.
 const ENDED_SHOWN: SignedDuration = SignedDuration::from_hours(7 * 24);
 
-/// Approvals, each with its marking line.
 #[derive(Default)]
-pub(super) struct Asked(Vec<(String, Approval)>);
+pub(super) struct Asked(Vec<Approval>);
 
 impl Asked {
     /// All that waits in the ministry, and what an operator asked for in vain and nobody has asked for again.
@@ -47,14 +46,14 @@ impl Asked {
 
     async fn read(visit: &Visit, request: v1::ListApprovalsRequest) -> Result<Self, Problem> {
         let approvals = visit.node().approvals().list_approvals(request).await?.into_inner().approvals;
-        Ok(Self(approvals.into_iter().map(|approval| (banner(&approval), approval.into())).collect()))
+        Ok(Self(approvals.into_iter().map(Approval::from).collect()))
     }
 
     async fn pending(visit: &Visit, about: &str) -> Result<Self, Problem> {
         let request =
             v1::ListApprovalsRequest { page_size: PENDING_MAX, about: about.to_owned(), ..Default::default() };
         let mut asked = Self::read(visit, request).await?;
-        asked.0.retain(|(_, approval)| approval.state == "pending");
+        asked.0.retain(|approval| approval.state == "pending");
         Ok(asked)
     }
 
@@ -62,12 +61,12 @@ impl Asked {
         let request = v1::ListApprovalsRequest { page_size: NEWEST_MAX, all: true, ..Default::default() };
         let mut asked = Self::read(visit, request).await?;
         let (now, mut seen) = (Timestamp::now(), std::collections::HashSet::new());
-        asked.0.retain(|(_, approval)| {
+        asked.0.retain(|approval| {
             let is_newest = seen.insert((approval.kind.clone(), approval.resource.clone()));
             is_newest
                 && matches!(approval.state.as_str(), "refused" | "failed" | "expired")
-                && is_own(visit, approval)
-                && !is_taken_back(approval)
+                && approval.is_by(visit.node().caller())
+                && !approval.is_taken_back()
                 && approval.decide_time.or(approval.expire_time).is_some_and(|at| now.duration_since(at) < ENDED_SHOWN)
         });
         Ok(asked)
@@ -75,7 +74,7 @@ impl Asked {
 
     /// Whether a task is done but for the second person.
     pub(super) fn covers(&self, task: &Task) -> bool {
-        self.0.iter().filter(|(_, approval)| approval.state == "pending").any(|(_, approval)| {
+        self.0.iter().filter(|approval| approval.state == "pending").any(|approval| {
             let page = match approval.kind.as_str() {
                 "share" | "table" => "/proposals/",
                 // A deadline stays in sight until the vote is given.
@@ -87,18 +86,18 @@ impl Asked {
     }
 
     pub(super) fn marking(&self) -> HighestMarking {
-        HighestMarking::of(self.0.iter().map(|(banner, _)| banner.as_str()))
+        HighestMarking::of(self.0.iter().map(|approval| approval.banner.as_str()))
     }
 
     async fn links(&self, visit: &Visit) -> Vec<Cell> {
-        let said = join_all(self.0.iter().map(|(_, approval)| visit.approval(approval))).await;
-        self.0.iter().zip(said).map(|((_, it), said)| Cell::link(said, format!("/approvals/{}", it.id))).collect()
+        let said = join_all(self.0.iter().map(|approval| visit.approval(approval))).await;
+        self.0.iter().zip(said).map(|(it, said)| Cell::link(said, format!("/approvals/{}", it.id))).collect()
     }
 
     pub(super) async fn table(&self, visit: &Visit) -> Table {
         let (language, words) = (visit.language, Words::of(visit.language));
         let links = self.links(visit).await;
-        let rows = self.0.iter().zip(links).map(|((_, approval), link)| {
+        let rows = self.0.iter().zip(links).map(|(approval, link)| {
             let note = match approval.state.as_str() {
                 "pending" => words.second,
                 "refused" => &approval.outcome,

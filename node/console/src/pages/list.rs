@@ -123,9 +123,8 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
 async fn found(visit: &Visit, all: bool) -> Result<(Vec<Entry>, String), Problem> {
     let name = visit.asked(Search::NAME).to_owned();
     if let Some(id) = entry_number(&name) {
-        let answer = visit.node().list().get_entry(v1::GetEntryRequest { id: id.to_string() }).await;
-        match answer.map_err(Problem::from) {
-            Ok(entry) => return Ok((vec![Entry::from(entry.into_inner())], String::new())),
+        match Entry::get(visit.node(), &id.to_string()).await.map_err(Problem::from) {
+            Ok(entry) => return Ok((vec![entry], String::new())),
             // The number of a document can have the same form.
             Err(problem) if problem.reason() == "NOT_FOUND" => {}
             Err(problem) => return Err(problem),

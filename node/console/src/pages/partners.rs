@@ -7,15 +7,14 @@ mod preview;
 mod show;
 
 use askama::Template;
-use comity_client::wire::instant;
+use comity_client::answer::Policy;
 use comity_core::Role;
-use comity_proto::v1;
 use futures::future::try_join_all;
 use jiff::{SignedDuration, Timestamp};
 
 use self::describe::nothing;
 pub(super) use self::describe::sees;
-use self::policy::{InForce, get, policies};
+use self::policy::InForce;
 use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
@@ -85,8 +84,8 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
         return Ok(Vec::new());
     }
     let (language, now) = (visit.language, Timestamp::now());
-    let task = |policy: v1::Policy| {
-        let ends = instant(policy.end_time.as_ref()).filter(|ends| ends.duration_since(now) <= ENDS_SOON)?;
+    let task = |policy: Policy| {
+        let ends = policy.end_time.filter(|ends| ends.duration_since(now) <= ENDS_SOON)?;
         Some(Task {
             text: fill(Words::of(language).ends, &[language.member(&policy.party)]),
             to: format!("/partners/{}", policy.party),
@@ -95,7 +94,7 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
             banner: String::new(),
         })
     };
-    Ok(policies(visit).await?.into_iter().filter_map(task).collect())
+    Ok(Policy::in_force(visit.node()).await?.into_iter().filter_map(task).collect())
 }
 
 #[derive(Template)]
@@ -107,11 +106,11 @@ struct List {
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let in_force = policies(visit).await?;
-    let in_force = try_join_all(in_force.iter().map(|policy| get(visit, &policy.party))).await?;
+    let in_force = Policy::in_force(visit.node()).await?;
+    let in_force = try_join_all(in_force.iter().map(|policy| Policy::get(visit.node(), &policy.party, 0))).await?;
     let rows = roster::others(visit).await?.into_iter().map(|party| {
         let policy = in_force.iter().find(|policy| policy.party == party);
-        let since = policy.map(|policy| language.time(instant(policy.apply_time.as_ref()))).unwrap_or_default();
+        let since = policy.map(|policy| language.time(policy.apply_time)).unwrap_or_default();
         let may_see = match policy.map(InForce::of) {
             Some(InForce::ByHand) => words.by_hand.to_owned(),
             Some(InForce::Chosen(permission)) => permission.in_words(language),

@@ -163,11 +163,10 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
         state: v1::RecordState::Draft.into(),
         ..Default::default()
     };
-    let mut records = visit.node().records();
-    let drafts = async { Ok::<_, Problem>(records.list_records(request).await?.into_inner().records) };
+    let drafts = async { Ok::<_, Problem>(Record::page(visit.node(), request).await?.0) };
     let (drafts, mut tasks, gaps) = try_join!(drafts, questions(visit), gaps::waiting(visit))?;
     let words = Words::of(visit.language);
-    tasks.extend(drafts.into_iter().map(Record::from).map(|draft| Task {
+    tasks.extend(drafts.into_iter().map(|draft| Task {
         text: fill(words.finish, &[&draft.title]),
         to: format!("/proposals/{}", draft.id),
         note: visit.language.person(&draft.author),
@@ -183,16 +182,17 @@ async fn questions(visit: &Visit) -> Result<Vec<Task>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let request =
         v1::ListRecordsRequest { page_size: OPINIONS_MAX, kind: v1::RecordKind::Opinion.into(), ..Default::default() };
-    let opinions = visit.node().records().list_records(request).await?.into_inner().records;
-    let at = |record: &v1::Record| record.create_time.or(record.update_time).map(|at| (at.seconds, at.nanos));
-    let is_own = |record: &v1::Record| record.originator == visit.person.member.as_str();
-    let is_answered = |question: &v1::Record| {
-        let mut later = opinions.iter().filter(|it| is_own(it) && it.about == question.about && at(it) > at(question));
+    let (opinions, _) = Record::page(visit.node(), request).await?;
+    let is_own = |record: &Record| record.originator == visit.person.member.as_str();
+    let is_answered = |question: &Record| {
+        let mut later = opinions
+            .iter()
+            .filter(|it| is_own(it) && it.about == question.about && it.write_time() > question.write_time());
         // An answer that was refused, or went to another partner, is none.
-        later.any(|answer| answer.shares.iter().any(|share| share.party == question.originator))
+        later.any(|answer| answer.all_shares.iter().any(|share| share.party == question.originator))
     };
     // The title of an opinion from the node is its stance and its proposal.
-    let is_question = |it: &&v1::Record| !is_own(it) && it.title.starts_with(Stance::Question.as_str());
+    let is_question = |it: &&Record| !is_own(it) && it.title.starts_with(Stance::Question.as_str());
     let mut open: Vec<_> = opinions.iter().filter(is_question).filter(|question| !is_answered(question)).collect();
     if !open.is_empty() && visit.node().row().voting {
         // Requests for delisting come as questions, and have tasks of their own.
@@ -206,14 +206,12 @@ async fn questions(visit: &Visit) -> Result<Vec<Task>, Problem> {
         if tasks.iter().any(|task| task.to == to) {
             continue;
         }
-        let proposal = v1::GetRecordRequest { id: question.about.clone() };
         // Questions about proposals that were withdrawn, or that this person may not see, are left out.
-        if let Ok(proposal) = visit.node().records().get_record(proposal).await {
-            let proposal = proposal.into_inner();
+        if let Ok(proposal) = Record::get(visit.node(), &question.about).await {
             tasks.push(Task {
                 text: fill(words.answer, &[language.member(&question.originator), &proposal.title]),
                 to,
-                note: language.time(Record::from(question.clone()).update_time),
+                note: language.time(question.update_time),
                 due: None,
                 banner: proposal.banner,
             });
@@ -250,8 +248,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         title: visit.asked(Search::NAME).to_owned(),
         ..Default::default()
     };
-    let answer = visit.node().records().list_records(request).await?.into_inner();
-    let records: Vec<Record> = answer.records.into_iter().map(Record::from).collect();
+    let (records, token) = Record::page(visit.node(), request).await?;
     let rows = records.iter().map(|record| {
         let title = if record.title.is_empty() { words.no_title } else { &record.title };
         let shared = record.shared_with.iter().map(|party| language.member(party)).collect::<Vec<_>>().join(", ");
@@ -267,7 +264,7 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         new: beginnings(visit),
         search: visit.search(words.search, words.search_hint),
         proposals: Table::new(language, words.all, &columns, rows.collect()),
-        pages: visit.next_page(&answer.next_page_token),
+        pages: visit.next_page(&token),
     };
     PageContent::new(words.title, HighestMarking::of(records.iter().map(|record| record.banner.as_str())), &page)
 }

@@ -1,8 +1,8 @@
 //! Requests of partners to pass a record of this ministry on. Only the originator decides that.
 
 use askama::Template;
+use comity_client::answer::{OnwardRelease, Record};
 use comity_client::collect;
-use comity_client::wire::instant;
 use comity_core::{RecordId, RecordKind, Role};
 use comity_proto::v1;
 
@@ -67,17 +67,13 @@ struct One {
 }
 
 /// The requests that this ministry received.
-async fn received(visit: &Visit) -> Result<Vec<v1::OnwardRelease>, Problem> {
+async fn received(visit: &Visit) -> Result<Vec<OnwardRelease>, Problem> {
     let (releases, _) = collect(RELEASES_MAX, |page_size, page_token| {
-        let mut client = visit.node().releases();
-        async move {
-            let page = client.list_releases(v1::ListReleasesRequest { page_size, page_token }).await?.into_inner();
-            Ok((page.releases, page.next_page_token))
-        }
+        OnwardRelease::page(visit.node(), v1::ListReleasesRequest { page_size, page_token })
     })
     .await?;
     let own = visit.person.member;
-    let is_received = |release: &v1::OnwardRelease| {
+    let is_received = |release: &OnwardRelease| {
         let is_of_own = release.record.parse::<RecordId>().is_ok_and(|record| record.originator() == own);
         is_of_own && !release.request.is_empty() && release.requested_by != own.as_str()
     };
@@ -85,13 +81,9 @@ async fn received(visit: &Visit) -> Result<Vec<v1::OnwardRelease>, Problem> {
 }
 
 /// The title and the marking line of the record. Only its id if the person may not see it.
-async fn named(visit: &Visit, release: &v1::OnwardRelease) -> (String, String) {
-    let request = v1::GetRecordRequest { id: release.record.clone() };
-    match visit.node().records().get_record(request).await {
-        Ok(record) if !record.get_ref().title.is_empty() => {
-            let record = record.into_inner();
-            (record.title, record.banner)
-        }
+async fn named(visit: &Visit, release: &OnwardRelease) -> (String, String) {
+    match Record::get(visit.node(), &release.record).await {
+        Ok(record) if !record.title.is_empty() => (record.title, record.banner),
         _ => (release.record.clone(), String::new()),
     }
 }
@@ -102,7 +94,7 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     }
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut tasks = Vec::new();
-    let open = received(visit).await?.into_iter().filter(|release| release.state() == v1::ReleaseState::Open);
+    let open = received(visit).await?.into_iter().filter(|release| release.state == "open");
     for release in open.take(TASKS_MAX) {
         let (title, banner) = named(visit, &release).await;
         let (by, to) = (language.member(&release.requested_by), language.member(&release.to));
@@ -117,12 +109,12 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     Ok(tasks)
 }
 
-fn state(language: Language, release: &v1::OnwardRelease) -> Cell {
+fn state(language: Language, release: &OnwardRelease) -> Cell {
     let words = Words::of(language);
-    match release.state() {
-        v1::ReleaseState::Granted => Cell::tag(words.granted, Tone::Calm),
-        v1::ReleaseState::Refused => Cell::tag(words.refused, Tone::Calm),
-        v1::ReleaseState::Ended => Cell::tag(words.ended, Tone::Calm),
+    match release.state.as_str() {
+        "granted" => Cell::tag(words.granted, Tone::Calm),
+        "refused" => Cell::tag(words.refused, Tone::Calm),
+        "ended" => Cell::tag(words.ended, Tone::Calm),
         _ => Cell::tag(words.open, Tone::Waiting),
     }
 }
@@ -138,8 +130,8 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Ok(RecordKind::Evidence) => format!("/evidence/{}", release.record),
         _ => String::new(),
     };
-    let purpose = if release.state() == v1::ReleaseState::Refused { words.why_not } else { words.purpose };
-    let until = instant(release.until.as_ref());
+    let purpose = if release.state == "refused" { words.why_not } else { words.purpose };
+    let until = release.until;
     let mut about = vec![
         Fact::new(words.state, state(language, &release)),
         Fact::new(words.record, Cell::link(&title, page)),
@@ -148,7 +140,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Fact::new(purpose, release.purpose.as_str()),
     ];
     about.extend(until.map(|_| Fact::new(words.until, language.end(until))));
-    let can_answer = visit.person.role == Role::Operator && release.state() == v1::ReleaseState::Open;
+    let can_answer = visit.person.role == Role::Operator && release.state == "open";
     let answer = can_answer.then(|| {
         let choices = vec![Choice::new("yes", words.yes), Choice::new("no", words.no)];
         let items = vec![

@@ -1,8 +1,8 @@
 //! The start page: the tasks of this person, the earliest deadline first.
 
 use askama::Template;
+use comity_client::answer::{NodeStatus, Warning};
 use comity_core::Role;
-use comity_proto::v1;
 use futures::future::{join_all, join3};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -62,15 +62,13 @@ struct Start {
 
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let mut node = visit.node().node();
-    let status = node.get_node_status(v1::GetNodeStatusRequest {});
     let (status, asked, waiting) = join3(
-        status,
+        NodeStatus::get(visit.node()),
         Box::pin(Asked::of_person(visit)),
         join_all(SUBJECTS.iter().map(|subject| (subject.waiting)(visit))),
     )
     .await;
-    let status = status?.into_inner();
+    let status = status?;
     let (mut tasks, mut problems) = (Vec::new(), Vec::new());
     for waiting in waiting {
         match waiting {
@@ -121,7 +119,7 @@ fn days_left(language: Language, now: Timestamp, due: Timestamp, zone: &TimeZone
     }
 }
 
-fn said(language: Language, warning: v1::NodeWarning) -> (String, String) {
+fn said(language: Language, warning: Warning) -> (String, String) {
     match language.known_term("warning", &warning.reason).filter(|said| !said.is_empty()) {
         Some(said) => (said.to_owned(), warning.message),
         None => (warning.message, String::new()),

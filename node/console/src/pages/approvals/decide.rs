@@ -3,7 +3,6 @@
 use comity_client::answer::Approval;
 use comity_proto::v1;
 
-use super::status::banner;
 use crate::page::Done;
 use crate::problem::Problem;
 use crate::signatures;
@@ -26,9 +25,9 @@ pub(super) const TAKE_BACK: &str = "take_back";
 async fn take_back(visit: &Visit) -> Result<Done, Problem> {
     let request = v1::WithdrawApprovalRequest { id: visit.id("id").to_owned(), request_id: visit.request_id() };
     let answer = visit.node().approvals().withdraw_approval(request).await?.into_inner();
-    let (banner, approval) = (banner(&answer), Approval::from(answer));
+    let approval = Approval::from(answer);
     let said = fill(Words::of(visit.language).taken_back, &[&visit.approval(&approval).await]);
-    Ok(Done::new(format!("/approvals/{}", approval.id), said).marked(&banner))
+    Ok(Done::new(format!("/approvals/{}", approval.id), said).marked(&approval.banner))
 }
 
 pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
@@ -53,7 +52,7 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
         request_id: visit.request_id(),
     };
     let answer = visit.node().approvals().decide_approval(request).await?.into_inner();
-    let (banner, approval) = (banner(&answer), Approval::from(answer));
+    let approval = Approval::from(answer);
     let what = visit.approval(&approval).await;
     let (to, said) = match approval.state.as_str() {
         // The page of the approval says why.
@@ -61,7 +60,7 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
         "refused" => ("/".to_owned(), fill(words.said_no, &[&what])),
         _ => ("/".to_owned(), fill(words.said_yes, &[&what])),
     };
-    Ok(Done::new(to, said).marked(&banner))
+    Ok(Done::new(to, said).marked(&approval.banner))
 }
 
 /// The person's signature, if one is required, over exactly what was shown.
@@ -69,11 +68,10 @@ async fn signature(visit: &Visit, id: &str) -> Result<Option<v1::PersonalSignatu
     if visit.node().signing_key().is_none() {
         return Ok(None);
     }
-    let approval =
-        visit.node().approvals().get_approval(v1::GetApprovalRequest { id: id.to_owned() }).await?.into_inner();
-    match signatures::to_sign(visit, &approval)? {
+    let approval = Approval::get(visit.node(), id).await?;
+    match approval.to_sign(visit.node())? {
         // INVARIANT: nothing is signed that differs from what the person was shown.
-        Some(_) if approval.etag != visit.typed("etag") || signatures::digest(&approval) != visit.typed("signs") => {
+        Some(_) if approval.etag != visit.typed("etag") || approval.digest_to_sign() != visit.typed("signs") => {
             Err(Problem::field("approve", Words::of(visit.language).changed))
         }
         Some(to_sign) => signatures::sign(visit, &to_sign).map(Some),

@@ -2,7 +2,7 @@
 
 use askama::Template;
 use comity_client::TabledText;
-use comity_client::answer::Approval;
+use comity_client::answer::{Approval, Reached};
 use comity_client::changes::differences;
 use comity_client::signing::ToSign;
 use comity_core::list::BallotId;
@@ -14,7 +14,7 @@ use serde_json::Value;
 use super::consequence;
 use super::decide::TAKE_BACK;
 use super::stated::{in_words, stated};
-use super::status::{is_own, is_taken_back, state};
+use super::status::state;
 use crate::case::Case;
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -23,7 +23,6 @@ use crate::pages::partners;
 use crate::pages::proposals::common_words::{common_words, in_public};
 use crate::parts::{Cell, Change, Choice, CompleteForm, Confirm, Fact, Item, Table, Tone, facts_of};
 use crate::problem::Problem;
-use crate::signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
@@ -108,12 +107,9 @@ enum ApprovalActions {
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let request = v1::GetApprovalRequest { id: visit.id("id").to_owned() };
-    let answer = visit.node().approvals().get_approval(request).await?.into_inner();
-    let (etag, signs, to_sign) =
-        (answer.etag.clone(), signatures::digest(&answer), signatures::to_sign(visit, &answer)?);
-    let already = answer.listed_already.iter().map(|found| listed_already(language, found)).collect();
-    let approval = Approval::from(answer);
+    let approval = Approval::get(visit.node(), visit.id("id")).await?;
+    let (etag, signs, to_sign) = (approval.etag.clone(), approval.digest_to_sign(), approval.to_sign(visit.node())?);
+    let already = approval.listed_already.iter().map(|found| listed_already(language, found)).collect();
     let (details, title) = (approval.details.as_ref(), visit.approval(&approval).await);
     if let Some(to_sign) = &to_sign {
         ensure_same_text(language, to_sign, details)?;
@@ -148,7 +144,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 fn can(visit: &Visit, approval: &Approval, title: &str, to_sign: Option<&ToSign>) -> ApprovalActions {
     let (language, words) = (visit.language, Words::of(visit.language));
     match (approval.state.as_str(), visit.person.role) {
-        ("pending" | "expired", _) if is_own(visit, approval) => {
+        ("pending" | "expired", _) if approval.is_by(visit.node().caller()) => {
             let confirm = Confirm::new(language, words.take_back, words.take_back_button);
             ApprovalActions::TakeBack(CompleteForm::new(visit.form(), Vec::new(), confirm).hidden("approve", TAKE_BACK))
         }
@@ -204,10 +200,10 @@ fn about(language: Language, approval: &Approval, already: Vec<Cell>) -> Vec<Fac
         about.push(Fact::new(words.until, language.end(approval.expire_time)));
         about.push(Fact::new(words.why_two, words.because));
         about.extend(Fact::several(words.already, already));
-        if approval.details.as_ref().is_some_and(|details| details.get("changed_since").is_some()) {
+        if approval.is_outdated() {
             about.push(Fact::new(words.outdated, words.outdated_text));
         }
-        if approval.details.as_ref().is_some_and(|details| details.get("ballot_closed").is_some()) {
+        if approval.ballot_closed().is_some() {
             about.push(Fact::new(words.outdated, words.closed_text));
         }
     }
@@ -221,7 +217,7 @@ fn about(language: Language, approval: &Approval, already: Vec<Cell>) -> Vec<Fac
     let outcome = approval.outcome.as_str();
     about.extend(match approval.state.as_str() {
         _ if outcome.is_empty() => None,
-        "refused" if !is_taken_back(approval) => Some(Fact::new(words.why_not, outcome)),
+        "refused" if !approval.is_taken_back() => Some(Fact::new(words.why_not, outcome)),
         "failed" => Some(Fact::new(words.failed, outcome)),
         "pending" => Some(Fact::new(words.underway, words.underway_text)),
         _ => None,
@@ -291,21 +287,20 @@ fn reaches(language: Language, details: &Value) -> Option<Table> {
         let record = records.iter().find(|record| record.get("id").and_then(Value::as_str) == Some(id));
         record.and_then(|record| record.get("document")?.get("assessment")).is_some_and(Value::is_string)
     };
-    let rows = details.get("reaches")?.as_array()?.iter().map(|reached| {
-        let text = |name: &str| reached.get(name).and_then(Value::as_str).unwrap_or_default();
-        let sees = match text("sees") {
+    let rows = Reached::in_details(details)?.into_iter().map(|reached| {
+        let sees = match reached.sees.as_str() {
             "" => Cell::tag(words.nothing, Tone::Alarm).note(words.not_allowed),
             "discover" => Cell::from(words.discover),
             // The approval of a policy has the ids of records, without their texts.
-            level if records.is_empty() => Cell::from(partners::sees(language, text("record"), level)),
-            "read" if has_assessment(text("record")) => Cell::from(words.read_assessment),
+            level if records.is_empty() => Cell::from(partners::sees(language, &reached.record, level)),
+            "read" if has_assessment(&reached.record) => Cell::from(words.read_assessment),
             "read" => Cell::from(words.read),
-            _ if has_assessment(text("record")) => Cell::from(words.read_all),
+            _ if has_assessment(&reached.record) => Cell::from(words.read_all),
             _ => Cell::from(words.read_sources),
         };
         // A single record is on the page already.
-        let record = if records.len() == 1 { "" } else { text("record") };
-        vec![Cell::from(language.member(text("party"))).note(record), sees]
+        let record = if records.len() == 1 { "" } else { reached.record.as_str() };
+        vec![Cell::from(language.member(&reached.party)).note(record), sees]
     });
     Some(Table::new(language, words.reaches, &[words.party, words.sees], rows.collect()))
 }

@@ -1,9 +1,9 @@
 //! The answers of this ministry to a ballot: vote, take notice, hold, object, take back. Only taking notice does not need a second person.
 
+use comity_client::BallotAction;
 use comity_client::answer::Ballot;
 use comity_core::Role;
-use comity_core::list::Command;
-use comity_proto::v1;
+use comity_core::list;
 
 use super::take_notice::take_notice;
 use crate::page::Done;
@@ -121,51 +121,25 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
-    let (ballot, said, reason) = (visit.id("id").to_owned(), visit.typed("choice"), visit.typed("reason").to_owned());
+    let (ballot, said, reason) = (visit.id("id"), visit.typed("choice"), visit.typed("reason").to_owned());
     if matches!(said, "hold" | "object") && reason.is_empty() {
         return Err(Problem::field("reason", words.why));
     }
-    let (mut client, request_id) = (visit.node().ballots(), visit.request_id());
-    let (asked_ballot, asked_reason) = (ballot.clone(), reason.clone());
-    let answer = match said {
+    let correct = visit.typed("correct") == "yes";
+    let action = match said {
         "notice" => return take_notice(visit).await,
-        "yes" | "no" | "abstain" => {
-            let choice = match said {
-                "yes" => v1::Choice::Yes,
-                "no" => v1::Choice::No,
-                _ => v1::Choice::Abstain,
-            };
-            let correct = visit.typed("correct") == "yes";
-            let request = v1::CastVoteRequest { ballot, choice: choice.into(), reason, correct, request_id };
-            client.cast_vote(request).await
-        }
-        "hold" => client.place_hold(v1::PlaceHoldRequest { ballot, reason, request_id }).await,
-        "lift" => client.lift_hold(v1::LiftHoldRequest { ballot, request_id }).await,
-        "object" => client.object(v1::ObjectRequest { ballot, reason, request_id }).await,
-        "withdraw" => client.withdraw_ballot(v1::WithdrawBallotRequest { ballot, request_id }).await,
+        "yes" => BallotAction::Vote { choice: list::Choice::Yes, reason, correct },
+        "no" => BallotAction::Vote { choice: list::Choice::No, reason, correct },
+        "abstain" => BallotAction::Vote { choice: list::Choice::Abstain, reason, correct },
+        "hold" => BallotAction::Hold { reason },
+        "lift" => BallotAction::LiftHold,
+        "object" => BallotAction::Object { reason },
+        "withdraw" => BallotAction::Withdraw,
         _ => match said.strip_prefix("extend-") {
-            Some(holder) => {
-                client.extend_hold(v1::ExtendHoldRequest { ballot, holder: holder.to_owned(), request_id }).await
-            }
+            Some(holder) => BallotAction::ExtendHold { holder: holder.to_owned() },
             None => return Err(Problem::field("choice", words.choose)),
         },
     };
-    let to = format!("/ballots/{asked_ballot}");
-    signatures::deferred(visit, to, answer?.into_inner(), |command| {
-        command.ballot().is_some_and(|id| id.to_string() == asked_ballot) && is_said(command, said, &asked_reason)
-    })
-    .await
-}
-
-/// Whether a command is the chosen answer.
-fn is_said(command: &Command, said: &str, reason: &str) -> bool {
-    match command {
-        Command::Vote(vote) => vote.choice.as_str() == said && vote.reason.as_deref().unwrap_or_default() == reason,
-        Command::Hold(hold) => said == "hold" && hold.reason == reason,
-        Command::ExtendHold(extend) => said == format!("extend-{}", extend.holder),
-        Command::LiftHold(_) => said == "lift",
-        Command::Object(object) => said == "object" && object.reason == reason,
-        Command::Withdraw(_) => said == "withdraw",
-        _ => false,
-    }
+    let approval = action.ask(visit.node(), ballot, visit.request_id()).await?;
+    signatures::deferred(visit, format!("/ballots/{ballot}"), approval, |command| action.matches(command, ballot)).await
 }

@@ -2,10 +2,9 @@
 
 use askama::Template;
 use comity_client::TabledText;
-use comity_client::answer::Ballot;
+use comity_client::answer::{Ballot, Entry};
 use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
-use comity_proto::v1;
 use jiff::Timestamp;
 
 use super::read::read;
@@ -122,9 +121,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 /// The current text of an entry.
 async fn text_of(visit: &Visit, entry: &str) -> Result<Option<PublicPart>, Problem> {
-    let request = v1::GetEntryRequest { id: entry.to_owned() };
-    let entry = visit.node().list().get_entry(request).await?.into_inner();
-    Ok(PublicPart::from_json(&entry.public_part).ok())
+    Ok(Entry::get(visit.node(), entry).await?.text().ok())
 }
 
 fn about(language: Language, ballot: &Ballot) -> Vec<Fact> {

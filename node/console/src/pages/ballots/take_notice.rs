@@ -1,7 +1,7 @@
 //! Takes notice of a ballot. This happens at once. The person signs it if the ministry requires that.
 
 use comity_client::signing;
-use comity_core::list::{Acknowledge, BallotId, Command};
+use comity_core::list::BallotId;
 use comity_proto::v1;
 
 use super::read::read;
@@ -17,7 +17,7 @@ texts! { struct Words {
 
 pub(super) async fn take_notice(visit: &Visit) -> Result<Done, Problem> {
     let ballot = visit.id("id").to_owned();
-    let mut request =
+    let request =
         v1::AcknowledgeBallotRequest { ballot: ballot.clone(), request_id: visit.request_id(), ..Default::default() };
     let answer = visit.node().ballots().acknowledge_ballot(request.clone()).await.map_err(Problem::from);
     // Only the node knows whether the person must sign.
@@ -28,11 +28,8 @@ pub(super) async fn take_notice(visit: &Visit) -> Result<Done, Problem> {
         let (_, tabled) = read(visit).await?;
         let id: BallotId = ballot.parse().map_err(|_| Problem::Missing)?;
         tabled.ensure_text(id)?;
-        let command_id = signing::command_id().map_err(|error| Problem::Key(error.to_string()))?;
-        let (federation, member) = (visit.node().genesis().federation(), visit.node().member());
-        let command = Command::Acknowledge(Acknowledge { federation, command_id, member, ballot: id });
-        request.command_id = command_id.to_string();
-        request.signature = Some(signatures::sign_command(visit, &command)?);
+        let request = signing::sign_notice(visit.node(), id, &signatures::key(visit)?, request)
+            .map_err(|error| Problem::Key(error.to_string()))?;
         visit.node().ballots().acknowledge_ballot(request).await?;
     }
     Ok(Done::new(format!("/ballots/{ballot}"), Words::of(visit.language).done))

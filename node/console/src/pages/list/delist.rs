@@ -1,7 +1,7 @@
 //! Proposes to remove an entry from the list. This also answers a waiting request for it.
 
-use comity_client::expected_digest;
-use comity_core::list::{Command, EntryId, Ground, Motion, Statement};
+use comity_client::answer::Approval;
+use comity_core::list::{EntryId, Ground, Motion, Statement};
 use comity_core::{Role, canonical};
 use comity_proto::v1;
 
@@ -62,11 +62,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         statement: statement.clone(),
         request_id: visit.request_id(),
     };
-    let approval = visit.node().ballots().table_motion(request).await?.into_inner();
-    let text = expected_digest(&approval, canonical::to_vec(&Statement { statement }));
-    signatures::deferred(visit, to, approval, |command| match command {
-        Command::Table(table) => table.motion == motion && Some(table.public_part) == text,
-        _ => false,
-    })
-    .await
+    let approval = Approval::from(visit.node().ballots().table_motion(request).await?.into_inner());
+    let text = Statement { statement };
+    signatures::deferred(visit, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
 }

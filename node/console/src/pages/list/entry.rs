@@ -1,7 +1,6 @@
 //! Reads an entry, and says how it stands.
 
 use comity_client::answer::Entry;
-use comity_proto::v1;
 
 use super::words::Words;
 use crate::language::Language;
@@ -23,6 +22,5 @@ pub(super) fn standing(language: Language, entry: &Entry) -> Cell {
 
 /// The entry in the address.
 pub(super) async fn entry_of(visit: &Visit) -> Result<Entry, Problem> {
-    let request = v1::GetEntryRequest { id: visit.id("id").to_owned() };
-    Ok(Entry::from(visit.node().list().get_entry(request).await?.into_inner()))
+    Ok(Entry::get(visit.node(), visit.id("id")).await?)
 }

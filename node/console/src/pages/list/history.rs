@@ -2,7 +2,7 @@
 
 use comity_client::answer::Publication;
 use comity_client::collect;
-use comity_core::list::{Authority, PublishedEvent, Statement};
+use comity_core::list::{Authority, PublishedEvent};
 use comity_core::proposal::PublicPart;
 use comity_proto::v1;
 
@@ -43,15 +43,14 @@ pub(super) async fn read(visit: &Visit, entry: &str) -> Result<(Table, Vec<Chang
         let leaf = Publication::read(leaf).map_err(|error| Problem::NotProvedToClient(error.to_string()))?;
         let publication = &leaf.publication;
         let at = language.time(Some(publication.list_time.to_jiff()));
-        if matches!(publication.event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. }) {
-            let text = PublicPart::from_json(&leaf.text).ok();
+        if leaf.sets_text() {
+            let text = leaf.public_part();
             if let (Some(old), Some(new)) = (&before, &text) {
                 changes.push(Case::change(language, fill(words.changed, &[&at]), old, new));
             }
             before = text.or(before);
         }
-        let statement = comity_core::canonical::from_slice::<Statement>(&leaf.text).ok();
-        let note = statement.map(|statement| statement.statement).unwrap_or_default();
+        let note = leaf.statement().unwrap_or_default();
         rows.push(vec![Cell::from(at), event(language, &publication.event).note(note), by(language, &publication.by)]);
     }
     Ok((Table::new(language, words.title, &[words.when, words.what, words.by], rows), changes))

@@ -3,10 +3,8 @@
 use askama::Template;
 use comity_client::answer::Entry;
 use comity_core::Role;
-use comity_core::proposal::PublicPart;
-use comity_proto::v1;
 
-use super::entry::standing;
+use super::entry::{entry_of, standing};
 use super::{history, measures};
 use crate::case::Case;
 use crate::marking::HighestMarking;
@@ -53,10 +51,8 @@ struct One {
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let request = v1::GetEntryRequest { id: visit.id("id").to_owned() };
-    let answer = visit.node().list().get_entry(request).await?.into_inner();
-    let part = PublicPart::from_json(&answer.public_part).ok();
-    let entry = Entry::from(answer);
+    let entry = entry_of(visit).await?;
+    let part = entry.text().ok();
     let (history, changes) = history::read(visit, &entry.id).await?;
     let can_ask = visit.person.role == Role::Operator && visit.node().row().voting && entry.status == "listed";
     let own = [(words.attach, "measure"), (words.keep, "review")];

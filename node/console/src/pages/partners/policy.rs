@@ -1,7 +1,7 @@
 //! Reads the policy that is in force for a partner.
 
+use comity_client::answer::Policy;
 use comity_core::MemberId;
-use comity_proto::v1;
 
 use crate::permission::Permission;
 use crate::problem::Problem;
@@ -21,7 +21,7 @@ pub(super) enum InForce {
 /// The policy for a partner, if there is one.
 pub(super) struct Standing {
     pub(super) party: MemberId,
-    pub(super) policy: Option<v1::Policy>,
+    pub(super) policy: Option<Policy>,
     pub(super) is: InForce,
 }
 
@@ -30,8 +30,8 @@ impl Standing {
     pub(super) async fn of(visit: &Visit) -> Result<Self, Problem> {
         let party: MemberId = visit.id("party").parse().map_err(|_| Problem::Missing)?;
         // If it does not exist, asking for it would add a refusal to the access log.
-        let is_there = policies(visit).await?.iter().any(|policy| policy.party == party.as_str());
-        let policy = if is_there { Some(get(visit, party.as_str()).await?) } else { None };
+        let is_there = Policy::in_force(visit.node()).await?.iter().any(|policy| policy.party == party.as_str());
+        let policy = if is_there { Some(Policy::get(visit.node(), party.as_str(), 0).await?) } else { None };
         if policy.is_none() && !roster::others(visit).await?.iter().any(|other| other == party.as_str()) {
             return Err(Problem::Missing);
         }
@@ -54,22 +54,11 @@ impl Standing {
 }
 
 impl InForce {
-    pub(super) fn of(policy: &v1::Policy) -> Self {
+    pub(super) fn of(policy: &Policy) -> Self {
         match Permission::of_policy(&policy.text) {
             Some(permission) => Self::Chosen(permission),
             None if policy.text.trim().is_empty() => Self::Nothing,
             None => Self::ByHand,
         }
     }
-}
-
-/// The existing policy for a partner, with its text.
-pub(super) async fn get(visit: &Visit, party: &str) -> Result<v1::Policy, Problem> {
-    let request = v1::GetPolicyRequest { party: party.to_owned(), version: 0 };
-    Ok(visit.node().policies().get_policy(request).await?.into_inner())
-}
-
-/// All policies in force, without their texts.
-pub(super) async fn policies(visit: &Visit) -> Result<Vec<v1::Policy>, Problem> {
-    Ok(visit.node().policies().list_policies(v1::ListPoliciesRequest::default()).await?.into_inner().policies)
 }

@@ -1,6 +1,7 @@
 //! Shows which records a partner would newly see and lose, before approval is requested.
 
 use askama::Template;
+use comity_client::answer::{SimulatedChange, Simulation};
 use comity_core::Role;
 use comity_proto::v1;
 
@@ -69,14 +70,13 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     // INVARIANT: no form replaces a policy that was written by hand.
     let now = standing.chosen().ok_or(Problem::Missing)?;
     let then = chosen(visit, &standing)?;
-    let (party, name) = (standing.party.to_string(), language.member(standing.party.as_str()));
-    let request = v1::SimulatePolicyRequest { party, text: then.to_policy() };
-    let simulated = visit.node().policies().simulate_policy(request).await?.into_inner();
+    let name = language.member(standing.party.as_str());
+    let simulated = Simulation::get(visit.node(), standing.party.as_str(), then.to_policy()).await?;
     let marking = HighestMarking::of(simulated.changes.iter().map(|change| change.banner.as_str()));
     let (changes, pages) = visit.part_of(simulated.changes);
     let (gained, lost): (Vec<_>, Vec<_>) =
         changes.into_iter().partition(|change| level(&change.after) > level(&change.before));
-    let table = |caption: &'static str, changes: Vec<v1::SimulatedChange>| {
+    let table = |caption: &'static str, changes: Vec<SimulatedChange>| {
         let rows = changes.into_iter().map(|change| {
             let sees = |level: &str| Cell::from(super::describe::sees(language, &change.record, level));
             vec![record(language, &change.record), change.banner.into(), sees(&change.before), sees(&change.after)]

@@ -1,9 +1,8 @@
 //! One partner: what it may see, in a sentence; what it sees now; and since when.
 
 use askama::Template;
-use comity_client::wire::instant;
+use comity_client::answer::Simulation;
 use comity_core::Role;
-use comity_proto::v1;
 
 use super::describe::nothing;
 use super::policy::{InForce, Standing};
@@ -69,7 +68,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let about = standing.policy.as_ref().map(|policy| {
         vec![
-            Fact::new(words.since, language.time(instant(policy.apply_time.as_ref()))),
+            Fact::new(words.since, language.time(policy.apply_time)),
             Fact::new(words.author, language.person(&policy.author)),
             Fact::new(words.approver, language.person(&policy.approver)),
         ]
@@ -97,8 +96,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 /// Asks the node what the partner would lose without a policy. That is everything that it sees now.
 async fn sees_now(visit: &Visit, party: &str) -> Result<(Sees, HighestMarking), Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let request = v1::SimulatePolicyRequest { party: party.to_owned(), text: String::new() };
-    let simulated = visit.node().policies().simulate_policy(request).await?.into_inner();
+    let simulated = Simulation::get(visit.node(), party, String::new()).await?;
     let marking = HighestMarking::of(simulated.changes.iter().map(|change| change.banner.as_str()));
     let (changes, pages) = visit.part_of(simulated.changes);
     let rows = changes.into_iter().map(|change| {

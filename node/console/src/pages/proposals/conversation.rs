@@ -2,15 +2,12 @@
 //! the originator of the proposal. The originator answers with an opinion on its own proposal, for the partners that it names.
 
 use askama::Template;
-use comity_client::answer::{Approval, Record};
-use comity_core::document::{Opinion, ReadBody, Stance};
+use comity_client::answer::{Approval, Reached, Record};
+use comity_core::document::{Opinion, Stance};
 use comity_core::marking::Marking;
-use comity_core::proposal::Proposal;
-use comity_core::view::ReadView;
 use comity_core::{RecordId, Role, canonical};
 use comity_proto::v1;
 use futures::future::try_join_all;
-use serde_json::Value;
 
 use super::record::record_of;
 use crate::marking::HighestMarking;
@@ -77,17 +74,17 @@ struct Page {
     conversation: Conversation,
 }
 
-pub(super) async fn conversation(visit: &Visit, proposal: &v1::Record) -> Result<Conversation, Problem> {
+pub(super) async fn conversation(visit: &Visit, proposal: &Record) -> Result<Conversation, Problem> {
     let request = v1::ListRecordsRequest {
         page_size: SAID_MAX,
         kind: v1::RecordKind::Opinion.into(),
         about: proposal.id.clone(),
         ..Default::default()
     };
-    let mut found = visit.node().records().list_records(request).await?.into_inner().records;
-    found.retain(|record| !matches!(record.state(), v1::RecordState::Withdrawn | v1::RecordState::Recalled));
+    let (mut found, _) = Record::page(visit.node(), request).await?;
+    found.retain(|record| !record.is_taken_back());
     // In the order in which they were written.
-    found.sort_by_key(|record| record.create_time.or(record.update_time).map(|at| (at.seconds, at.nanos)));
+    found.sort_by_key(Record::write_time);
     let mut askers: Vec<String> = found.iter().map(|record| record.originator.clone()).collect();
     askers.retain(|asker| asker != visit.person.member.as_str());
     askers.sort_unstable();
@@ -98,26 +95,17 @@ pub(super) async fn conversation(visit: &Visit, proposal: &v1::Record) -> Result
 }
 
 /// An opinion with its text.
-async fn said(visit: &Visit, listed: v1::Record, proposer: &str) -> Result<Said, Problem> {
+async fn said(visit: &Visit, listed: Record, proposer: &str) -> Result<Said, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let request = v1::GetRecordRequest { id: listed.id.clone() };
-    let record = visit.node().records().get_record(request).await?.into_inner();
-    let read = record.views.iter().find(|view| view.view == "read");
-    let opinion = match read {
-        Some(view) => match canonical::from_slice::<ReadView>(&view.document).map(|view| view.body) {
-            Ok(ReadBody::Opinion(opinion)) => Some(opinion),
-            _ => None,
-        },
-        None => canonical::from_slice::<Opinion>(&record.document).ok(),
-    };
+    let record = Record::get(visit.node(), &listed.id).await?;
+    let opinion = record.opinion();
     let is_answer = record.originator == proposer;
     let stance = match &opinion {
         Some(_) if is_answer => words.answers.to_owned(),
         Some(opinion) => language.term("stance", opinion.stance.as_str()),
         None => String::new(),
     };
-    let record = Record::from(record);
-    let when = language.time(record.create_time.or(record.update_time));
+    let when = language.time(record.write_time());
     Ok(Said {
         who: language.member(&record.originator).to_owned(),
         stance,
@@ -130,13 +118,12 @@ async fn said(visit: &Visit, listed: v1::Record, proposer: &str) -> Result<Said,
 }
 
 /// The form for this person: an answer to those who asked, or a message to the originator.
-fn offer(visit: &Visit, proposal: &v1::Record, askers: &[String]) -> Option<AnswerForm> {
+fn offer(visit: &Visit, proposal: &Record, askers: &[String]) -> Option<AnswerForm> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let is_own = proposal.originator == visit.person.member.as_str();
     // A partner that only knows that the proposal exists cannot comment on it.
     let is_there = if is_own { !askers.is_empty() } else { proposal.views.iter().any(|view| view.view == "read") };
-    let is_open = !matches!(proposal.state(), v1::RecordState::Withdrawn | v1::RecordState::Recalled);
-    if visit.person.role != Role::Operator || !is_there || !is_open {
+    if visit.person.role != Role::Operator || !is_there || proposal.is_taken_back() {
         return None;
     }
     let form = visit.form_to(&format!("/proposals/{}/say", proposal.id));
@@ -188,8 +175,8 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     };
     let approval = visit.node().records().give_opinion(request).await?.into_inner();
     // Only this call says whom it reaches.
-    let whole = visit.node().approvals().get_approval(v1::GetApprovalRequest { id: approval.id.clone() }).await;
-    let is_blind = whole.is_ok_and(|whole| is_seen_by_nobody(whole.get_ref()));
+    let whole = Approval::get(visit.node(), &approval.id).await;
+    let is_blind = whole.is_ok_and(|whole| is_seen_by_nobody(&whole));
     let done = signatures::deferred(visit, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
     let proposer = visit.language.member(&proposal.originator);
     let said = if is_blind { fill(words.unseen, &[&done.said, proposer]) } else { done.said };
@@ -197,16 +184,13 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// Whether no partner may see the answer, according to the ministry's policies.
-fn is_seen_by_nobody(approval: &v1::Approval) -> bool {
-    let details = Approval::from(approval.clone()).details;
-    let reaches = details.as_ref().and_then(|details| details.get("reaches")?.as_array());
-    reaches.is_some_and(|reaches| {
-        !reaches.is_empty() && reaches.iter().all(|reached| !reached.get("sees").is_some_and(Value::is_string))
-    })
+fn is_seen_by_nobody(approval: &Approval) -> bool {
+    let reaches = approval.details.as_ref().and_then(Reached::in_details).unwrap_or_default();
+    !reaches.is_empty() && reaches.iter().all(|reached| reached.sees.is_empty())
 }
 
 /// Answers those who asked.
-async fn answer(visit: &Visit, proposal: &v1::Record) -> Result<Done, Problem> {
+async fn answer(visit: &Visit, proposal: &Record) -> Result<Done, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let parties: Vec<String> = visit.typed.all("parties").map(str::to_owned).collect();
     if parties.is_empty() {
@@ -216,7 +200,7 @@ async fn answer(visit: &Visit, proposal: &v1::Record) -> Result<Done, Problem> {
         return Err(Problem::field("text", words.write));
     }
     let about: RecordId = proposal.id.parse().map_err(|_| Problem::Missing)?;
-    let of = Proposal::from_json(&proposal.document).map_err(|_| Problem::Missing)?.marking;
+    let of = proposal.own_proposal().map_err(|_| Problem::Missing)?.marking;
     let marking = Marking { releasable_to: parties.iter().filter_map(|party| party.parse().ok()).collect(), ..of };
     // The author of a proposal supports it.
     let opinion = Opinion { marking, about, stance: Stance::Support, text: Some(visit.typed("text").to_owned()) };
@@ -230,7 +214,7 @@ async fn answer(visit: &Visit, proposal: &v1::Record) -> Result<Done, Problem> {
     let created = visit.node().records().create_record(request).await?.into_inner();
     let records = vec![v1::RecordVersion { id: created.id, etag: created.etag }];
     let request = v1::ShareRecordsRequest { records, parties, request_id: format!("{request_id}-share"), until: None };
-    let reached = visit.node().records().preview_share(request.clone()).await?.into_inner().reached;
+    let reached = Reached::preview(visit.node(), request.clone()).await?;
     let approval = visit.node().records().share_records(request).await?.into_inner();
     let done = signatures::deferred(visit, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
     let blind: Vec<&str> =

@@ -1,9 +1,10 @@
 //! The form for writing a proposal: a new one, one that begins with an entry or an official list, or a new version.
 
 use askama::Template;
+use comity_client::answer::{Entry, Record};
 use comity_core::Role;
 use comity_core::marking::{Marking, Tier};
-use comity_core::proposal::{Proposal, PublicPart};
+use comity_core::proposal::Proposal;
 use comity_core::subject::{Subject, SubjectKind};
 use comity_proto::v1;
 
@@ -86,9 +87,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
     if entry.is_empty() {
         return Ok(Beginning { proposal, title: words.new.to_owned(), intro: words.intro.to_owned() });
     }
-    let request = v1::GetEntryRequest { id: entry.to_owned() };
-    let entry = visit.node().list().get_entry(request).await?.into_inner();
-    let part = PublicPart::from_json(&entry.public_part).map_err(|_| Problem::Missing)?;
+    let part = Entry::get(visit.node(), entry).await?.text().map_err(|_| Problem::Missing)?;
     let proposal = Proposal {
         subject: part.subject,
         statement_of_case: part.statement_of_case,
@@ -135,13 +134,13 @@ pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
         amends: began_with(visit, "entry").to_owned(),
     };
     let created = visit.node().records().create_record(request).await?.into_inner();
-    saved(visit, &created)
+    saved(visit, &created.into())
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let (record, proposal) = own_proposal(visit).await?;
-    let is_shared = !record.shares.is_empty();
+    let is_shared = !record.all_shares.is_empty();
     let seen = visit.typed("etag");
     let is_changed = !seen.is_empty() && seen != record.etag;
     let page = Edit {
@@ -174,10 +173,10 @@ pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
         request_id: visit.request_id(),
     };
     let updated = visit.node().records().update_record(request).await?.into_inner();
-    saved(visit, &updated)
+    saved(visit, &updated.into())
 }
 
-fn saved(visit: &Visit, record: &v1::Record) -> Result<Done, Problem> {
+fn saved(visit: &Visit, record: &Record) -> Result<Done, Problem> {
     let said = fill(Words::of(visit.language).saved, &[&record.title]);
     Ok(Done::new(format!("/proposals/{}", record.id), said).marked(&record.banner))
 }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use askama::Template;
+use comity_client::answer;
 use comity_core::marking::{Marking, Tier};
 use comity_core::{Role, canonical};
 use comity_proto::v1;
@@ -79,15 +80,8 @@ struct One {
 
 /// Gaps, and the token of the next page.
 async fn read(visit: &Visit, request: v1::ListGapsRequest) -> Result<(Vec<v1::Gap>, String), Problem> {
-    let mut answers = visit.node().gaps().list_gaps(request).await?.into_inner();
-    let mut gaps = Vec::new();
-    while let Some(answer) = answers.message().await? {
-        gaps.extend(answer.gaps);
-        if answer.done {
-            return Ok((gaps, answer.next_page_token));
-        }
-    }
-    Err(Problem::NotMade)
+    let found = answer::Gaps::get(visit.node(), request).await?.ok_or(Problem::NotMade)?;
+    Ok((found.gaps, found.next_page_token))
 }
 
 /// One task for all gaps without a proposal.

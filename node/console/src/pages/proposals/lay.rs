@@ -1,10 +1,11 @@
 //! Lays the public part of a proposal before all states, as a new entry or as the new text of one.
 
 use askama::Template;
-use comity_client::{expected_digest, full_page};
+use comity_client::answer::{Approval, Entry};
+use comity_client::full_page;
 use comity_core::RecordId;
-use comity_core::list::{Command, Motion};
-use comity_core::proposal::{Proposal, PublicPart};
+use comity_core::list::Motion;
+use comity_core::proposal::Proposal;
 use comity_proto::v1;
 use futures::future::try_join_all;
 
@@ -64,8 +65,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let name = proposal.subject.primary_name();
     let entries = entries(visit, &proposal, &record.amends).await?;
     let part = proposal.public_part();
-    let change = |entry: &v1::Entry| {
-        let now = PublicPart::from_json(&entry.public_part).ok()?;
+    let change = |entry: &Entry| {
+        let now = entry.text().ok()?;
         Some(Case::change(language, fill(words.change, &[&entry.id, &entry.subject]), &now, &part))
     };
     let common = common_words(&proposal);
@@ -100,7 +101,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 /// Entries that may be about the same subject: the one with which the proposal began, those that were searched for, and those with the same
 /// numbers or names.
-async fn entries(visit: &Visit, proposal: &Proposal, amends: &str) -> Result<Vec<v1::Entry>, Problem> {
+async fn entries(visit: &Visit, proposal: &Proposal, amends: &str) -> Result<Vec<Entry>, Problem> {
     let names = proposal.subject.names.iter().map(|name| name.full.as_str()).take(NAMES_MAX);
     // The list finds entries by the numbers of documents, too.
     let numbers = proposal.subject.identifiers.iter().map(|number| number.value.as_str()).take(NAMES_MAX);
@@ -124,11 +125,7 @@ async fn entries(visit: &Visit, proposal: &Proposal, amends: &str) -> Result<Vec
             }
         }
     }
-    let whole = |id: String| {
-        let mut client = visit.node().list();
-        async move { client.get_entry(v1::GetEntryRequest { id }).await }
-    };
-    Ok(try_join_all(found.into_iter().map(whole)).await?.into_iter().map(|entry| entry.into_inner()).collect())
+    Ok(try_join_all(found.iter().map(|id| Entry::get(visit.node(), id))).await?)
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
@@ -148,11 +145,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         amends,
         request_id: visit.request_id(),
     };
-    let approval = visit.node().records().table_proposal(request).await?.into_inner();
-    let text = expected_digest(&approval, comity_core::canonical::to_vec(&proposal.public_part()));
-    signatures::deferred(visit, format!("/proposals/{}", record.id), approval, |command| match command {
-        Command::Table(table) => table.motion == motion && Some(table.public_part) == text,
-        _ => false,
-    })
-    .await
+    let approval = Approval::from(visit.node().records().table_proposal(request).await?.into_inner());
+    let (to, text) = (format!("/proposals/{}", record.id), proposal.public_part());
+    signatures::deferred(visit, to, approval.clone(), |command| approval.tables(command, &motion, &text)).await
 }

@@ -1,6 +1,7 @@
 //! Finds subjects of official lists by name, to begin a proposal with their data.
 
 use askama::Template;
+use comity_client::answer::{ImportedRecord, MatchedSubject};
 use comity_core::Role;
 use comity_core::designation::Designation;
 use comity_proto::v1;
@@ -29,8 +30,6 @@ texts! { struct Words {
 
 /// How many records of one subject are read.
 const RECORDS_MAX: usize = 20;
-/// The beginning of the id of an agreed entry among the records of official lists.
-const AGREED: &str = "agreed:";
 
 #[derive(Template)]
 #[template(path = "proposals/official.html")]
@@ -55,7 +54,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     };
     let token = answer.as_ref().map(|answer| answer.next_page_token.clone()).unwrap_or_default();
     let found = answer.map(|answer| {
-        let rows = answer.subjects.iter().map(|subject| row(visit, subject)).collect();
+        let rows = answer.subjects.into_iter().map(|subject| row(visit, &subject.into())).collect();
         Table::new(language, words.found, &[words.name, words.lists, words.next], rows)
     });
     let search = visit.search(words.search, words.search_hint);
@@ -63,17 +62,13 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
-fn row(visit: &Visit, subject: &v1::MatchedSubject) -> Vec<Cell> {
+fn row(visit: &Visit, subject: &MatchedSubject) -> Vec<Cell> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let entry = subject.records.iter().find_map(|record| record.record.strip_prefix(AGREED));
-    let official = subject.records.iter().filter(|it| !it.record.starts_with(AGREED) && it.delisted_on.is_empty());
-    let mut lists: Vec<String> = official
-        .clone()
-        .filter_map(|record| Some(language.term("official_list", record.record.split_once(':')?.0)))
-        .collect();
+    let list = |record: &str| Some(language.term("official_list", record.split_once(':')?.0));
+    let mut lists: Vec<String> = subject.official_records().filter_map(list).collect();
     lists.sort_unstable();
     lists.dedup();
-    let next = match (entry, official.map(|record| record.record.as_str()).next()) {
+    let next = match (subject.entry(), subject.official_records().next()) {
         (Some(entry), _) => Cell::link(fill(words.entry, &[&subject.name]), format!("/list/{entry}")),
         (None, Some(record)) if visit.person.role == Role::Operator => {
             let to = address("/proposals/new", [("record", record)]);
@@ -86,20 +81,14 @@ fn row(visit: &Visit, subject: &v1::MatchedSubject) -> Vec<Cell> {
 
 /// The data of all official lists about the subject of a record.
 pub(super) async fn designations(visit: &Visit, record: &str) -> Result<Vec<Designation>, Problem> {
-    let request = v1::GetSubjectRequest { record: record.to_owned() };
-    let subject = visit.node().matches().get_subject(request).await?.into_inner();
-    let records = subject.records.into_iter().filter(|it| !it.record.starts_with(AGREED) && it.delisted_on.is_empty());
-    read(visit, records.map(|record| record.record).collect()).await
+    let subject = MatchedSubject::get(visit.node(), record).await?;
+    read(visit, subject.official_records().map(str::to_owned).collect()).await
 }
 
 /// The records themselves.
 pub(super) async fn read(visit: &Visit, records: Vec<String>) -> Result<Vec<Designation>, Problem> {
-    let one = |record: String| {
-        let mut client = visit.node().imports();
-        async move {
-            let answer = client.get_designation(v1::GetDesignationRequest { record }).await?.into_inner();
-            Designation::from_json(&answer.designation).map_err(|_| Problem::Missing)
-        }
+    let one = |record: String| async move {
+        ImportedRecord::get(visit.node(), &record).await?.checked().map_err(|_| Problem::Missing)
     };
     try_join_all(records.into_iter().take(RECORDS_MAX).map(one)).await
 }

@@ -1,6 +1,7 @@
 //! Shows who will read which parts of a proposal before it is shared: the public and each partner.
 
 use askama::Template;
+use comity_client::answer::{Reached, Record};
 use comity_core::document::{Document, SourcesBody};
 use comity_core::proposal::Proposal;
 use comity_proto::v1;
@@ -67,7 +68,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     rows.extend(others.iter().map(|party| {
         let name = language.member(party);
         let sees = reached.iter().find(|it| it.party == *party).map(|it| it.sees.as_str());
-        let is_shown = record.shares.iter().any(|share| share.party == *party && !share.sees_nothing);
+        let is_shown = record.shared_with.contains(party);
         let when = if is_shown { words.shown_now } else { words.partner_when };
         match sees {
             None => vec![name.into(), Cell::tag(words.nothing, Tone::Calm).note(words.by_marking), words.never.into()],
@@ -112,11 +113,11 @@ fn with_sources(visit: &Visit, proposal: &Proposal) -> Case {
 }
 
 /// What partners would see according to the policies. The node only gives this for partners in the marking.
-async fn reached(visit: &Visit, record: &v1::Record, parties: Vec<String>) -> Result<Vec<v1::Reached>, Problem> {
+async fn reached(visit: &Visit, record: &Record, parties: Vec<String>) -> Result<Vec<Reached>, Problem> {
     if parties.is_empty() {
         return Ok(Vec::new());
     }
     let records = vec![v1::RecordVersion { id: record.id.clone(), etag: record.etag.clone() }];
     let request = v1::ShareRecordsRequest { records, parties, ..Default::default() };
-    Ok(visit.node().records().preview_share(request).await?.into_inner().reached)
+    Ok(Reached::preview(visit.node(), request).await?)
 }

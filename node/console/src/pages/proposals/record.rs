@@ -3,7 +3,6 @@
 use comity_client::answer::Record;
 use comity_core::Role;
 use comity_core::proposal::Proposal;
-use comity_proto::v1;
 
 use super::words::Words;
 use crate::language::Language;
@@ -26,17 +25,16 @@ pub(super) fn state(language: Language, record: &Record) -> Cell {
 }
 
 /// The record in the address.
-pub(super) async fn record_of(visit: &Visit) -> Result<v1::Record, Problem> {
-    let request = v1::GetRecordRequest { id: visit.id("id").to_owned() };
-    Ok(visit.node().records().get_record(request).await?.into_inner())
+pub(super) async fn record_of(visit: &Visit) -> Result<Record, Problem> {
+    Ok(Record::get(visit.node(), visit.id("id")).await?)
 }
 
 /// The own proposal in the address, with all its parts, to be changed or shown.
-pub(super) async fn own_proposal(visit: &Visit) -> Result<(v1::Record, Proposal), Problem> {
+pub(super) async fn own_proposal(visit: &Visit) -> Result<(Record, Proposal), Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
     let record = record_of(visit).await?;
-    let proposal = Proposal::from_json(&record.document).map_err(|_| Problem::Missing)?;
+    let proposal = record.own_proposal().map_err(|_| Problem::Missing)?;
     Ok((record, proposal))
 }

@@ -1,10 +1,9 @@
 //! One reference to evidence: its content, the partners that have it, and the form for showing it to partners.
 
 use askama::Template;
+use comity_client::answer::Record;
 use comity_core::document::{Document, LinkTarget, ReadBody, SourcesBody};
-use comity_core::view::{ReadSourcesView, ReadView};
-use comity_core::{RecordKind, Role, canonical};
-use comity_proto::v1;
+use comity_core::{RecordKind, Role};
 
 use super::record::record_of;
 use super::share;
@@ -51,12 +50,11 @@ struct One {
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = record_of(visit).await?;
-    if record.kind() != v1::RecordKind::Evidence {
+    if record.kind != "evidence" {
         return Err(Problem::Missing);
     }
-    let own = Document::from_json(RecordKind::Evidence, &record.document).ok();
-    let is_open = !matches!(record.state(), v1::RecordState::Withdrawn | v1::RecordState::Recalled);
-    let share = match own.as_ref().filter(|_| visit.person.role == Role::Operator && is_open) {
+    let own = record.own_document(RecordKind::Evidence).ok();
+    let share = match own.as_ref().filter(|_| visit.person.role == Role::Operator && !record.is_taken_back()) {
         Some(own) => Some(share::offer(visit, &record, own.marking()).await?),
         None => None,
     };
@@ -79,17 +77,14 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
 }
 
 /// The parts for the views `read` and `read_sources`: all of an own reference, the released parts of a partner's.
-fn bodies(record: &v1::Record, own: Option<&Document>) -> (Option<ReadBody>, Option<SourcesBody>) {
+fn bodies(record: &Record, own: Option<&Document>) -> (Option<ReadBody>, Option<SourcesBody>) {
     if let Some(own) = own {
         return (Some(own.read_body()), Some(own.sources_body()));
     }
-    let view = |name: &str| record.views.iter().find(|view| view.view == name).map(|view| view.document.as_slice());
-    let read = view("read").and_then(|text| canonical::from_slice::<ReadView>(text).ok());
-    let sources = view("read_sources").and_then(|text| canonical::from_slice::<ReadSourcesView>(text).ok());
-    (read.map(|view| view.body), sources.map(|view| view.body))
+    (record.read_body(), record.sources_body())
 }
 
-fn about(language: Language, record: &v1::Record, own: Option<&Document>) -> Vec<Fact> {
+fn about(language: Language, record: &Record, own: Option<&Document>) -> Vec<Fact> {
     let words = Words::of(language);
     let (read, sources) = bodies(record, own);
     let mut facts = Vec::new();
@@ -109,7 +104,7 @@ fn about(language: Language, record: &v1::Record, own: Option<&Document>) -> Vec
     }
     facts.push(Fact::new(words.marking, record.banner.as_str()));
     if own.is_some() {
-        let shared = record.shares.iter().map(|share| {
+        let shared = record.all_shares.iter().map(|share| {
             let name = language.member(&share.party);
             if share.sees_nothing { Cell::tag(name, Tone::Alarm).note(words.sees_nothing) } else { Cell::from(name) }
         });

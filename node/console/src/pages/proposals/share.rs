@@ -1,8 +1,8 @@
 //! The form for showing a proposal to partners, with what each of them would see.
 
 use askama::Template;
+use comity_client::answer::{Reached, Record};
 use comity_core::Marking;
-use comity_core::proposal::Proposal;
 use comity_proto::v1;
 
 use super::common_words::{common_words, in_public};
@@ -63,11 +63,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// The form for choosing partners for an own record. `None` if its marking names no other state.
-pub(super) async fn offer(
-    visit: &Visit,
-    record: &v1::Record,
-    marking: &Marking,
-) -> Result<Option<CompleteForm>, Problem> {
+pub(super) async fn offer(visit: &Visit, record: &Record, marking: &Marking) -> Result<Option<CompleteForm>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     // The node gives no preview for partners that are not in the marking.
     let may_have = |party: &String| marking.releasable_to.iter().any(|named| named.as_str() == party);
@@ -80,9 +76,9 @@ pub(super) async fn offer(
         parties,
         ..Default::default()
     };
-    let reached = visit.node().records().preview_share(request).await?.into_inner().reached;
-    let is_evidence = record.kind() == v1::RecordKind::Evidence;
-    let has_assessment = Proposal::from_json(&record.document).is_ok_and(|proposal| proposal.assessment.is_some());
+    let reached = Reached::preview(visit.node(), request).await?;
+    let is_evidence = record.kind == "evidence";
+    let has_assessment = record.own_proposal().is_ok_and(|proposal| proposal.assessment.is_some());
     let parties = reached.iter().map(|reached| {
         let sees = match reached.sees.as_str() {
             "" => words.nothing,

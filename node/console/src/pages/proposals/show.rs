@@ -5,8 +5,6 @@ use comity_client::answer::Record;
 use comity_core::Role;
 use comity_core::document::{ReadBody, SourcesBody};
 use comity_core::marking::{Caveat, Marking};
-use comity_core::proposal::Proposal;
-use comity_core::view::{ReadSourcesView, ReadView};
 use comity_proto::v1;
 
 use super::common_words::{common_words, in_public};
@@ -69,14 +67,13 @@ struct One {
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let answer = record_of(visit).await?;
-    let proposal = Proposal::from_json(&answer.document).ok();
-    let (evidence, conversation) = (evidence(visit, &answer.id).await?, conversation(visit, &answer).await?);
-    let mut banners: Vec<&str> = vec![&answer.banner];
+    let record = record_of(visit).await?;
+    let proposal = record.own_proposal().ok();
+    let (evidence, conversation) = (evidence(visit, &record.id).await?, conversation(visit, &record).await?);
+    let mut banners: Vec<&str> = vec![&record.banner];
     banners.extend(evidence.iter().map(|record| record.banner.as_str()));
     banners.extend(conversation.banners.iter().map(String::as_str));
     let marking = HighestMarking::of(banners);
-    let record = Record::from(answer.clone());
     let (common, case, note) = match &proposal {
         Some(proposal) => {
             let common = common_words(proposal);
@@ -84,9 +81,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             (in_public(proposal, &common), Some(case), words.everybody.to_owned())
         }
         None => {
-            let case = released(language, &answer);
+            let case = released(language, &record);
             let text = if case.is_some() { words.received } else { words.existence };
-            (Vec::new(), case, fill(text, &[language.member(&answer.originator)]))
+            (Vec::new(), case, fill(text, &[language.member(&record.originator)]))
         }
     };
     let rows = evidence.iter().map(|record| {
@@ -105,11 +102,11 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             Table::new(language, words.evidence_title, &[words.material, words.marking, words.shared], rows.collect())
         }),
         conversation,
-        about: about(visit, &record, &answer, proposal.as_ref().map(|proposal| &proposal.marking)),
+        about: about(visit, &record, proposal.as_ref().map(|proposal| &proposal.marking)),
     };
     let title =
         if record.title.is_empty() { super::words::Words::of(language).no_title.to_owned() } else { record.title };
-    PageContent::new(title, marking, &page)?.with_undecided(visit, &answer.id).await
+    PageContent::new(title, marking, &page)?.with_undecided(visit, &record.id).await
 }
 
 /// The references to evidence for it that this person may see.
@@ -120,18 +117,14 @@ async fn evidence(visit: &Visit, proposal: &str) -> Result<Vec<Record>, Problem>
         about: proposal.to_owned(),
         ..Default::default()
     };
-    let found = visit.node().records().list_records(request).await?.into_inner().records;
-    Ok(found.into_iter().map(Record::from).collect())
+    Ok(Record::page(visit.node(), request).await?.0)
 }
 
 /// The released parts of a partner's proposal. `None` if only its existence was released.
-pub(super) fn released(language: Language, record: &v1::Record) -> Option<Case> {
-    let document = |name: &str| record.views.iter().find(|view| view.view == name).map(|view| view.document.as_slice());
-    let read: ReadView = comity_core::canonical::from_slice(document("read")?).ok()?;
-    let ReadBody::Proposal(body) = read.body else { return None };
+pub(super) fn released(language: Language, record: &Record) -> Option<Case> {
+    let ReadBody::Proposal(body) = record.read_body()? else { return None };
     let case = Case::released(language, *body);
-    let sources = document("read_sources").map(comity_core::canonical::from_slice::<ReadSourcesView>);
-    match sources.and_then(Result::ok).map(|view| view.body) {
+    match record.sources_body() {
         Some(SourcesBody::Sources(sources)) => Some(case.with_sources(language, &sources)),
         _ => Some(case),
     }
@@ -153,7 +146,7 @@ fn next(visit: &Visit, record: &Record) -> Vec<Cell> {
     pages.map(|(text, page, _)| Cell::link(text, format!("/proposals/{}/{page}", record.id))).collect()
 }
 
-fn about(visit: &Visit, record: &Record, answer: &v1::Record, marking: Option<&Marking>) -> Vec<Fact> {
+fn about(visit: &Visit, record: &Record, marking: Option<&Marking>) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let parties = marking.into_iter().flat_map(|marking| &marking.releasable_to);
     let parties: Vec<&str> = parties.map(|party| language.member(party.as_str())).collect();
@@ -161,11 +154,11 @@ fn about(visit: &Visit, record: &Record, answer: &v1::Record, marking: Option<&M
         let line = if parties.is_empty() { words.nobody.to_owned() } else { parties.join(", ") };
         Cell::from(line).note(if marking.caveats.contains(&Caveat::Orcon) { words.orcon } else { "" })
     });
-    let shared = answer.shares.iter().map(|share| {
+    let shared = record.all_shares.iter().map(|share| {
         let name = language.member(&share.party);
         if share.sees_nothing { Cell::tag(name, Tone::Alarm).note(words.sees_nothing) } else { Cell::from(name) }
     });
-    let amends = Some(&answer.amends).filter(|entry| !entry.is_empty());
+    let amends = Some(&record.amends).filter(|entry| !entry.is_empty());
     let amends = amends.map(|entry| Cell::link(entry, format!("/list/{entry}")));
     let ballot =
         (!record.ballot.is_empty()).then(|| Cell::link(words.see_ballot, format!("/ballots/{}", record.ballot)));

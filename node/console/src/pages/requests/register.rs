@@ -34,8 +34,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let request = v1::GetEntryRequest { id: visit.id("id").to_owned() };
-    let entry = Entry::from(visit.node().list().get_entry(request).await?.into_inner());
+    let entry = Entry::get(visit.node(), visit.id("id")).await?;
     let (intro, sentence) = if entry.proposer == visit.person.member.as_str() {
         (words.intro_own.to_owned(), words.sentence_own)
     } else {

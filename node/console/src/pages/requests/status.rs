@@ -1,6 +1,6 @@
 //! Reads the requests, and says how each one stands.
 
-use comity_client::answer::DelistingRequest;
+use comity_client::answer::{DelistingRequest, Entry, Record};
 use comity_proto::v1;
 
 use super::words::Words;
@@ -14,8 +14,8 @@ pub(super) async fn is_held_back(visit: &Visit, request: &DelistingRequest) -> b
     if request.state != "not_sent" {
         return false;
     }
-    let record = visit.node().records().get_record(v1::GetRecordRequest { id: request.id.clone() }).await;
-    record.is_ok_and(|record| record.get_ref().shares.iter().any(|share| share.party == request.proposer))
+    let record = Record::get(visit.node(), &request.id).await;
+    record.is_ok_and(|record| record.all_shares.iter().any(|share| share.party == request.proposer))
 }
 
 /// The requests that this person may see, the earliest deadline first.
@@ -27,8 +27,8 @@ pub(super) async fn requests(visit: &Visit) -> Result<Vec<DelistingRequest>, Pro
 
 /// The name and number of an entry. Only the number if its text was erased or cannot be read.
 pub(super) async fn name_of(visit: &Visit, entry: &str) -> String {
-    match visit.node().list().get_entry(v1::GetEntryRequest { id: entry.to_owned() }).await {
-        Ok(found) if !found.get_ref().subject.is_empty() => format!("{} ({entry})", found.get_ref().subject),
+    match Entry::get(visit.node(), entry).await {
+        Ok(found) if !found.subject.is_empty() => format!("{} ({entry})", found.subject),
         _ => entry.to_owned(),
     }
 }
