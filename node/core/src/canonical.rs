@@ -3,6 +3,7 @@
 //! Signed documents are I-JSON (RFC 7493): no floats, no duplicate names, no integer above 2^53 - 1, and no unknown fields. The signature
 //! covers the exact bytes. Documents are never encoded again to check them.
 
+mod place;
 mod strict;
 
 use std::fmt;
@@ -12,6 +13,7 @@ use std::str::FromStr;
 use serde::de::{DeserializeOwned, Error as _, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use self::place::{Place, Tracker};
 pub use self::strict::MAX_INTEGER;
 use self::strict::Strict;
 
@@ -30,31 +32,20 @@ pub struct InvalidJson {
 /// # Errors
 /// The field and the problem.
 pub fn from_slice<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, InvalidJson> {
+    // The place of a problem is found in a second pass, because keeping track of it takes as long as reading.
+    read(bytes, Tracker(None)).or_else(|_| {
+        let place = Place::default();
+        let value = read(bytes, Tracker(Some(&place)));
+        value.map_err(|error| InvalidJson { path: place.into_path(), problem: error.to_string() })
+    })
+}
+
+#[inline(never)]
+fn read<T: DeserializeOwned>(bytes: &[u8], tracker: Tracker<'_>) -> Result<T, serde_json::Error> {
     let mut json = serde_json::Deserializer::from_slice(bytes);
-    // The path of a problem is found in a second pass, because keeping track of it takes as long as reading.
-    if let Ok(value) = T::deserialize(Strict(&mut json))
-        && json.end().is_ok()
-    {
-        return Ok(value);
-    }
-    let mut json = serde_json::Deserializer::from_slice(bytes);
-    let value = with_path(Strict(&mut json))?;
-    json.end().map_err(|e| InvalidJson { path: "document".into(), problem: e.to_string() })?;
+    let value = T::deserialize(Strict(&mut json, tracker))?;
+    json.end()?;
     Ok(value)
-}
-
-/// Reads through a trait object. That is slower, but the parser and the tracking of paths are not compiled again for each type.
-fn with_path<'de, T: Deserialize<'de>>(json: impl Deserializer<'de>) -> Result<T, InvalidJson> {
-    let mut track = serde_path_to_error::Track::new();
-    let tracked = serde_path_to_error::Deserializer::new(json, &mut track);
-    let read = erased_serde::deserialize(&mut <dyn erased_serde::Deserializer>::erase(tracked));
-    read.map_err(|error| at_path(track.path(), &error))
-}
-
-fn at_path(path: serde_path_to_error::Path, problem: &dyn fmt::Display) -> InvalidJson {
-    let path = path.to_string();
-    let path = if path == "." || path == "?" { "document".to_owned() } else { path };
-    InvalidJson { path, problem: problem.to_string() }
 }
 
 /// Writes a document compactly. Fields have the order of their declaration.
@@ -246,19 +237,36 @@ mod tests {
         }
     }
 
-    #[test]
-    fn a_problem_has_the_same_words_as_without_the_trait_object() {
-        let good = crate::hostile_tests::PROPOSAL.as_bytes();
-        let others: [&[u8]; 8] = [b"", b"x", b"\"", b"[", b"}", b"1.5", b"null,\"a\":", b"9007199254740992"];
+    /// Changes each byte of a good document in several ways.
+    fn assert_places_are_those_of_the_library<T: DeserializeOwned>(good: &[u8]) {
+        let others: [&[u8]; 9] = [b"", b"x", b"\"", b"[", b"}", b"\\n", b"1.5", b"null,\"a\":", b"9007199254740992"];
+        assert!(from_slice::<T>(good).is_ok());
         let mut problems = 0;
         for (at, other) in (0..good.len()).flat_map(|at| others.map(|other| (at, other))) {
             let bytes = [&good[..at], other, &good[at + 1..]].concat();
-            let json = || serde_json::Deserializer::from_slice(&bytes);
-            let direct: Result<crate::proposal::Proposal, _> = serde_path_to_error::deserialize(Strict(&mut json()));
-            let direct = direct.map_err(|error| at_path(error.path().clone(), error.inner()));
-            problems += usize::from(direct.is_err());
-            assert_eq!(with_path(Strict(&mut json())), direct);
+            let mut json = serde_json::Deserializer::from_slice(&bytes);
+            let expected = match serde_path_to_error::deserialize::<_, T>(Strict(&mut json, Tracker(None))) {
+                Ok(_) => json.end().err().map(|error| (".".to_owned(), error.to_string())),
+                Err(error) => Some((error.path().to_string(), error.inner().to_string())),
+            };
+            let expected = expected.map(|(path, problem)| InvalidJson {
+                path: if path == "." || path == "?" { "document".to_owned() } else { path },
+                problem,
+            });
+            problems += usize::from(expected.is_some());
+            assert_eq!(from_slice::<T>(&bytes).err(), expected, "{}", String::from_utf8_lossy(&bytes));
         }
         assert!(problems > 4 * good.len(), "{problems}");
+    }
+
+    #[test]
+    fn a_problem_has_the_place_that_serde_path_to_error_finds() {
+        use std::collections::BTreeMap;
+        assert_places_are_those_of_the_library::<crate::proposal::Proposal>(crate::hostile_tests::PROPOSAL.as_bytes());
+        assert_places_are_those_of_the_library::<Plain>(
+            br#"{"items":["Unit",{"Unit":null},{"New":1},{"Tuple":[2,"x"]},{"Struct":{"size":3}},{"Maybe":{"items":["Unit"],"number":1}}],"number":-3}"#,
+        );
+        type Keyed = (BTreeMap<u64, Vec<bool>>, BTreeMap<crate::Tier, i64>, BTreeMap<crate::MemberId, String>);
+        assert_places_are_those_of_the_library::<Keyed>(br#"[{"1":[true],"20":[]},{"public":1},{"FR":"a","DE":"b"}]"#);
     }
 }
