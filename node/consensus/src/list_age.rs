@@ -53,6 +53,12 @@ impl LeaderContact {
         }
     }
 
+    /// Notes that everything that was committed at this time is applied here.
+    pub(crate) fn was_current(&self, at: Instant) {
+        let mut times = self.times();
+        times.current = times.current.max(Some(at));
+    }
+
     /// The time since the last message of a leader.
     pub(crate) fn ms_ago(&self) -> Option<u64> {
         self.times().heard.map(|at| milliseconds(at.elapsed()))

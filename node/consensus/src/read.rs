@@ -57,8 +57,9 @@ impl Consensus {
     pub async fn read_barrier(&self, timeout: Duration) -> Result<(), ReadError> {
         let inner = self.part()?;
         let mut problem = String::from("no leader is known");
+        let began = tokio::time::Instant::now();
         match tokio::time::timeout(timeout, inner.barrier(&mut problem)).await {
-            Ok(result) => result,
+            Ok(result) => result.map(|()| inner.leader_contact.was_current(began)),
             Err(_) => {
                 let unheard = inner.peers.unheard();
                 Err(ReadError::NoQuorum { waited_ms: milliseconds(timeout), unheard, problem })
@@ -67,8 +68,8 @@ impl Consensus {
     }
 
     /// How old the shown list is at most, in milliseconds. On the leader: the time since a quorum last answered it. On another node: the
-    /// time since a quorum last answered the leader, if everything committed by then is applied here. `None` if that never happened. A
-    /// leader that lies can make it too small.
+    /// time since a quorum last answered the leader, if everything committed by then is applied here. A read barrier that ended counts from its
+    /// beginning. `None` if none of this has happened. A leader that lies can make it too small.
     pub fn age_ms(&self) -> Option<u64> {
         let part = self.part().ok()?;
         let applied = self.applied.position().borrow().applied;
