@@ -250,7 +250,7 @@ mod tests {
                 Err(error) => Some((error.path().to_string(), error.inner().to_string())),
             };
             let expected = expected.map(|(path, problem)| InvalidJson {
-                path: if path == "." || path == "?" { "document".to_owned() } else { path },
+                path: if matches!(path.as_str(), "" | "." | "?") { "document".to_owned() } else { path },
                 problem,
             });
             problems += usize::from(expected.is_some());
