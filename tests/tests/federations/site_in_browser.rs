@@ -98,8 +98,10 @@ fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
     let browser = &mut browser;
     browser.look_like(PHONE, 900, false).unwrap();
     assert_no_barriers(browser, &axe, &format!("{from_disk}/index.html"));
-    for language in ["en", "fr", "ar"] {
-        for page in pages() {
+    let languages = ["en", "fr", "ar"];
+    for (number, page) in pages().enumerate() {
+        let count = if comity_core::testing::wants_few_tries() { 1 } else { languages.len() };
+        for language in languages.iter().cycle().skip(number).take(count) {
             assert_no_barriers(browser, &axe, &format!("{from_disk}/{language}/{page}"));
         }
     }
