@@ -8,6 +8,7 @@ mod support;
 
 use std::time::Duration;
 
+use comity_core::testing::tries;
 use comity_demo::federation::Federation;
 use comity_tests::agreement;
 use comity_tests::load::Load;
@@ -15,7 +16,7 @@ use comity_tests::seed::{Dice, Seed};
 use support::{Field, PATIENCE};
 
 /// Processes that are killed where `COMITY_KILLS` does not say.
-const KILLS: usize = 20;
+const KILLS: u32 = 20;
 const CLIENTS: usize = 6;
 /// After each command of a client: enough for a log that is checked in seconds.
 const PAUSE: Duration = Duration::from_millis(50);
@@ -24,7 +25,7 @@ const HEALED_WITHIN: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_acknowledged_is_lost_when_nodes_are_killed() {
-    let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
+    let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
     let mut dice = seed.dice("kills");
     let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;

@@ -9,6 +9,7 @@ mod support;
 
 use std::time::{Duration, Instant};
 
+use comity_core::testing::tries;
 use comity_demo::net::{Chance, Net};
 use comity_tests::agreement;
 use comity_tests::commands::Authors;
@@ -19,7 +20,7 @@ use comity_tests::seed::{Dice, Seed};
 use support::{Field, PATIENCE};
 
 /// Faults where `COMITY_FAULTS` does not say.
-const FAULTS: usize = 12;
+const FAULTS: u32 = 12;
 const CLIENTS: usize = 6;
 /// As many commands on their way over long lines.
 const FAR_CLIENTS: usize = 30;
@@ -52,7 +53,7 @@ async fn nothing_acknowledged_is_lost_over_long_lines_either() {
 
 /// One fault after the other while clients hand commands in.
 async fn campaign(field: &Field, net: &Net, clients: usize, seed: &Seed) {
-    let faults = std::env::var("COMITY_FAULTS").map_or(FAULTS, |n| n.parse().unwrap());
+    let faults = std::env::var("COMITY_FAULTS").map_or(tries(FAULTS) as usize, |n| n.parse().unwrap());
     let mut dice = seed.dice("faults");
     let load = Load::start(&field.federation, clients, PAUSE, seed).unwrap();
 

@@ -45,7 +45,7 @@ fn seven_members_hold() {
 #[test]
 fn members_go_from_one_version_to_the_next() {
     let plan = |seed| Plan::new(seed, 4).across_versions();
-    let failed = run_seeds(1..5, plan, false, complain(4, " --versions"));
+    let failed = run_seeds(seeds(4), plan, false, complain(4, " --versions"));
     assert!(failed.is_empty(), "{failed:?}");
 }
 

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 use crate::support::{Field, PATIENCE};
 use comity_core::access::{AccessLeaf, AccessRecord, Outcome, PAGE_RECEIVED, PAGE_SENT};
 use comity_core::canonical::Hex32;
+use comity_core::testing::tries;
 use comity_core::{MemberId, RecordId, Role, Tier};
 use comity_demo::federation::Federation;
 use comity_proto::v1;
@@ -23,7 +24,7 @@ use sqlx::sqlite::{SqliteConnectOptions, SqlitePool};
 use tokio::task::JoinSet;
 
 /// How often the node is killed where `COMITY_KILLS` does not say.
-const KILLS: usize = 20;
+const KILLS: u32 = 20;
 const FR: usize = 0;
 /// Operators who read at one time.
 const READERS: usize = 8;
@@ -39,7 +40,7 @@ type Answered = Arc<BTreeMap<RecordId, AtomicU64>>;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() {
-    let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
+    let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
     let mut dice = seed.dice("log kills");
     let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);

@@ -268,6 +268,8 @@ async fn whatever_is_written_into_a_field_is_one_bounded_record() {
         let (role, name) = PEOPLE.iter().copied().find(|(role, _)| rpc.roles.contains(role)).unwrap();
         let channel = line(&field.federation, OWN, true, OWN, role, name).await.unwrap();
         let nested = (1..=FIELDS).flat_map(|outer| (1..=FIELDS).map(move |inner| (outer, inner)));
+        // One in five still has each outer field.
+        let nested = nested.step_by(if comity_core::testing::wants_few_tries() { 5 } else { 1 });
         let nested = nested.map(|(outer, inner)| field_of(outer, &field_of(inner, short.as_bytes())));
         let messages: Vec<Vec<u8>> = (1..=FIELDS).map(|n| field_of(n, long.as_bytes())).chain(nested).collect();
         // This one waits until the list grows, each time.

@@ -229,7 +229,7 @@ fn a_change_to_any_byte_is_found_or_changes_nothing_that_is_proven() {
         let before = verify(&federation, &bytes).unwrap_or_else(|problem| panic!("{problem}"));
         let mut harmless = 0;
         for at in 0..bytes.len() {
-            for bit in 0..8 {
+            for bit in (0..8).cycle().skip(at % 8).take(tries(8) as usize) {
                 let mut bent = bytes.clone();
                 bent[at] ^= 1 << bit;
                 if let Ok(after) = verify(&federation, &bent) {
