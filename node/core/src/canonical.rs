@@ -158,6 +158,8 @@ impl<'de> Deserialize<'de> for SafeInt {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeMap;
+
     use super::*;
 
     #[derive(Debug, Deserialize)]
@@ -261,12 +263,19 @@ mod tests {
 
     #[test]
     fn a_problem_has_the_place_that_serde_path_to_error_finds() {
-        use std::collections::BTreeMap;
         assert_places_are_those_of_the_library::<crate::proposal::Proposal>(crate::hostile_tests::PROPOSAL.as_bytes());
         assert_places_are_those_of_the_library::<Plain>(
             br#"{"items":["Unit",{"Unit":null},{"New":1},{"Tuple":[2,"x"]},{"Struct":{"size":3}},{"Maybe":{"items":["Unit"],"number":1}}],"number":-3}"#,
         );
-        type Keyed = (BTreeMap<u64, Vec<bool>>, BTreeMap<crate::Tier, i64>, BTreeMap<crate::MemberId, String>);
-        assert_places_are_those_of_the_library::<Keyed>(br#"[{"1":[true],"20":[]},{"public":1},{"FR":"a","DE":"b"}]"#);
+        type Keyed = (BTreeMap<u64, Vec<bool>>, BTreeMap<crate::MemberId, String>);
+        assert_places_are_those_of_the_library::<Keyed>(br#"[{"1":[true],"20":[]},{"FR":"a","DE":"b"}]"#);
+    }
+
+    /// The library has `?` for such a key.
+    #[test]
+    fn a_key_that_is_a_variant_is_named() {
+        let path = |json: &str| from_slice::<BTreeMap<crate::Tier, i64>>(json.as_bytes()).unwrap_err().path;
+        assert_eq!(path(r#"{"public":1,"sekret":2}"#), "sekret");
+        assert_eq!(path(r#"{"public":1,"secret":true}"#), "secret");
     }
 }
