@@ -32,7 +32,7 @@ pub(crate) struct ShortIds {
 }
 
 impl ShortIds {
-    /// The record for a short id. An unresolved one is noted for lookup, and a placeholder is returned.
+    /// The record for a short id. An unknown id is noted for `find`, and gives an all-zero id so that parsing can go on.
     pub(crate) fn record(&self, typed: &str) -> Option<RecordId> {
         let short = short_form(typed)?;
         if let Some(id) = self.known.get(&short) {

@@ -50,7 +50,7 @@ pub async fn reached(federation: &Federation, patience: Duration) -> Result<Agre
     }
 }
 
-/// How the nodes differ for now.
+/// What the nodes do not agree on yet.
 type Difference = String;
 
 /// Whether all nodes report the same sizes, and all of it agreed.
