@@ -17,6 +17,7 @@ mod process;
 mod publish;
 mod reference;
 mod report;
+mod turns;
 mod watch;
 
 use std::ffi::OsString;

@@ -1,7 +1,4 @@
-//! `compare-etcd`: compares `list-commit` with writes to etcd, alternating in one run.
-//!
-//! If the speed of a machine changes over time, two programs that are measured one after the other cannot be compared. So each case is cut
-//! into short slices that alternate. Both clusters run all the time.
+//! `compare-etcd`: compares `list-commit` with writes to etcd, in turns.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -17,13 +14,10 @@ use super::measure::{Measurement, Window};
 use super::options::Options;
 use super::reference;
 use super::report::{Row, note};
+use super::turns::in_turns;
 use crate::Problem;
 use crate::seed::Dice;
 
-/// The length of a slice.
-const SLICE: Duration = Duration::from_secs(2);
-/// Not measured, at the beginning of each slice except the first.
-const SLICE_WARM_UP: Duration = Duration::from_millis(500);
 /// The average size of a command in `list-commit`.
 const VALUE_BYTES: usize = 700;
 
@@ -69,15 +63,9 @@ async fn pair(comity: &TestBed, clients: usize, length: Duration) -> Result<(Row
     for _ in 0..CONNECTIONS {
         channels.push(KvClient::new(cluster.dial(leader)?));
     }
-    let (mut ours, mut theirs) = (Measurement::default(), Measurement::default());
-    let (mut left, mut warm_up) = (length, WARM_UP);
-    while !left.is_zero() {
-        let slice = left.min(SLICE);
-        ours.add(comity.take(clients, warm_up, slice).await?);
-        theirs.add(take(&cluster, &channels, clients, warm_up, slice).await?);
-        left -= slice;
-        warm_up = SLICE_WARM_UP;
-    }
+    let ours = async |warm_up, turn| comity.take(clients, warm_up, turn).await;
+    let theirs = async |warm_up, turn| take(&cluster, &channels, clients, warm_up, turn).await;
+    let (ours, theirs) = in_turns(WARM_UP, length, ours, theirs).await?;
     let ours = ours.row("list-commit", clients.to_string(), &comity.nodes());
     let theirs = theirs.row("etcd", clients.to_string(), &cluster.nodes());
     Ok((ours, theirs))

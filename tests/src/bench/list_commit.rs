@@ -21,6 +21,7 @@ use super::options::Options;
 use super::process::WatchedProcess;
 use super::reference;
 use super::report::{Row, note};
+use super::turns::in_turns;
 use crate::Problem;
 use crate::commands::Authors;
 use crate::door::{Answer, Door, leader};
@@ -38,7 +39,7 @@ const FAR_CASE: usize = 1024;
 pub(super) const CONNECTIONS: usize = 4;
 /// Not measured, at the beginning of each case.
 pub(super) const WARM_UP: Duration = Duration::from_secs(2);
-/// Clients start at random moments within this time.
+/// Clients start at random moments within this time, and within the first half of the warm-up.
 const STARTS_WITHIN: Duration = Duration::from_secs(1);
 /// The round trips for the first command of a client: TCP, TLS, HTTP/2, and two commands.
 const FIRST_ROUND_TRIPS: u32 = 8;
@@ -57,9 +58,15 @@ pub(super) struct CommitOptions {
     /// clients as one more case
     #[arg(long, value_name = "N,…", value_delimiter = ',', value_parser = clap::value_parser!(u64).range(..=1000))]
     pub(super) round_trip_ms: Vec<u64>,
-    /// The `comity-node` of an earlier version: each case is measured with it, too. Not with distances, over which it may not work
+    /// The `comity-node` of an earlier version: each case is measured with it, too, in turns. Not with distances, over which it may not work
     #[arg(long, value_name = "FILE", conflicts_with = "round_trip_ms")]
     pub(super) released: Option<PathBuf>,
+}
+
+impl CommitOptions {
+    fn bench(&self) -> &'static str {
+        if self.people { "list-commit people" } else { "list-commit" }
+    }
 }
 
 /// Runs the cases, each on a federation of its own.
@@ -70,10 +77,10 @@ pub(super) async fn run(commit: &CommitOptions) -> Result<Vec<Row>, Problem> {
     let mut cases = cases(options)?;
     if commit.round_trip_ms.is_empty() {
         for clients in cases {
-            if let Some(program) = &commit.released {
-                rows.push(measure(commit, clients, None, Some(program)).await?);
+            match &commit.released {
+                Some(program) => rows.extend(compare(commit, clients, program).await?),
+                None => rows.push(measure(commit, clients, None).await?),
             }
-            rows.push(measure(commit, clients, None, None).await?);
         }
         return Ok(rows);
     }
@@ -82,33 +89,45 @@ pub(super) async fn run(commit: &CommitOptions) -> Result<Vec<Row>, Problem> {
     }
     for clients in cases {
         for round_trip_ms in &commit.round_trip_ms {
-            rows.push(measure(commit, clients, Some(*round_trip_ms), None).await?);
+            rows.push(measure(commit, clients, Some(*round_trip_ms)).await?);
         }
     }
     Ok(rows)
 }
 
-/// Measures one case, with this round trip if there is one. `released` runs the nodes instead of today's program.
-async fn measure(
-    commit: &CommitOptions,
-    clients: usize,
-    round_trip_ms: Option<u64>,
-    released: Option<&Path>,
-) -> Result<Row, Problem> {
+/// Measures one case with an earlier version's program and with today's, in turns.
+async fn compare(commit: &CommitOptions, clients: usize, released: &Path) -> Result<[Row; 2], Problem> {
+    let length = Duration::from_secs(commit.options.seconds);
+    note(&format!("list-commit: {clients} clients, {} s of each version", length.as_secs()));
+    let earlier = TestBed::start_over(commit.people, None, Some(released)).await?;
+    let today = TestBed::start(commit.people).await?;
+    let of_earlier = async |warm_up, turn| earlier.take(clients, warm_up, turn).await;
+    let of_today = async |warm_up, turn| today.take(clients, warm_up, turn).await;
+    let rows = in_turns(WARM_UP, length, of_earlier, of_today).await.map(|(of_earlier, of_today)| {
+        [
+            of_earlier.row(commit.bench(), format!("{clients}: earlier version"), &earlier.nodes()),
+            of_today.row(commit.bench(), clients.to_string(), &today.nodes()),
+        ]
+    });
+    earlier.shut_down().await;
+    today.shut_down().await;
+    rows
+}
+
+/// Measures one case, with this round trip if there is one.
+async fn measure(commit: &CommitOptions, clients: usize, round_trip_ms: Option<u64>) -> Result<Row, Problem> {
     let length = Duration::from_secs(commit.options.seconds);
     let case = match round_trip_ms {
         Some(ms) => format!("{clients} at {ms} ms"),
-        None if released.is_some() => format!("{clients}: earlier version"),
         None => clients.to_string(),
     };
     note(&format!("list-commit: {case}, clients for {} s", length.as_secs()));
     let round_trip = round_trip_ms.map(Duration::from_millis);
-    let federation = TestBed::start_over(commit.people, round_trip, released).await?;
+    let federation = TestBed::start_over(commit.people, round_trip, None).await?;
     // Wait until connections are open and commands are being sent.
     let warm_up = WARM_UP + round_trip.unwrap_or_default() * FIRST_ROUND_TRIPS;
     let taken = federation.take(clients, warm_up, length).await;
-    let bench = if commit.people { "list-commit people" } else { "list-commit" };
-    let row = taken.map(|taken| taken.row(bench, case, &federation.nodes()));
+    let row = taken.map(|taken| taken.row(commit.bench(), case, &federation.nodes()));
     federation.shut_down().await;
     row
 }
@@ -199,9 +218,10 @@ impl TestBed {
         length: Duration,
     ) -> Result<Measurement, Problem> {
         let window = Window::after(warm_up, length);
+        let starts_within = STARTS_WITHIN.min(warm_up / 2);
         let mut tasks = JoinSet::new();
         for (client, submitter) in (0..clients).zip(self.clerks.iter().cycle()) {
-            tasks.spawn(run_ballots(Arc::clone(submitter), client, window));
+            tasks.spawn(run_ballots(Arc::clone(submitter), client, starts_within, window));
         }
         Measurement::from(tasks, window, &self.nodes()).await
     }
@@ -218,10 +238,15 @@ pub(super) struct Submitter {
 }
 
 /// One client: tables and votes twice, again and again until the time is over. Returns the latencies that count.
-async fn run_ballots(submitter: Arc<Submitter>, client: usize, window: Window) -> Result<Vec<u64>, Problem> {
+async fn run_ballots(
+    submitter: Arc<Submitter>,
+    client: usize,
+    starts_within: Duration,
+    window: Window,
+) -> Result<Vec<u64>, Problem> {
     let mut dice = Dice::fresh()?;
     // Without this, clients on slow connections would all send at the same moments and wait for each other.
-    tokio::time::sleep(STARTS_WITHIN.mul_f64(dice.below(1_000) as f64 / 1_000.0)).await;
+    tokio::time::sleep(starts_within.mul_f64(dice.below(1_000) as f64 / 1_000.0)).await;
     let mut latencies = Vec::new();
     let mut turn = client;
     while window.is_open() {
