@@ -13,6 +13,7 @@ mod config;
 mod consensus;
 pub mod cosign;
 mod guard;
+mod leader;
 mod list_age;
 mod log_store;
 mod lost_leader;

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use comity_core::list::{Accepted, Refusal, Submission};
 use comity_proto::v1;
-use openraft::async_runtime::WatchReceiver as _;
 use tokio::time::Instant;
 
 use crate::applied::Waiting;
@@ -142,25 +141,6 @@ impl Inner {
                 () = tokio::time::sleep(Duration::from_millis(jitter(delay_ms))) => {}
             }
             delay_ms = (delay_ms * 2).min(RETRY_MAX_MS);
-        }
-    }
-
-    /// The leader, if this node knows one.
-    pub(crate) fn leader(&self) -> Option<NodeId> {
-        self.raft.server_metrics().borrow_watched().current_leader
-    }
-
-    /// Waits until another node than `before` leads.
-    pub(crate) async fn another_leads(&self, before: Option<NodeId>) {
-        let mut metrics = self.raft.server_metrics();
-        loop {
-            let leader = metrics.borrow_and_update().current_leader;
-            if leader.is_some() && leader != before {
-                return;
-            }
-            if metrics.changed().await.is_err() {
-                std::future::pending::<()>().await;
-            }
         }
     }
 

@@ -174,6 +174,15 @@ impl ListState {
         step.events.push(Event::RosterChanged);
     }
 
+    /// Marks a member as absent where silence decides, because it can neither hold nor object any more.
+    fn mark_absent(&mut self, member: MemberId) {
+        for id in self.open.values() {
+            if let Some(silence) = self.ballots.get_mut(id).and_then(Ballot::silence_mut) {
+                silence.acknowledged.remove(&member);
+            }
+        }
+    }
+
     /// Finds an open ballot.
     fn open_ballot(&self, id: BallotId) -> Result<&Ballot, Refusal> {
         let ballot = self.ballots.get(&id).ok_or(Refusal::NoSuchBallot(id))?;

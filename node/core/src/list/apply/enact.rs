@@ -35,6 +35,12 @@ impl ListState {
         Ok(())
     }
 
+    /// Whether this member's delisting of an entry is decided by reverse silence: the member proposed the entry, or every measure on it has
+    /// ended and another member had one.
+    pub(super) fn is_for_reverse_silence(&self, entry: &EntryId, member: MemberId) -> bool {
+        self.entries.get(entry).is_some_and(|entry| entry.proposer == member || entry.all_measures_ended(member))
+    }
+
     fn next_number(&self) -> u32 {
         self.last_numbers.get(&self.list_time.year()).copied().unwrap_or(0).saturating_add(1)
     }
@@ -50,7 +56,6 @@ impl ListState {
             Motion::Suspend { target } => {
                 self.set_status(*target, MemberStatus::Suspended, step);
                 self.publish(PublishedEvent::Suspended { member: *target }, decided(ballot), step);
-                self.remove_member(*target, step);
             }
             Motion::Readmit { target } => {
                 self.set_status(*target, MemberStatus::Active, step);
@@ -59,7 +64,6 @@ impl ListState {
             Motion::Expel { target } => {
                 self.set_status(*target, MemberStatus::Expelled, step);
                 self.publish(PublishedEvent::Expelled { member: *target }, decided(ballot), step);
-                self.remove_member(*target, step);
             }
             Motion::ReplaceKeys { target, keys } => self.replace_keys(ballot, *target, keys, step),
             Motion::ChangeRule { kind, rule } => {

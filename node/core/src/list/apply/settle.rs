@@ -7,7 +7,7 @@ use litemap::LiteMap;
 use crate::fault::{self, Fault};
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, BallotState};
-use crate::list::command::BallotId;
+use crate::list::command::{BallotId, Motion};
 use crate::list::state::{Event, ListState, Matter};
 use crate::list::verdict::{Rejection, Verdict};
 use crate::member::MemberId;
@@ -69,6 +69,9 @@ impl ListState {
         // Close it first: the next steps look at the open ballots.
         self.close(ballot.id, BallotState::Adopted(None), step);
         let entry = self.enact(ballot, step);
+        if let Motion::Suspend { target } | Motion::Expel { target } = ballot.motion {
+            self.remove_member(target, step);
+        }
         match entry {
             Some(entry) => {
                 if let Some(ballot) = self.ballots.get_mut(&ballot.id) {
@@ -102,7 +105,7 @@ impl ListState {
     }
 
     /// Removes a member from all open ballots. Its votes and holds do not count any more.
-    pub(super) fn remove_member(&mut self, member: MemberId, step: &mut Step<'_>) {
+    fn remove_member(&mut self, member: MemberId, step: &mut Step<'_>) {
         self.attested.remove(&member);
         let now = self.list_time;
         let open: Vec<BallotId> = self.open.values().copied().collect();
@@ -120,15 +123,6 @@ impl ListState {
         // Decide only after all ballots have changed, so that no decision sees half of the change.
         for id in open {
             self.settle(id, step);
-        }
-    }
-
-    /// Marks a member as absent where silence decides, because it can neither hold nor object any more.
-    pub(super) fn mark_absent(&mut self, member: MemberId) {
-        for id in self.open.values() {
-            if let Some(silence) = self.ballots.get_mut(id).and_then(Ballot::silence_mut) {
-                silence.acknowledged.remove(&member);
-            }
         }
     }
 

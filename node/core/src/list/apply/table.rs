@@ -6,7 +6,6 @@ use std::sync::Arc;
 use crate::list::apply::Step;
 use crate::list::ballot::{Ballot, BallotState, Procedure};
 use crate::list::command::{Motion, Table};
-use crate::list::entry_id::EntryId;
 use crate::list::refusal::Refusal;
 use crate::list::reverse_silence::ReverseSilence;
 use crate::list::silence::{Acknowledged, SilenceState};
@@ -99,12 +98,6 @@ impl ListState {
             self.electorate = Arc::new(electorate);
         }
         Arc::clone(&self.electorate)
-    }
-
-    /// Whether this member's delisting of an entry is decided by reverse silence: the member proposed the entry, or every measure on it has
-    /// ended and another member had one.
-    pub(super) fn is_for_reverse_silence(&self, entry: &EntryId, member: MemberId) -> bool {
-        self.entries.get(entry).is_some_and(|entry| entry.proposer == member || entry.all_measures_ended(member))
     }
 
     pub(super) fn acknowledgement(&self, step: &Step<'_>) -> Acknowledged {
