@@ -42,7 +42,7 @@ pub struct Approval {
     /// For example A-7K3M9QXT.
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
-    /// share, table, vote, withdraw, policy, motion, hold, extend_hold, lift_hold, object, measure, review, keys, grant or recall.
+    /// share, table, vote, withdraw, policy, motion, hold, extend_hold, lift_hold, object, measure, review, keys, grant, recall or restore.
     #[prost(string, tag = "2")]
     pub kind: ::prost::alloc::string::String,
     #[prost(enumeration = "ApprovalState", tag = "3")]

@@ -150,3 +150,18 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         Ok(Response::new(convert::approval(withdrawn, true, now())))
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_proto_file_names_every_kind_of_approval() {
+        let proto = include_str!("../../../../proto/comity/v1/approval.proto");
+        let comment = proto.lines().take_while(|line| line.trim() != "string kind = 2;").last().unwrap();
+        let named: Vec<&str> = comment.split([' ', ',', '.']).collect();
+        for kind in ApprovalKind::ALL {
+            assert!(named.contains(&kind.as_str()), "{} is not in `{comment}`", kind.as_str());
+        }
+    }
+}

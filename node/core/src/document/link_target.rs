@@ -27,8 +27,11 @@ impl FromStr for LinkTarget {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         if let Ok(record) = text.parse::<RecordId>() {
-            let links = matches!(record.kind(), RecordKind::Proposal | RecordKind::Incident);
-            return if links { Ok(Self::Record(record)) } else { Err(InvalidLinkTarget) };
+            use RecordKind::{Evidence, Grant, Incident, Opinion, Proposal, Recall, Request};
+            return match record.kind() {
+                Proposal | Incident => Ok(Self::Record(record)),
+                Opinion | Evidence | Request | Grant | Recall => Err(InvalidLinkTarget),
+            };
         }
         text.parse().map(Self::Entry).map_err(|_| InvalidLinkTarget)
     }

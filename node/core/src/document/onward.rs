@@ -129,7 +129,11 @@ impl Content for Grant {
 
 /// Checks that a record may be released onward: it must be about the case, not about what members say to each other.
 fn check_releasable(about: RecordId, violations: &mut Violations) {
-    if !matches!(about.kind(), RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence) {
+    let is_about_the_case = match about.kind() {
+        RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence => true,
+        RecordKind::Opinion | RecordKind::Request | RecordKind::Grant | RecordKind::Recall => false,
+    };
+    if !is_about_the_case {
         violations
             .push("about", "expected a proposal, an incident or an evidence reference, such as FR-E-8K3M9QXT2V4N6R7W");
     }

@@ -133,7 +133,9 @@ impl Space {
             || match kind {
                 Some(RecordKind::Opinion | RecordKind::Request) => header.about.is_some(),
                 Some(RecordKind::Grant) | None => true,
-                Some(_) => header.about.is_none(),
+                Some(RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence | RecordKind::Recall) => {
+                    header.about.is_none()
+                }
             };
         let below_ceiling = !has(Aspect::Tier) || !has(Aspect::Ceiling) || header.tier <= sample.party.ceiling;
         let releasable = !has(Aspect::ReleasableTo)

@@ -1,5 +1,6 @@
 //! The texts that others will read after the approval: the reason of a vote, a measure, the statement of a motion.
 
+use comity_core::action_name::ActionName;
 use serde_json::Value;
 
 use crate::language::Language;
@@ -24,12 +25,12 @@ const SAID: [&str; 12] = [
 /// All these texts, and the reasons of the state that proposed the ballot.
 pub(super) fn stated(language: Language, details: &Value) -> Vec<Fact> {
     let action = details.get("action").and_then(|action| action.as_object()?.iter().next());
-    let said = match action {
+    let said = match action.map(|(name, said)| (ActionName::from_text(name), said)) {
         // The measure after the change, because the action only has its id.
-        Some((kind, _)) if kind == "end_measure" => details.get("change").and_then(|change| change.get("after")),
+        Some((Some(ActionName::EndMeasure), _)) => details.get("change").and_then(|change| change.get("after")),
         // Changes of these are shown beside the old version.
-        Some((kind, said)) if !matches!(kind.as_str(), "policy" | "people" | "keys") => Some(said),
-        _ => None,
+        Some((Some(ActionName::Policy | ActionName::People | ActionName::Keys), _)) | None => None,
+        Some((_, said)) => Some(said),
     };
     let said = said.map(facts_of).unwrap_or_default().into_iter().filter_map(|fact| {
         let name = fact.label.rsplit(", ").next().unwrap_or_default().to_owned();
@@ -66,6 +67,7 @@ pub(super) fn in_words(language: Language, mut fact: Fact) -> Fact {
 
 #[cfg(test)]
 mod tests {
+    use comity_core::action_name::ActionName;
     use serde_json::json;
 
     use super::*;
