@@ -13,7 +13,7 @@ use tonic::transport::Server;
 use tonic::transport::server::TcpConnectInfo;
 use tower::util::MapRequestLayer;
 
-use crate::serve::{Front, LAST_RECORDS_TIMEOUT};
+use crate::serve::{LAST_RECORDS_TIMEOUT, ListenerParts};
 use crate::tally::{Tally, record_connections};
 
 /// Its RPCs, with their names in the access log.
@@ -36,7 +36,7 @@ impl StatusQueries {
     }
 }
 
-impl Front {
+impl ListenerParts {
     /// Counts until every clone is dropped. The task then writes the last counts and ends.
     pub fn count_status_queries(&self) -> (StatusQueries, JoinHandle<()>) {
         let (tally, to_write) = Tally::of_health();

@@ -37,7 +37,7 @@ pub use layer::{Access, AccessLayer};
 pub use quota::Quota;
 pub use reading::{AGE_HEADER, READ_HEADER};
 pub use roster::{follow_roster, trust_roster};
-pub use serve::{Front, ListenerLimits};
+pub use serve::{ListenerLimits, ListenerParts};
 pub use strangers::RefusedHandshakeQuota;
 pub use tally::Tally;
 pub use witnessing::{confirm_late, confirm_log, offer_head_with_timeout, witness_forever};

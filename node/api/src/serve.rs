@@ -37,7 +37,7 @@ pub struct ListenerLimits {
 
 /// What both listeners are made from.
 #[derive(Debug, Clone)]
-pub struct Front {
+pub struct ListenerParts {
     /// The node that they serve.
     pub node: Arc<Node>,
     /// The node's certificate.
@@ -56,7 +56,7 @@ pub struct Front {
     pub counts_interval: Duration,
 }
 
-impl Front {
+impl ListenerParts {
     /// Serves other members' nodes. `consensus` is the consensus service, which the consensus crate brings itself:
     /// empty if this node takes no part.
     ///

@@ -51,7 +51,7 @@ impl Part {
 
 /// Why something was not reloaded.
 #[derive(Debug, thiserror::Error)]
-enum NotTakenUp {
+enum NotReloaded {
     #[error(transparent)]
     Credentials(#[from] CredentialsError),
     #[error(
@@ -112,7 +112,7 @@ impl InForce {
             Part::Certificate => self.reading(Self::certificate).await,
             Part::DnsCertificate => self.reading(Self::dns_certificate).await,
             Part::Roster => self.reading(Self::roster).await,
-            Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotTakenUp::from),
+            Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotReloaded::from),
         };
         let setting = part.setting();
         match taken {
@@ -124,7 +124,7 @@ impl InForce {
                     None => {}
                 }
             }
-            Err(NotTakenUp::Stopping) => {}
+            Err(NotReloaded::Stopping) => {}
             Err(error) => {
                 let message = format!("{}. It is not taken up: what was in force before stays so", with_causes(&error));
                 tracing::error!(setting, "{message}");
@@ -139,14 +139,14 @@ impl InForce {
     /// Reads and verifies files without blocking the node.
     async fn reading(
         &self,
-        read: impl FnOnce(&Self) -> Result<Option<String>, NotTakenUp> + Send + 'static,
-    ) -> Result<Option<String>, NotTakenUp> {
+        read: impl FnOnce(&Self) -> Result<Option<String>, NotReloaded> + Send + 'static,
+    ) -> Result<Option<String>, NotReloaded> {
         let in_force = self.clone();
-        tokio::task::spawn_blocking(move || read(&in_force)).await.unwrap_or(Err(NotTakenUp::Stopping))
+        tokio::task::spawn_blocking(move || read(&in_force)).await.unwrap_or(Err(NotReloaded::Stopping))
     }
 
     /// Puts the certificate in force, and returns what has changed.
-    fn certificate(&self) -> Result<Option<String>, NotTakenUp> {
+    fn certificate(&self) -> Result<Option<String>, NotReloaded> {
         let files = &self.config.tls;
         let (new, old) = (Credentials::load(&files.certificate, &files.key)?, self.credentials.load());
         if new.certificate_sha256() == old.certificate_sha256() {
@@ -155,17 +155,17 @@ impl InForce {
         let path = || files.certificate.clone();
         if new.id() != old.id() {
             let (found, expected) = (Box::new(new.id().clone()), Box::new(old.id().clone()));
-            return Err(NotTakenUp::OtherNode { path: path(), found, expected });
+            return Err(NotReloaded::OtherNode { path: path(), found, expected });
         }
         let checked = new.check(&self.trust, self.node.members.member(), now());
         unless_known(checked, new.shares_authority_with(&old))
-            .map_err(|source| NotTakenUp::Certificate { path: path(), source })?;
+            .map_err(|source| NotReloaded::Certificate { path: path(), source })?;
         let news = format!("the certificate of {}, until {}", new.id(), new.not_after());
         self.credentials.replace(new);
         Ok(Some(news))
     }
 
-    fn dns_certificate(&self) -> Result<Option<String>, NotTakenUp> {
+    fn dns_certificate(&self) -> Result<Option<String>, NotReloaded> {
         let (Some(files), Some(shown)) = (&self.config.operator.dns, &self.dns) else { return Ok(None) };
         let new = DnsCredentials::load(&files.certificate, &files.key)?;
         if new.certificate_sha256() == shown.load().certificate_sha256() {
@@ -173,19 +173,19 @@ impl InForce {
         }
         let checked = new.check(&self.trust, self.node.members.member(), now());
         unless_known(checked, new.shares_authority_with(&self.credentials.load()))
-            .map_err(|source| NotTakenUp::Certificate { path: files.certificate.clone(), source })?;
+            .map_err(|source| NotReloaded::Certificate { path: files.certificate.clone(), source })?;
         let news = format!("the certificate for {}, until {}", new.names().join(", "), new.not_after());
         shown.replace(new);
         Ok(Some(news))
     }
 
-    fn roster(&self) -> Result<Option<String>, NotTakenUp> {
+    fn roster(&self) -> Result<Option<String>, NotReloaded> {
         let consensus = self.node.agreed_list.consensus();
         let Some(path) = self.config.bootstrap.as_deref().filter(|_| consensus.observes()) else { return Ok(None) };
         let list = Arc::unwrap_or_clone(materials::bootstrap(path, consensus.genesis())?);
         let commands = list.commands().size();
         let is_news =
-            consensus.take_up_roster(list).map_err(|source| NotTakenUp::Roster { path: path.to_owned(), source })?;
+            consensus.take_up_roster(list).map_err(|source| NotReloaded::Roster { path: path.to_owned(), source })?;
         Ok(is_news.then(|| format!("the roster as of command {commands}")))
     }
 

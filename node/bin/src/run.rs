@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_api::{
-    Front, ListenerLimits, LiveConnections, RefusedHandshakeQuota, confirm_late, confirm_log, cosign_forever,
+    ListenerLimits, ListenerParts, LiveConnections, RefusedHandshakeQuota, confirm_late, confirm_log, cosign_forever,
     follow_recalls, follow_roster, greet_forever, offer_head_with_timeout, receive_from_partners, trust_roster,
     witness_forever,
 };
@@ -68,7 +68,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         node.upkeep.note_setting("timing", Some(warning));
     }
     let shutdown = CancellationToken::new();
-    let front = Front {
+    let listeners = ListenerParts {
         node: Arc::clone(&node),
         credentials: materials.credentials.clone(),
         dns: materials.dns.as_ref().map(|dns| dns.credentials.clone()),
@@ -79,16 +79,16 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         counts_interval: Duration::from_secs(config.access_log.counts_interval_s),
     };
     // The roster may name other roots than the genesis by now.
-    trust_roster(&node, &front.trust);
-    let (asked_here, asked_written) = front.count_status_queries();
-    phase.send_replace(Phase::Node(Arc::clone(&node), front.credentials.clone(), asked_here));
+    trust_roster(&node, &listeners.trust);
+    let (asked_here, asked_written) = listeners.count_status_queries();
+    phase.send_replace(Phase::Node(Arc::clone(&node), listeners.credentials.clone(), asked_here));
     let ordering = consensus.service().map_or_else(Routes::default, |service| Routes::new(service.into_server()));
-    let peers = front.serve_peers(peer_port, limits(&config.peer), ordering)?;
-    let people = front.serve_people(operator_port, limits(&config.operator))?;
+    let peers = listeners.serve_peers(peer_port, limits(&config.peer), ordering)?;
+    let people = listeners.serve_people(operator_port, limits(&config.operator))?;
     let (reporter, health_service) = tonic_health::server::health_reporter();
     // The default is Serving.
     reporter.set_service_status(health::NODE, ServingStatus::NotServing).await;
-    let health_port = health_port.map(|port| front.serve_health(port, Routes::new(health_service)));
+    let health_port = health_port.map(|port| listeners.serve_health(port, Routes::new(health_service)));
     let mut tasks = JoinSet::new();
     // These run before the access log is confirmed, because restoring a log requires writing to it.
     tasks.spawn(health::report(Arc::clone(&node), reporter, shutdown.clone()));
@@ -97,14 +97,14 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     tasks.spawn(greet_forever(Arc::clone(&node), shutdown.clone()));
     let in_force = InForce {
         config: Arc::clone(&config),
-        credentials: front.credentials.clone(),
-        dns: front.dns.clone(),
-        trust: front.trust.clone(),
+        credentials: listeners.credentials.clone(),
+        dns: listeners.dns.clone(),
+        trust: listeners.trust.clone(),
         node: Arc::clone(&node),
     };
     tasks.spawn(reload::follow(in_force, hangups, shutdown.clone()));
     // A recipient may need a reloaded roster to reach the members that confirm its access log.
-    tasks.spawn(follow_roster(Arc::clone(&node), front.trust.clone(), front.live.clone(), shutdown.clone()));
+    tasks.spawn(follow_roster(Arc::clone(&node), listeners.trust.clone(), listeners.live.clone(), shutdown.clone()));
     tasks.spawn(signing_keys::follow(Arc::clone(&node), Arc::clone(&config), shutdown.clone()));
     tasks.spawn(kept_roster::follow(Arc::clone(&node), config.data_dir.clone(), shutdown.clone()));
     // Before partners are answered, so that records are not queued again while a partner pulls them.
