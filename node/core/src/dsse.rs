@@ -30,7 +30,7 @@ impl KeyId {
 
 impl fmt::Display for KeyId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(&hex::encode(self.0))
+        canonical::write_hex(&self.0, &mut [0; 16], f)
     }
 }
 
@@ -102,7 +102,8 @@ pub enum InvalidEnvelope {
     BadSignature(KeyId),
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Deserialize)]
+#[cfg_attr(test, derive(Serialize))]
 #[serde(deny_unknown_fields)]
 struct Wire {
     #[serde(rename = "payloadType")]
@@ -111,7 +112,8 @@ struct Wire {
     signatures: Vec<WireSignature>,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Deserialize)]
+#[cfg_attr(test, derive(Serialize))]
 #[serde(deny_unknown_fields)]
 struct WireSignature {
     keyid: KeyId,
@@ -152,15 +154,22 @@ impl Envelope {
 
     /// The only accepted text.
     pub fn to_bytes(&self) -> Vec<u8> {
-        canonical::to_vec(&Wire {
-            payload_type: self.payload_type.clone(),
-            payload: STANDARD.encode(&self.payload),
-            signatures: self
-                .signatures
-                .iter()
-                .map(|s| WireSignature { keyid: s.keyid, sig: STANDARD.encode(s.sig) })
-                .collect(),
-        })
+        // Every node does this for every command. serde_json would search the base64 for characters to escape, and there are none.
+        let mut text = String::with_capacity(self.payload.len() * 4 / 3 + 128 * (1 + self.signatures.len()));
+        text.push_str(r#"{"payloadType":"#);
+        text.push_str(&String::from_utf8_lossy(&canonical::to_vec(&self.payload_type)));
+        text.push_str(r#","payload":""#);
+        STANDARD.encode_string(&self.payload, &mut text);
+        text.push_str(r#"","signatures":["#);
+        for (n, signature) in self.signatures.iter().enumerate() {
+            text.push_str(if n == 0 { r#"{"keyid":""# } else { r#",{"keyid":""# });
+            text.push_str(&signature.keyid.to_string());
+            text.push_str(r#"","sig":""#);
+            STANDARD.encode_string(signature.sig, &mut text);
+            text.push_str(r#""}"#);
+        }
+        text.push_str("]}");
+        text.into_bytes()
     }
 
     /// Parses the only accepted text. This verifies no signature.
@@ -304,6 +313,24 @@ mod tests {
         let mut other = envelope.clone();
         other.payload = b"[]".to_vec();
         assert!(matches!(other.verify(&key(1).verifying_key()), Err(InvalidEnvelope::BadSignature(_))));
+    }
+
+    #[test]
+    fn the_text_is_what_serde_json_writes() {
+        for (payload_type, length, signers) in
+            [("application/x", 0, 1), ("\"\\/\n\u{1}é", 1, 3), ("", 257, 0), ("x", 2, 8)]
+        {
+            let payload: Vec<u8> = (0..=u8::MAX).rev().cycle().take(length).collect();
+            let mut envelope = Envelope { payload_type: payload_type.to_owned(), payload, signatures: Vec::new() };
+            (0..signers).for_each(|seed| envelope.add_signature(&key(seed)));
+            let signature = |s: &EnvelopeSignature| WireSignature { keyid: s.keyid, sig: STANDARD.encode(s.sig) };
+            let wire = Wire {
+                payload_type: payload_type.to_owned(),
+                payload: STANDARD.encode(&envelope.payload),
+                signatures: envelope.signatures.iter().map(signature).collect(),
+            };
+            assert_eq!(String::from_utf8(envelope.to_bytes()).unwrap(), serde_json::to_string(&wire).unwrap());
+        }
     }
 
     #[test]
