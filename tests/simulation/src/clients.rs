@@ -1,4 +1,4 @@
-//! What a member's people and its node hand in.
+//! The commands that a member's people and its node submit.
 
 mod choice;
 mod house;
@@ -15,10 +15,10 @@ use comity_core::list::{ListState, Submission};
 
 use crate::world::{Shared, elapsed};
 
-/// Between two attestations.
+/// The usual time between two attestations.
 const ATTEST_MS: u64 = 400;
 
-/// Hands things in until the machine is crashed.
+/// Submits commands until the machine is crashed.
 pub(crate) async fn run(world: Shared, machine: usize, consensus: Consensus) {
     let desks = world.borrow().plan.habits.desks;
     for _ in 0..desks {
@@ -36,13 +36,13 @@ async fn desk(world: Shared, machine: usize, consensus: Consensus) {
         tokio::time::sleep(pause(&world, machine, 20, 600)).await;
         let patience = world.borrow_mut().machines[machine].dice.between(500, 16_000);
         let Some(submission) = moves::next(&world, machine, &consensus) else { continue };
-        // Whoever gives up does not know what becomes of it.
+        // A client that times out does not learn whether its command was accepted.
         let handed_in = hand_in(&world, machine, &consensus, submission);
         let _ = tokio::time::timeout(Duration::from_millis(patience), handed_in).await;
     }
 }
 
-/// How long a member takes until it hands in the next.
+/// How long a member waits before its next command.
 fn pause(world: &Shared, machine: usize, least_ms: u64, most_ms: u64) -> Duration {
     let world = &mut *world.borrow_mut();
     let slowness = world.plan.habits.slowness;
@@ -54,7 +54,7 @@ async fn attest(world: &Shared, machine: usize, consensus: &Consensus) {
         let mut world = world.borrow_mut();
         let serial = world.ledger.serial();
         let own = &world.machines[machine];
-        // Whole seconds, rounded down: what is attested has passed.
+        // Rounded down to whole seconds, so that the attested time has passed.
         let seconds = own.clock.at(elapsed()).as_seconds();
         let now = Timestamp::from_micros(seconds.saturating_mul(1_000_000)).expect("an instant");
         let pending = consensus.pending_commands();
@@ -71,7 +71,8 @@ async fn attest(world: &Shared, machine: usize, consensus: &Consensus) {
     }
 }
 
-/// Not past a deadline for which a command is known that the log lacks, as members' nodes do it.
+/// The time to attest. Like a real node, it stays before a ballot's deadline if a command for that ballot is not in the
+/// log yet.
 fn in_time(list: &ListState, pending: &[PendingCommand], now: Timestamp) -> Timestamp {
     let counting = pending.iter().filter(|command| list.would_count(&command.checked));
     let ballots = counting.filter_map(|command| list.ballot(&command.checked.command().ballot()?));
@@ -80,7 +81,8 @@ fn in_time(list: &ListState, pending: &[PendingCommand], now: Timestamp) -> Time
     before.unwrap_or(now)
 }
 
-/// Hands one command in at this machine's node, and writes down what was answered: whether it was decided just now.
+/// Submits one command at this machine's node and records the answer. Returns whether this call got it accepted or
+/// refused.
 async fn hand_in(world: &Shared, machine: usize, consensus: &Consensus, submission: Submission) -> bool {
     let number = {
         let mut world = world.borrow_mut();

@@ -1,4 +1,4 @@
-//! The command line: which seeds are run, and what is said of them.
+//! The command line: runs seeds and prints their results.
 
 use std::ffi::OsString;
 use std::io::Write as _;
@@ -11,14 +11,14 @@ use crate::plan::Plan;
 use crate::run::{Failure, Report};
 use crate::seeds::run_seeds;
 
-/// Runs federations whose network, disks, clocks and members go wrong as a seed says
+/// Runs federations with faults of network, disks, clocks and members that a seed chooses
 #[derive(Debug, Clone, Parser)]
 #[command(name = "simulate")]
 struct Options {
     /// How many seeds are run
     #[arg(long, value_name = "N", default_value_t = 50)]
     seeds: u64,
-    /// The first of them
+    /// The first seed
     #[arg(long, value_name = "SEED", default_value_t = 1)]
     from: u64,
     /// Run this seed alone
@@ -27,7 +27,7 @@ struct Options {
     /// Voting members
     #[arg(long, value_name = "N", default_value_t = 4, value_parser = clap::value_parser!(u64).range(1..=64))]
     voters: u64,
-    /// Let nothing go wrong but lines, and those between most members never
+    /// Only cut links, and never those within one majority of the members
     #[arg(long)]
     cuts: bool,
     /// Let machines crash as soon as they have voted
@@ -69,7 +69,7 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
     if is_as_it_must_be { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Whether an invariant showed the fault. A simulation that panicked, ended or did not heal has found something else.
+/// Whether an invariant detected the fault. A panic, a node that ended or a failure to heal does not count.
 fn is_found(fault: Fault, failed: &[(u64, Failure)]) -> bool {
     let shown = failed.iter().find_map(|(seed, failure)| match failure {
         Failure::Broken { broken, .. } => Some((seed, broken.invariant)),
@@ -82,7 +82,7 @@ fn is_found(fault: Fault, failed: &[(u64, Failure)]) -> bool {
     shown.is_some()
 }
 
-/// Runs seeds, says how each went, and answers those that failed.
+/// Runs seeds, prints each result, and returns the failures.
 fn run_all(options: &Options, first: u64, count: u64) -> Vec<(u64, Failure)> {
     let plan = |seed| {
         let plan = Plan::new(seed, options.voters as usize);
@@ -95,7 +95,7 @@ fn run_all(options: &Options, first: u64, count: u64) -> Vec<(u64, Failure)> {
         plan.with_fault(options.fault).shown(options.trace)
     };
     let ended = |seed, result: &Result<Report, Failure>, seconds| say(&describe(options, seed, result, seconds));
-    // A fault that was found is found.
+    // With a deliberate fault, the first seed that finds it is enough.
     run_seeds(first..first + count, plan, options.fault.is_some(), ended)
 }
 

@@ -1,4 +1,4 @@
-//! Numbers that follow from a seed.
+//! Random numbers from a seed.
 
 /// SplitMix64. The same seed gives the same numbers.
 #[derive(Debug, Clone)]
@@ -23,17 +23,17 @@ impl Dice {
         least + self.number() % (most.saturating_sub(least) + 1)
     }
 
-    /// So often of a hundred times.
+    /// True with this probability.
     pub(crate) fn percent(&mut self, percent: u64) -> bool {
         self.number() % 100 < percent
     }
 
-    /// So often of a thousand times.
+    /// True with this probability.
     pub(crate) fn per_mille(&mut self, per_mille: u64) -> bool {
         self.number() % 1_000 < per_mille
     }
 
-    /// One of them, if there are any.
+    /// A random element, or `None` if the slice is empty.
     pub(crate) fn pick<'a, T>(&mut self, of: &'a [T]) -> Option<&'a T> {
         let count = of.len() as u64;
         if count == 0 { None } else { of.get((self.number() % count) as usize) }

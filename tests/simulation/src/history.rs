@@ -1,4 +1,5 @@
-//! The one history that all honest nodes must have: gathered from them leaf by leaf, and shown to every invariant.
+//! The command log that all honest nodes must have. It is collected from them leaf by leaf and checked with every
+//! invariant.
 
 use std::time::Duration;
 
@@ -17,13 +18,13 @@ use crate::world::{Machine, Shared, World};
 /// How many leaves are fetched at a time.
 const FETCH: usize = 256;
 
-/// What was seen of the history, and what must hold of it.
+/// The leaves that were collected, and the invariants that check them.
 pub(crate) struct History {
     leaves: Vec<Leaf>,
     judge: Judge,
-    /// How far each machine's node was looked at, since it started.
+    /// How many leaves of each machine's node were checked since it started.
     looked: Vec<u64>,
-    /// How far each had applied a while before the end.
+    /// How many leaves each node had applied shortly before the end.
     applied: Vec<u64>,
     invariants: Vec<Box<dyn Invariant>>,
 }
@@ -44,12 +45,12 @@ impl History {
         self.leaves.len() as u64
     }
 
-    /// A machine was crashed: its node is looked at anew.
+    /// After a crash, the machine's node is checked again from the first leaf.
     pub(crate) fn forget(&mut self, machine: usize) {
         self.looked[machine] = 0;
     }
 
-    /// Looks at every node that runs. What is looked for must not be in what looks: there are no faults here.
+    /// Checks every running node. Deliberate faults are switched off meanwhile, so that they do not affect the checks.
     pub(crate) fn look(&mut self, world: &Shared, now: Duration) -> Result<(), Broken> {
         fault::without(|| {
             let lines = {
@@ -74,7 +75,7 @@ impl History {
         let member = world.machines[machine].member;
         let size = consensus.read(|list| list.commands().size());
         while self.len() < size {
-            // A node whose log is being cut off is looked at later.
+            // A node whose log is being truncated is checked later.
             let Some(Ok(envelopes)) = consensus.envelopes(self.len(), FETCH).now_or_never() else { return Ok(None) };
             if envelopes.is_empty() {
                 return Ok(None);
@@ -108,13 +109,13 @@ impl History {
         Ok(grown.then(|| format!("{member} has {size} leaves, root {root}; {leader} leads term {}", status.term)))
     }
 
-    /// From here on it is given time to put down what it has applied.
+    /// Records how many leaves each node has applied. The nodes then get time to write these to disk.
     pub(crate) fn note_applied(&mut self, world: &World) {
         let size = |machine: &Machine| machine.consensus.as_ref().map_or(0, |node| node.read(|l| l.commands().size()));
         self.applied = world.machines.iter().map(size).collect();
     }
 
-    /// Looks at everything once it has healed.
+    /// The last check, after the federation has healed.
     pub(crate) fn end(&mut self, world: &World) -> Result<(), Broken> {
         let view = EndView { leaves: &self.leaves, judge: &self.judge, world, applied: &self.applied };
         fault::without(|| {
@@ -126,7 +127,7 @@ impl History {
     }
 }
 
-/// What an envelope says, whoever signed it.
+/// Parses an envelope without verifying its signatures.
 fn read(bytes: &[u8]) -> Result<(Command, Envelope), String> {
     let envelope = Envelope::from_bytes(bytes).map_err(|e| e.to_string())?;
     let command = Command::from_payload(&envelope.payload_type, &envelope.payload);

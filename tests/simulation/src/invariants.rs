@@ -1,4 +1,4 @@
-//! What must hold at any time, whatever goes wrong: one to a file.
+//! The invariants that must hold under all faults, one in each file.
 
 mod absent;
 mod acknowledged_stays;
@@ -27,13 +27,13 @@ use crate::world::World;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{invariant}: {what}")]
 pub struct Broken {
-    /// Which.
+    /// Its name.
     pub invariant: &'static str,
-    /// How it shows.
+    /// What is wrong.
     pub what: String,
 }
 
-/// All of them. The first that fails is named, so those that say most precisely what is wrong come first.
+/// Only the first invariant that fails is reported, so those with the most precise messages come first.
 pub(crate) fn all(world: &World) -> Vec<Box<dyn Invariant>> {
     vec![
         Box::new(logs_agree::LogsAgree),

@@ -1,5 +1,5 @@
-//! A second, slow and plain reading of the rules: what happened is told anew from the envelopes that were accepted, with lists
-//! that are searched from end to end, days that are counted one by one, and signatures that are verified here.
+//! A second, slow and simple implementation of the rules. It computes the state from the accepted envelopes, with
+//! linear searches, day-by-day counting and its own signature checks.
 
 mod ballot;
 mod heard;
@@ -26,28 +26,28 @@ pub(crate) use person::Person;
 
 use crate::leaf::Leaf;
 
-/// An entry as the judge knows it.
+/// An entry of the list.
 #[derive(Debug, Clone)]
 pub(crate) struct Entry {
     pub(crate) id: EntryId,
     pub(crate) ballot: BallotId,
     pub(crate) proposer: MemberId,
-    /// Of the listing and of every amendment.
+    /// The digests of the listing's text and of every amendment.
     texts: Vec<Hex32>,
     gone: bool,
     into: Option<EntryId>,
-    /// Whose, its name, whether it has ended.
+    /// The member, the id, and whether the measure has ended.
     measures: Vec<(MemberId, String, bool)>,
 }
 
-/// On what a leaf of the public log stands.
+/// The ballot or member that caused a leaf of the public log.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Authority {
     Ballot(BallotId),
     Member(MemberId),
 }
 
-/// How everything stands after the leaves that were heard.
+/// The state after the leaves that were applied so far.
 #[derive(Debug, Clone)]
 pub(crate) struct Judge {
     pub(crate) federation: Hex32,
@@ -62,17 +62,17 @@ pub(crate) struct Judge {
     adopted: Vec<RecordId>,
     names: Vec<(MemberId, String)>,
     spent: BTreeSet<CommandId>,
-    /// Every key that anybody ever had.
+    /// Every key that was ever in the roster.
     keys: BTreeSet<[u8; 32]>,
-    /// The texts that are to be erased, and the leaf that asks it.
+    /// The texts that must be erased, each with the leaf that caused this.
     pub(crate) erased: Vec<(Hex32, u64)>,
-    /// Who caused each leaf of the public log, and the leaf of the command log that did.
+    /// For each leaf of the public log: the leaf of the command log and the authority that caused it.
     pub(crate) published: Vec<(u64, Authority)>,
-    /// The leaf that is being heard.
+    /// The leaf that is being applied.
     leaf: u64,
 }
 
-/// What an open ballot is about: one at a time about the same.
+/// What a motion is about. Only one ballot about the same subject can be open.
 fn matter(motion: &Motion) -> String {
     match (motion, motion.entry(), motion.target()) {
         (Motion::ReplaceKeys { target, .. }, ..) => format!("keys of {target}"),
@@ -85,7 +85,7 @@ fn matter(motion: &Motion) -> String {
 }
 
 impl Judge {
-    /// Before any command.
+    /// The state before any command.
     pub(crate) fn new(genesis: &Genesis) -> Self {
         let created = genesis.document().created;
         let rows = || genesis.members().values();
@@ -150,7 +150,7 @@ impl Judge {
         self.published.push((self.leaf, by));
     }
 
-    /// Takes up a leaf that every node accepted.
+    /// Applies a leaf that the nodes accepted.
     pub(crate) fn hear(&mut self, leaf: &Leaf) {
         self.leaf = leaf.number;
         self.obey(&leaf.command, &leaf.signed);
@@ -166,7 +166,7 @@ impl Judge {
             Command::Table(table) => self.table(by, &table.motion, table.public_part, public, envelope),
             Command::Vote(vote) => {
                 let ballot = self.ballot_mut(vote.ballot);
-                // A second vote in the place of one that was replaced is evidence and no more.
+                // A second replacement of the same vote is only evidence and does not count.
                 if ballot.vote_of(by).map(|v| v.command_id) == vote.replaces {
                     ballot.votes.push((vote.clone(), public));
                     ballot.notices(by, public, now);
@@ -301,7 +301,7 @@ impl Judge {
         }
     }
 
-    /// What has become due happens: the earliest first, of one instant in the order of tabling.
+    /// Processes the deadlines that have passed: the earliest first, and equal ones in the order of tabling.
     fn pass(&mut self) {
         loop {
             let due = self.ballots.iter().enumerate().filter_map(|(n, ballot)| Some((ballot.due()?, n)));
@@ -441,7 +441,7 @@ impl Judge {
         }
     }
 
-    /// It can neither hold nor object: its silence says nothing.
+    /// The member can neither hold nor object, so its silence must not count as consent.
     fn fall_silent(&mut self, member: MemberId) {
         for ballot in self.ballots.iter_mut().filter(|ballot| ballot.is_open()) {
             ballot.present.retain(|(present, _)| *present != member);
@@ -462,7 +462,7 @@ impl Judge {
         });
     }
 
-    /// An entry and all that were merged into it are a member's.
+    /// Whether this member proposed the entry and all entries that were merged into it.
     fn is_all_by(&self, id: &EntryId, member: MemberId) -> bool {
         let mut merged = self.entries.iter().filter(|entry| entry.into.as_ref() == Some(id));
         self.entry(id).is_some_and(|entry| entry.proposer == member)

@@ -1,4 +1,4 @@
-//! Everybody's private keys, and how a member signs as the roster has it.
+//! All private keys, and signing with the keys that the roster requires.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -32,7 +32,7 @@ impl Keychain {
         PublicKey(public)
     }
 
-    /// A key that nobody ever had.
+    /// Makes a new key.
     pub(crate) fn make(&mut self) -> PublicKey {
         self.made += 1;
         self.add(SigningKey::from_bytes(&comity_core::sha256(format!("made/{}", self.made).as_bytes())))
@@ -42,7 +42,7 @@ impl Keychain {
         self.keys.get(key.0.as_bytes()).expect("a key that was made here")
     }
 
-    /// Signs as the roster of this list asks, with so many people where people must sign.
+    /// Signs with the keys that this list's roster requires. If personal signatures are required, `people` people sign.
     pub(crate) fn sign(
         &self,
         list: &ListState,
@@ -77,7 +77,7 @@ fn clerks(standing: &Standing) -> Vec<PublicKey> {
     standing.enrolled().filter(|person| names.insert(&person.name)).map(|person| person.key).collect()
 }
 
-/// Whether a member can still decide, and say that time has passed.
+/// Whether a member has a vote and the keys to decide and to attest time.
 pub(crate) fn is_able(list: &ListState, member: MemberId) -> bool {
     let has_keys = |standing: &Standing| !standing.decision_revoked && !standing.node_revoked;
     list.roster().get(member).is_some_and(|standing| standing.is_voter() && has_keys(standing))

@@ -1,4 +1,5 @@
-//! What members handed in, and what they were answered. It stands outside the nodes: no crash touches it.
+//! The commands that members submitted, and the answers. They are kept outside the nodes, so crashes do not affect
+//! them.
 
 use std::collections::BTreeMap;
 
@@ -7,18 +8,17 @@ use comity_core::canonical::Hex32;
 use comity_core::list::Submission;
 use comity_core::merkle;
 
-/// A command that somebody handed in.
 #[derive(Debug, Clone)]
 pub(crate) struct HandedIn {
-    /// At whose node, first.
+    /// The member at whose node it was first submitted.
     pub(crate) by: MemberId,
     pub(crate) submission: Submission,
     pub(crate) leaf_hash: Hex32,
-    /// The leaf that was answered.
+    /// The leaf that the answer named.
     pub(crate) acknowledged: Option<u64>,
 }
 
-/// Everything that was handed in.
+/// All submitted commands.
 #[derive(Debug, Default)]
 pub(crate) struct Ledger {
     commands: Vec<HandedIn>,
@@ -33,7 +33,7 @@ impl Ledger {
         self.serial
     }
 
-    /// Writes a command down before it is handed in; answers its number.
+    /// Records a command before it is submitted, and returns its number.
     pub(crate) fn hand_in(&mut self, by: MemberId, submission: &Submission) -> usize {
         let leaf_hash = merkle::leaf_hash(&submission.envelope);
         if let Some(known) = self.by_hash.get(&leaf_hash) {
@@ -45,7 +45,7 @@ impl Ledger {
         number
     }
 
-    /// Writes down that it was acknowledged at a leaf; answers the leaf at which it was acknowledged before, if another.
+    /// Records the leaf at which a command was acknowledged. Fails with the earlier leaf if that was a different one.
     pub(crate) fn acknowledge(&mut self, number: usize, leaf: u64) -> Result<(), u64> {
         match self.commands.get_mut(number) {
             Some(HandedIn { acknowledged: Some(before), .. }) if *before != leaf => Err(*before),

@@ -1,8 +1,9 @@
-//! Whole federations in one thread: real consensus over a simulated network, on simulated disks, by simulated clocks.
+//! Whole federations in one thread: real consensus with a simulated network, disks and clocks.
 //!
-//! A seed decides everything: who hands what in, who lies, what is cut, lost, late or crashed, and when. What a seed breaks it
-//! breaks again. Only openraft's and tokio's own code and ours run here; what stands in for the machine is the network
-//! (turmoil), the disk (a transaction that a crash may lose), TLS (a line that names the speaker), clocks and randomness.
+//! A seed decides everything: who submits which command, who lies, and what is cut, lost, delayed or crashed at which
+//! time. So a failure can be repeated. The code of openraft, tokio and comity is real. Simulated are the network
+//! (turmoil), the disk (transactions that a crash may lose), TLS (a line of text with the caller's name), clocks and
+//! randomness.
 #![allow(
     clippy::expect_used,
     clippy::panic,

@@ -1,4 +1,4 @@
-//! What goes wrong: machines crash, one or several at a time, links are cut or stall, in one direction or both.
+//! Injects faults: machines crash, one or several at a time, and links are cut or stall, in one direction or both.
 
 mod cut;
 mod lasting;
@@ -17,20 +17,20 @@ use crate::dice::Dice;
 use crate::plan::Plan;
 use crate::world::{Machine, Shared, World};
 
-/// Decides what goes wrong and when it is mended.
+/// Decides which faults happen and when they are repaired.
 pub(crate) struct Nemesis {
     dice: Dice,
     calm_max_ms: u64,
     next: Duration,
     /// Crashed machines, and when they start again.
     down: BTreeMap<usize, Duration>,
-    /// Links that are cut, and when they are mended.
+    /// Links that are cut, and when they are repaired.
     cuts: BTreeMap<(usize, usize), (Cut, Duration)>,
-    /// Where nothing but lines goes wrong: how each fares, and when it is cut next.
+    /// Only in runs with lasting cuts: the pattern of each link, and when it is cut next.
     lasting: Option<BTreeMap<(usize, usize), (Fate, Duration)>>,
-    /// Where machines crash as soon as they have voted: the latest term of each.
+    /// Only in runs where machines crash as soon as they have voted: the latest term of each.
     terms: Option<BTreeMap<usize, u64>>,
-    /// Whether a machine is still to be lost with its disk, once the rules know what to do then.
+    /// Whether one machine must still lose its disk. That waits for version 2 of the rules, which can replace a node.
     loses: bool,
 }
 
@@ -38,7 +38,7 @@ impl Nemesis {
     pub(crate) fn new(plan: &Plan) -> Self {
         let dice = Dice::new(plan.seed, "nemesis");
         let lasting = plan.habits.lasting_cuts.then(BTreeMap::new);
-        // By then somebody leads.
+        // By then a leader is elected.
         let next = Duration::from_millis(if lasting.is_some() { 10_000 } else { 1_500 });
         let calm_max_ms = plan.habits.calm_max_ms;
         let terms = plan.habits.strikes_voters.then(BTreeMap::new);
@@ -46,7 +46,7 @@ impl Nemesis {
         Self { dice, calm_max_ms, next, down: BTreeMap::new(), cuts: BTreeMap::new(), lasting, terms, loses }
     }
 
-    /// Between two steps.
+    /// Called between two steps of the simulation.
     pub(crate) fn act(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let now = sim.elapsed();
         self.bury(sim, world);
@@ -72,14 +72,14 @@ impl Nemesis {
             return self.lose(sim, world, any);
         }
         match self.dice.between(0, 13) {
-            // Several at one time, as where a power cut or a bad update takes them.
+            // Several machines at once, as in a power cut or a bad update.
             10 | 11 => {
                 let struck: Vec<usize> = (0..machines).filter(|_| self.dice.percent(65)).collect();
                 struck.into_iter().for_each(|machine| self.crash(sim, world, machine));
             }
             12 | 13 => self.leave_majority(sim, world),
             0..3 => self.crash(sim, world, any),
-            // The one that leads, where one does.
+            // The leader, if there is one.
             3 => {
                 let leader = leader(world).unwrap_or(any);
                 self.crash(sim, world, leader);
@@ -99,7 +99,8 @@ impl Nemesis {
         }
     }
 
-    /// Crashes machines that have just come into a term in which nobody leads yet. They are back before others ask for votes in the same term.
+    /// Crashes machines that have just entered a term without a leader. They restart before other candidates ask for
+    /// votes in the same term.
     fn strike_voters(
         &mut self,
         sim: &mut Sim<'_>,
@@ -125,7 +126,7 @@ impl Nemesis {
         terms
     }
 
-    /// Crashes machines whose node came to its end in a sync.
+    /// Crashes the machines whose node stopped in a sync.
     pub(crate) fn bury(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let died: Vec<usize> = {
             let world = world.borrow();
@@ -134,7 +135,7 @@ impl Nemesis {
         died.into_iter().for_each(|machine| self.crash(sim, world, machine));
     }
 
-    /// Everything is mended, and every machine runs again.
+    /// Repairs every link and restarts every crashed machine.
     pub(crate) fn heal(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let down: Vec<usize> = self.down.keys().copied().collect();
         down.into_iter().for_each(|machine| self.restart(sim, world, machine));
@@ -142,7 +143,7 @@ impl Nemesis {
         cuts.into_iter().for_each(|link| self.mend(sim, world, link));
     }
 
-    /// Its disk is lost, too: another node takes its place, once the members know it.
+    /// Crashes a machine and replaces its disk with an empty one. A new node starts once the roster has it.
     fn lose(&mut self, sim: &mut Sim<'_>, world: &Shared, machine: usize) {
         if self.down.contains_key(&machine) {
             return;
@@ -158,10 +159,10 @@ impl Nemesis {
         world.line(sim.elapsed(), &line);
     }
 
-    /// As a power cut does: nobody is told.
+    /// Like a power cut: the other machines get no message.
     ///
-    /// Whatever a node still says while it is taken down would be said in an order that tokio takes from a counter of the
-    /// whole process, and no seed repeats that.
+    /// Messages that a node sent while it is stopped would have an order that tokio takes from a process-wide counter,
+    /// which a seed cannot repeat.
     fn crash(&mut self, sim: &mut Sim<'_>, world: &Shared, machine: usize) {
         if self.down.contains_key(&machine) {
             return;
@@ -180,7 +181,7 @@ impl Nemesis {
         let mut world = world.borrow_mut();
         (0..world.machines.len()).filter(|other| *other != machine).for_each(|other| world.reach.lose(machine, other));
         world.machines[machine].consensus = None;
-        // What it was about to say of its disk it does not say any more.
+        // Clears the disk's flag, so that the machine is not crashed a second time.
         world.machines[machine].disk.take_died();
         let pause = self.dice.between(50, 4_000);
         self.down.insert(machine, sim.elapsed() + Duration::from_millis(pause));
@@ -224,14 +225,14 @@ impl Nemesis {
         }
     }
 
-    /// Any lines are cut but those between the members of some majority.
+    /// Cuts random links, except those within one majority.
     fn leave_majority(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let machines = world.borrow().machines.len();
         let fates = lasting::draw(&mut self.dice, machines, leader(world));
         fates.into_iter().for_each(|(link, fate)| self.cut(sim, world, link, fate.cut));
     }
 
-    /// The same, for as long as anything goes wrong.
+    /// Like [`Self::leave_majority`], but the cuts last or repeat until all faults end.
     fn keep_cutting(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let now = sim.elapsed();
         let mut fates = self.lasting.take().unwrap_or_default();
@@ -304,7 +305,7 @@ fn is_voter(list: &ListState, world: &Shared, machine: usize) -> bool {
 fn leader(world: &Shared) -> Option<usize> {
     let world = world.borrow();
     let running = world.machines.iter().filter_map(|machine| machine.consensus.as_ref());
-    // Of several that think that they lead, the one of the latest term does.
+    // If nodes name different leaders, the latest term counts.
     let latest = running.map(|node| node.status()).max_by_key(|status| status.term)?;
     world.machines.iter().position(|machine| Some(machine.member) == latest.leader)
 }

@@ -1,4 +1,4 @@
-//! The way between members' machines: turmoil's network, with a line that names the speaker in the place of TLS.
+//! The network between members' machines: turmoil's, with a line of text that names the caller instead of TLS.
 
 mod line;
 pub(crate) mod weather;
@@ -25,26 +25,26 @@ pub(crate) use line::Line;
 
 /// The port on which nodes listen.
 const PORT: u16 = 7_443;
-/// How long it may take until a connection stands.
+/// How long connecting may take.
 const DIAL_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The links between members' machines.
 pub(crate) struct Network {
-    /// How often each link was mended.
+    /// How often the connections of each link were reset.
     mended: BTreeMap<(MemberId, MemberId), watch::Sender<u64>>,
-    /// Who is not let in by whom.
+    /// Pairs in which the second refuses connections from the first.
     refused: Mutex<BTreeSet<(MemberId, MemberId)>>,
     weather: Mutex<Weather>,
 }
 
-/// What befalls single calls.
+/// Decides which calls are lost.
 #[derive(Debug)]
 struct Weather {
     dice: Dice,
     lost_per_mille: u64,
 }
 
-/// What befalls a call.
+/// The fault of one call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Fate {
     Arrives,
@@ -69,13 +69,14 @@ impl Network {
         Self { mended, refused, weather: Mutex::new(Weather { dice, lost_per_mille: plan.habits.lost_per_mille }) }
     }
 
-    /// Each lets the other in again. The connections that stood on the link break: what was lost on them will not come.
+    /// Ends refusals in both directions. Resets the link's connections, because data that was lost on them is never
+    /// sent again.
     pub(crate) fn mend(&self, a: MemberId, b: MemberId) {
         self.refused().retain(|refused| pair(refused.0, refused.1) != pair(a, b));
         self.hang_up(a, b);
     }
 
-    /// From now on the first is not let in by the second; the second reaches the first.
+    /// From now on `to` refuses connections from `from`, but can still reach it.
     pub(crate) fn refuse(&self, from: MemberId, to: MemberId) {
         self.refused().insert((from, to));
         self.hang_up(from, to);
@@ -91,7 +92,6 @@ impl Network {
         }
     }
 
-    /// From now on nothing is lost.
     pub(crate) fn clear_up(&self) {
         self.weather.lock().unwrap_or_else(PoisonError::into_inner).lost_per_mille = 0;
     }
@@ -113,7 +113,7 @@ impl Network {
         Ok(Line::new(stream, peer, link.subscribe()))
     }
 
-    /// How a member's node dials the others: it says who it is, and cannot say that it is somebody else.
+    /// How a member's node connects to the others. It sends its own name and cannot send another one.
     pub(crate) fn dialler(self: &Arc<Self>, own: MemberId) -> Dialler {
         let network = Arc::clone(self);
         Arc::new(move |member: MemberId, endpoint: &Endpoint| {
@@ -128,7 +128,7 @@ impl Network {
         })
     }
 
-    /// A connection stands once the other side has answered, as with TLS: where it is not heard, there is none.
+    /// As with TLS, connecting succeeds only once the other side has answered.
     async fn dial(&self, own: MemberId, member: MemberId) -> io::Result<Line> {
         if self.refused().contains(&(own, member)) {
             return Err(io::ErrorKind::ConnectionRefused.into());
@@ -140,7 +140,7 @@ impl Network {
         Ok(line)
     }
 
-    /// What comes in at a member's node.
+    /// The incoming connections of a member's node.
     pub(crate) async fn listen(self: &Arc<Self>, own: MemberId) -> io::Result<ReceiverStream<io::Result<Line>>> {
         let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, PORT)).await?;
         let (accepted, incoming) = mpsc::channel(64);
@@ -150,7 +150,7 @@ impl Network {
                 let (network, accepted) = (Arc::clone(&network), accepted.clone());
                 tokio::spawn(async move {
                     if let Ok(line) = network.greet(stream, own).await {
-                        // Nobody waits for it once the node stops.
+                        // The receiver is gone once the node stops.
                         let _ = accepted.send(Ok(line)).await;
                     }
                 });
@@ -169,7 +169,7 @@ impl Network {
     }
 }
 
-/// Who a certificate would say that it is.
+/// The identity that the member's node certificate would have.
 fn peer(member: MemberId) -> io::Result<Peer> {
     let id = format!("spiffe://{}/node/one", host(member)).parse().map_err(io::Error::other)?;
     let not_after = Timestamp::from_micros(4_102_444_800_000_000).ok_or(io::ErrorKind::InvalidData)?;

@@ -1,4 +1,4 @@
-//! What runs on a member's machine: its node, and its people who hand things in.
+//! What runs on a member's machine: its node, and its people who submit commands.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -29,7 +29,8 @@ pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
             bootstrap,
             dialler: world.network.dialler(member),
             timing: Timing::default(),
-            // Nodes that were away find the log purged, and what is omitted comes back soon.
+            // Small values, so that a node that was away finds the log purged, and omitted commands are soon submitted
+            // again.
             tuning: Tuning { snapshot_every_entries: 40, keep_entries: 5, resubmit_ms: 1_000 },
         };
         (config, world.network.clone())
@@ -46,8 +47,8 @@ pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
     Ok(())
 }
 
-/// Waits until the members have admitted whoever was not there from the beginning, or know the node that follows a lost one; it then starts with
-/// their list.
+/// The list with which a node starts: none for the first node of a founding member. A new member's node, or the
+/// successor of a lost one, waits until the roster has it.
 async fn seat(world: &Shared, machine: usize) -> Option<Arc<ListState>> {
     loop {
         {

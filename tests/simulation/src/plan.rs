@@ -8,21 +8,22 @@ use comity_core::rule::{BallotKind, Rule, Rules};
 use crate::dice::Dice;
 use crate::reach::MAJORITIES_MAX;
 
-/// Above so many voting members steps are longer and the whole is shorter: each member more is a link to every other.
+/// With more voting members than this, steps are longer and the run is shorter, because every pair of members has a
+/// link.
 const MANY: usize = 12;
 
 /// What is simulated.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Plan {
-    /// Everything follows from it.
+    /// Determines all random choices.
     pub(crate) seed: u64,
     /// Voting members.
     pub(crate) voters: usize,
-    /// How long things go wrong, before everything is healed.
+    /// How long faults are injected before everything is healed.
     pub(crate) turmoil: Duration,
     /// How long healing may take.
     pub(crate) healing: Duration,
-    /// What the software gets wrong, if anything.
+    /// A deliberate fault in the code, if any.
     pub(crate) fault: Option<Fault>,
     /// Write what happens to stderr.
     pub(crate) shown: bool,
@@ -31,45 +32,47 @@ pub struct Plan {
     pub(crate) habits: Habits,
 }
 
-/// How bad it is.
+/// How frequent and severe faults are, and how the members behave.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Habits {
     /// The longest that a sync takes.
     pub(crate) sync_max_ms: u64,
-    /// Of so many syncs one is a node's last.
+    /// On average a node crashes in one of this many syncs. 0 means never.
     pub(crate) dies_once_in: u64,
-    /// Calls of which the request or the answer is lost, in a thousand.
+    /// How many of a thousand calls lose their request or their answer.
     pub(crate) lost_per_mille: u64,
     /// The longest round trip between two members.
     pub(crate) round_trip_max_ms: u64,
-    /// Between two things that go wrong.
+    /// The longest time between two injected faults.
     pub(crate) calm_max_ms: u64,
-    /// Whether nothing goes wrong but lines, which are cut for long or come and go around a majority that all reach one another.
+    /// Whether the only faults are permanent or repeated cuts of links, outside a majority whose members all reach one
+    /// another.
     pub(crate) lasting_cuts: bool,
-    /// Whether machines crash as soon as they have voted, for a moment.
+    /// Whether machines crash for a moment as soon as they have voted in an election.
     pub(crate) strikes_voters: bool,
     /// How far a clock may be off, in seconds of wall time.
     pub(crate) skew_max_s: u64,
-    /// Whether the last member lies in what it hands in.
+    /// Whether the last voting member submits dishonest commands.
     pub(crate) liar: bool,
     /// Whether members are suspended, expelled, readmitted and admitted, and lose keys.
     pub(crate) politics: bool,
-    /// People of each member who hand in at one time.
+    /// How many people of each member submit commands at the same time.
     pub(crate) desks: usize,
-    /// How many times as long as usual members take between two things that they hand in.
+    /// The factor for a member's pause between two commands.
     pub(crate) slowness: u64,
-    /// Of a hundred ballots so many a member leaves alone.
+    /// The share of ballots that a member ignores.
     pub(crate) lazy_percent: u64,
     pub(crate) rules: Rules,
-    /// Whether the members raise the rules version, and days take as long as nodes need to be heard of all through one.
+    /// Whether the members raise the rules version. Days then pass slowly enough that a node can be heard throughout
+    /// one.
     pub(crate) raises_version: bool,
 }
 
 impl Plan {
-    /// What this seed decides for so many voting members.
+    /// The plan of this seed for this number of voting members.
     pub fn new(seed: u64, voters: usize) -> Self {
         let mut dice = Dice::new(seed, "plan");
-        // Now and then everything goes wrong at once, on slow disks.
+        // Some seeds have frequent faults and slow disks.
         let rough = voters <= MANY && dice.percent(25);
         let habits = Habits {
             sync_max_ms: if rough { dice.between(20, 120) } else { dice.between(1, 25) },
@@ -103,7 +106,8 @@ impl Plan {
         if only_lines { plan.with_lasting_cuts() } else { plan }
     }
 
-    /// The same seed, but nothing goes wrong except lines: for long enough to see whether a majority goes on deciding.
+    /// The same seed, but the only faults are cut links. They last long enough to show whether a majority keeps
+    /// deciding.
     #[must_use]
     pub fn with_lasting_cuts(mut self) -> Self {
         self.turmoil = Duration::from_secs(75);
@@ -120,8 +124,8 @@ impl Plan {
         self
     }
 
-    /// The same seed, but between neighbours on slow disks, where machines crash all the time, and as soon as they have voted: what a disk forgets
-    /// shows soonest there.
+    /// The same seed, but with short distances, slow disks and frequent crashes, also directly after a vote. This finds
+    /// lost writes soonest.
     #[must_use]
     pub fn among_crashes(mut self) -> Self {
         self.turmoil = Duration::from_secs(30);
@@ -137,16 +141,16 @@ impl Plan {
         self
     }
 
-    /// The same seed, but the members go from version 1 of the rules to version 2 while ballots are open, and days pass so slowly that a
-    /// node which is not cut off is heard of all through them.
+    /// The same seed, but the members go from version 1 of the rules to version 2 while ballots are open. Days pass so
+    /// slowly that a connected node is heard throughout each day.
     #[must_use]
     pub fn across_versions(mut self) -> Self {
         self.turmoil = Duration::from_secs(60);
-        // The last ballot may be decided by a silence of four days, with a weekend among them: a day is fifteen seconds.
+        // The last ballot may need a silence of four days and a weekend, and a day takes fifteen seconds.
         self.healing = Duration::from_secs(120);
         self.habits.raises_version = true;
         self.habits.calm_max_ms = 15_000;
-        // Some clocks are so far off that what their nodes attest is no sign of life.
+        // Some clocks are so far off that their nodes' attestations do not count as being heard.
         self.habits.skew_max_s = 3_600 * (1 + self.seed % 3);
         for kind in [BallotKind::List, BallotKind::Amend] {
             self.habits.rules.set(kind, SHORT_SILENCE.parse().unwrap_or(Rule::Unanimity));
@@ -155,17 +159,17 @@ impl Plan {
         self
     }
 
-    /// The machines that there are: the voting members', and that of one who may join.
+    /// The number of machines: one for each voting member, and one for a new member if members can be admitted.
     pub(crate) fn machines(&self) -> usize {
         self.voters + usize::from(self.habits.politics)
     }
 
-    /// The same, of software that gets something wrong.
+    /// The same plan with a deliberate fault in the code.
     pub fn with_fault(self, fault: Option<Fault>) -> Self {
         Self { fault, ..self }
     }
 
-    /// The same, each line of what happens written to stderr.
+    /// The same plan, with the trace written to stderr if `shown`.
     pub fn shown(self, shown: bool) -> Self {
         Self { shown, ..self }
     }
@@ -183,12 +187,12 @@ const RULES: [&str; 5] = [
 /// Silence that can be complete on the second day.
 const SHORT_SILENCE: &str = "no_objection(period=1,notice=1,presence=2/3,closing=17,hold=1,extension=1)";
 
-/// Any rule.
+/// A random rule.
 pub(crate) fn rule(dice: &mut Dice) -> Rule {
     dice.pick(&RULES).and_then(|rule| rule.parse().ok()).unwrap_or(Rule::Unanimity)
 }
 
-/// Any for what is on the list; for who belongs, one under which something happens.
+/// Random rules for ballots about entries. Ballots about members get an easy quorum, so that some are adopted.
 fn rules(dice: &mut Dice) -> Rules {
     let mut rules = Rules::uniform("quorum(1/2)".parse().unwrap_or(Rule::Unanimity));
     for kind in [BallotKind::List, BallotKind::Amend, BallotKind::Delist, BallotKind::Merge] {

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Above so many machines nobody looks for majorities: there are too many of them.
+/// With more machines than this, majorities are not searched, because there are too many.
 pub(crate) const MAJORITIES_MAX: usize = 7;
 
-/// Since when each pair of machines has reached one another, both ways; a pair that does not is not in it.
+/// Since when each pair of machines has reached one another in both directions. Other pairs are left out.
 #[derive(Debug)]
 pub(crate) struct Reach {
     machines: usize,
@@ -14,7 +14,7 @@ pub(crate) struct Reach {
     majorities: Vec<Majority>,
 }
 
-/// Just more than half of the machines, each of which reaches every other.
+/// A smallest majority of the machines, each of which reaches every other.
 #[derive(Debug)]
 pub(crate) struct Majority {
     pub(crate) machines: Vec<usize>,
@@ -60,7 +60,7 @@ impl Reach {
         }
     }
 
-    /// Finds those that begin with these machines, which have reached one another since `since`.
+    /// Finds the majorities that begin with `group`, whose machines have reached one another since `since`.
     fn grow(&mut self, group: &mut Vec<usize>, since: Duration) {
         if group.len() == self.machines / 2 + 1 {
             self.majorities.push(Majority { machines: group.clone(), since });

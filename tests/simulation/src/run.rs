@@ -23,43 +23,43 @@ use crate::node;
 use crate::plan::Plan;
 use crate::world::{Closing, Machine, Shared, Waited, World};
 
-/// How often everything is looked at.
+/// How often the invariants are checked.
 const LOOK_EVERY: Duration = Duration::from_millis(20);
 
-/// How long after its list a node's disk may be another.
+/// How long a node's disk may lag behind its list.
 const SETTLING: Duration = Duration::from_secs(1);
 
-/// How a simulation went that broke nothing.
+/// The result of a simulation without a failure.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Report {
     /// A hash over everything that happened.
     pub trace: String,
-    /// How many lines that was.
+    /// The number of lines in the trace.
     pub lines: u64,
     /// Leaves of the command log.
     pub leaves: u64,
     /// Entries on the list.
     pub entries: u64,
-    /// Commands that were handed in.
+    /// Commands that were submitted.
     pub handed_in: usize,
-    /// Of them, those that were acknowledged.
+    /// Submitted commands that were acknowledged.
     pub acknowledged: usize,
-    /// How long those waited who could have decided.
+    /// The longest waits for a decision in a connected majority.
     pub waited: Waited,
 }
 
-/// What a simulation broke.
+/// Why a simulation failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Failure {
     /// An invariant does not hold.
     #[error("after {at:?}: {broken}")]
     Broken {
-        /// When it showed.
+        /// When it was detected.
         at: Duration,
-        /// What.
+        /// Which invariant, and what is wrong.
         broken: Broken,
     },
-    /// It did not heal.
+    /// The federation did not heal in time.
     #[error("not healed after {0:?}: {1}")]
     NotHealed(Duration, String),
     /// Something panicked.
@@ -70,10 +70,10 @@ pub enum Failure {
     Ended(Duration, String),
 }
 
-/// Runs a simulation. It is the only one in this thread.
+/// Runs a simulation. Only one can run in a thread at a time.
 ///
 /// # Errors
-/// What it broke.
+/// The first failure.
 pub fn run(plan: &Plan) -> Result<Report, Failure> {
     set_seed(Some(plan.seed));
     fault::set(plan.fault);
@@ -118,7 +118,7 @@ fn simulate(plan: &Plan) -> Result<Report, Failure> {
     course.report(&sim)
 }
 
-/// Every two machines are as far from one another as the seed says; no message takes longer than half of the longest round trip.
+/// Gives each link a latency from the seed. No message takes longer than half of the longest round trip.
 fn spread(sim: &Sim<'_>, world: &Shared, plan: &Plan) {
     let mut dice = Dice::new(plan.seed, "distances");
     let hosts: Vec<String> = world.borrow().machines.iter().map(Machine::host).collect();
@@ -162,7 +162,6 @@ impl Course {
         self.history.look(&self.world, now).map_err(|broken| Failure::Broken { at: now, broken })
     }
 
-    /// Nothing goes wrong any more.
     fn calm(&mut self, sim: &mut Sim<'_>, nemesis: &mut Nemesis) {
         {
             let mut world = self.world.borrow_mut();
@@ -177,7 +176,7 @@ impl Course {
         nemesis.heal(sim, &self.world);
     }
 
-    /// Until every voting member's node runs, and a new ballot on which all vote is decided on each of them.
+    /// Runs until every voting member's node is up and has decided a new ballot on which all vote.
     fn heal(&mut self, sim: &mut Sim<'_>, nemesis: &mut Nemesis, plan: &Plan) -> Result<(), Failure> {
         let began = sim.elapsed();
         loop {
@@ -192,7 +191,7 @@ impl Course {
         }
     }
 
-    /// What was applied is on the disks.
+    /// Gives the nodes time to write what they have applied to disk.
     fn settle(&mut self, sim: &mut Sim<'_>) -> Result<(), Failure> {
         self.history.note_applied(&self.world.borrow());
         let until = sim.elapsed() + SETTLING;
@@ -202,7 +201,7 @@ impl Course {
         Ok(())
     }
 
-    /// What is still open; nothing once it has healed.
+    /// What is still missing for the federation to be healed, if anything.
     fn open(&self, sim: &Sim<'_>) -> Option<String> {
         let mut world = self.world.borrow_mut();
         let Some(voters) = world.furthest(|list| list.roster().voters().keys().copied().collect::<Vec<_>>()) else {
@@ -256,7 +255,7 @@ impl Course {
     }
 }
 
-/// Whether a ballot for which all vote has come to its end: where all can vote it is adopted.
+/// Whether the last ballot is finished. If its whole electorate can vote, it must be adopted.
 fn is_done(list: &ListState, ballot: &Ballot) -> bool {
     let mut able = ballot.electorate.iter().filter(|member| is_able(list, **member));
     let all = ballot.electorate.iter().all(|member| is_able(list, *member));
@@ -264,7 +263,8 @@ fn is_done(list: &ListState, ballot: &Ballot) -> bool {
         || !all && (!ballot.is_open() || able.all(|member| ballot.votes.contains_key(member)))
 }
 
-/// Whether a ballot that could have been adopted was not: list time had to catch up, and notice was over at once.
+/// Whether a ballot failed although all could vote. That happens if list time had to catch up, which ends the time to
+/// acknowledge at once.
 fn has_failed(list: &ListState, ballot: &Ballot) -> bool {
     let adopted = matches!(ballot.state, BallotState::Adopted(_));
     !ballot.is_open() && !adopted && ballot.electorate.iter().all(|member| is_able(list, *member))

@@ -9,8 +9,8 @@ use std::time::Instant;
 use crate::plan::Plan;
 use crate::run::{Failure, Report, run};
 
-/// Runs the plan of each seed and tells `ended` how it went and how many seconds it took; answers those that broke something.
-/// `until_one` is content with one that breaks an invariant.
+/// Runs the plan of each seed, calls `ended` with its result and its duration in seconds, and returns the failures.
+/// With `until_one`, it stops after the first seed that breaks an invariant.
 pub fn run_seeds(
     seeds: Range<u64>,
     plan: impl Fn(u64) -> Plan + Sync,

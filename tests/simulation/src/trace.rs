@@ -1,4 +1,4 @@
-//! What happened, line by line, and one hash over all of it: two runs of a seed are the same exactly where their hashes are.
+//! The events of a run, line by line, and their hash. Two runs of a seed are the same exactly if their hashes are.
 
 use std::io::Write as _;
 use std::time::Duration;
@@ -14,7 +14,7 @@ pub(crate) struct Trace {
 }
 
 impl Trace {
-    /// Nothing yet; `shown` writes each line to stderr as well.
+    /// With `shown`, each line is also written to stderr.
     pub(crate) fn new(seed: u64, shown: bool) -> Self {
         Self { hash: Sha256::new(), lines: 0, shown, seed }
     }

@@ -10,33 +10,33 @@ use crate::judge::Judge;
 use crate::leaf::Leaf;
 use crate::world::World;
 
-/// How a running node stands.
+/// The state of a running node.
 pub(crate) struct NodeView<'a> {
     pub(crate) member: MemberId,
     pub(crate) list: &'a ListState,
     pub(crate) status: &'a ListStatus,
-    /// The leaf from which on this node has not been looked at since it started.
+    /// The first leaf of this node that was not checked since it started.
     pub(crate) from: u64,
-    /// Everything that is known of the history, this node's leaves among it.
+    /// All known leaves, including this node's.
     pub(crate) leaves: &'a [Leaf],
-    /// What they come to.
+    /// The model's state after these leaves.
     pub(crate) judge: &'a Judge,
     pub(crate) world: &'a World,
     pub(crate) now: Duration,
 }
 
 impl NodeView<'_> {
-    /// Whether it shows leaves that it was not looked at with: what was right stays right.
+    /// Whether the node has leaves that were not checked yet. If not, earlier results still hold.
     pub(crate) fn has_grown(&self) -> bool {
         self.from < self.list.commands().size()
     }
 }
 
-/// How everything stands when it has healed.
+/// The state after the federation has healed.
 pub(crate) struct EndView<'a> {
     pub(crate) leaves: &'a [Leaf],
     pub(crate) judge: &'a Judge,
     pub(crate) world: &'a World,
-    /// How far each machine's node had applied a while before.
+    /// How many leaves each machine's node had applied shortly before.
     pub(crate) applied: &'a [u64],
 }

@@ -1,4 +1,4 @@
-//! What stands outside the nodes: who they are, their disks and clocks, what was handed in, what was seen.
+//! The state outside the nodes: members, disks, clocks, submitted commands and the trace.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -20,7 +20,7 @@ use crate::plan::Plan;
 use crate::reach::Reach;
 use crate::trace::Trace;
 
-/// Shared by whatever runs in the thread; borrowed only for a moment.
+/// Shared by all tasks of the thread. Each borrows it only for a moment.
 pub(crate) type Shared = Rc<RefCell<World>>;
 
 pub(crate) struct World {
@@ -31,16 +31,16 @@ pub(crate) struct World {
     pub(crate) machines: Vec<Machine>,
     pub(crate) ledger: Ledger,
     pub(crate) keychain: Keychain,
-    /// What is decided at the end, and nothing else then.
+    /// Once this is set, members only table this ballot and vote on it.
     pub(crate) closing: Option<Closing>,
     pub(crate) trace: Trace,
-    /// What clients found wrong by themselves.
+    /// A wrong answer that a client noticed.
     pub(crate) complaint: Option<String>,
 }
 
-/// Seconds of wall time in one of the simulation: two days.
+/// Seconds of wall time per simulated second: two days.
 const RATE: u32 = 172_800;
-/// Where nodes must be heard of all through a day: a day in fifteen seconds.
+/// A day in fifteen seconds, for runs in which nodes must be heard throughout a day.
 const SLOW_RATE: u32 = 5_760;
 
 /// The ballot at the end, and on whose machine it is tabled.
@@ -61,20 +61,20 @@ pub(crate) struct Machine {
     pub(crate) dice: Dice,
     /// While the node on it runs.
     pub(crate) consensus: Option<Consensus>,
-    /// When something that its member handed in was last decided.
+    /// When a command of its member was last decided.
     pub(crate) decided_at: Duration,
     /// Whether its member lies.
     pub(crate) lies: bool,
-    /// Which node of its member's runs on it: another than the first once that was lost.
+    /// Which of its member's nodes runs on it: 1, or more after a node was lost.
     pub(crate) incarnation: u32,
 }
 
-/// The longest waits for anything to be decided, among those who belong to a majority that all reach one another.
+/// The longest waits for a decision in majorities whose members all reach one another.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct Waited {
-    /// Until anything was decided that one of such a majority had handed in.
+    /// Until a command of any member of such a majority was decided.
     pub majority: Duration,
-    /// Until the same was so of each of its members.
+    /// Until a command of each of its members was decided.
     pub member: Duration,
 }
 
@@ -123,13 +123,13 @@ impl World {
         }
     }
 
-    /// The place of a member among the machines.
+    /// The index of a member's machine.
     pub(crate) fn place(&self, member: MemberId) -> usize {
         self.machines.iter().position(|machine| machine.member == member).expect("a member of this world")
     }
 
-    /// For how long majorities that all reach one another have waited for anything that they handed in to be decided. Nobody waits
-    /// where members come and go: it is not settled then who is a majority.
+    /// How long connected majorities have waited for one of their commands to be decided. Zero if membership can
+    /// change, because the majorities are not fixed then.
     pub(crate) fn waited(&self, now: Duration) -> Waited {
         let mut waited = Waited::default();
         if self.plan.habits.politics {
@@ -144,7 +144,7 @@ impl World {
         waited
     }
 
-    /// Looks at the list of the running node that is furthest, where one runs.
+    /// Reads the list of the running node with the most leaves. `None` if no node runs.
     pub(crate) fn furthest<R>(&self, look: impl FnOnce(&ListState) -> R) -> Option<R> {
         let running = self.machines.iter().filter_map(|machine| machine.consensus.as_ref());
         let furthest = running.max_by_key(|node| node.read(|list| list.commands().size()))?;
@@ -156,7 +156,7 @@ impl World {
     }
 }
 
-/// How long the simulation has run, asked by something in it.
+/// How long the simulation has run. For tasks inside the simulation.
 pub(crate) fn elapsed() -> Duration {
     turmoil::sim_elapsed().unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! Seeds that must hold, faults that must be found, and that a seed repeats itself.
+//! Tests that the invariants hold, that deliberate faults are found, and that a seed repeats exactly.
 
 #![allow(
     clippy::unwrap_used,
@@ -17,7 +17,7 @@ fn seeds(usual: u32) -> Range<u64> {
     1..1 + u64::from(tries(usual))
 }
 
-/// Says how to see a failure again.
+/// Prints a failure and the command that repeats it.
 fn complain(voters: usize, more: &str) -> impl Fn(u64, &Result<Report, Failure>, f64) {
     move |seed, result, _| {
         if let Err(failure) = result {
@@ -41,7 +41,8 @@ fn seven_members_hold() {
     assert!(failed.is_empty(), "{failed:?}");
 }
 
-/// Members that are cut off, attest late, come back, and outages of all: ballots of both versions of the rules are judged by their own.
+/// Members are cut off, attest late and come back, and sometimes all are down. Each ballot follows the rules version of
+/// its tabling.
 #[test]
 fn members_go_from_one_version_to_the_next() {
     let plan = |seed| Plan::new(seed, 4).across_versions();
@@ -49,18 +50,19 @@ fn members_go_from_one_version_to_the_next() {
     assert!(failed.is_empty(), "{failed:?}");
 }
 
-/// Lines alone go wrong, for more than a minute.
+/// The only faults are cut links, for more than a minute.
 #[test]
 fn a_majority_that_reach_one_another_goes_on_deciding() {
     let plan = |seed| Plan::new(seed, 5).with_lasting_cuts();
     let failed = run_seeds(seeds(8), plan, false, complain(5, " --cuts"));
     assert!(failed.is_empty(), "{failed:?}");
-    // Whoever leads here reaches the others, and none of them reaches it: it has to ask for what they know.
+    // With this seed the leader reaches the others but none of them reaches it, so it has to ask them for what they
+    // know.
     let failed = run_seeds(42..43, |seed| Plan::new(seed, 3), false, complain(3, ""));
     assert!(failed.is_empty(), "{failed:?}");
 }
 
-/// One after the other and beside each other: the same seed is the same to the last line.
+/// A seed gives the same trace, whether its runs are sequential or parallel.
 #[test]
 fn a_seed_repeats_itself() {
     let once = |seed| run(&Plan::new(seed, 4)).unwrap();
@@ -88,7 +90,7 @@ fn forty_members_complete_a_ballot() {
 fn deliberate_faults_are_found() {
     let mut hold_without_fault = Vec::new();
     for fault in Fault::ALL.iter().filter(|fault| **fault != Fault::CommitWithoutQuorum) {
-        // Two are a majority of three: what a disk forgets shows soonest there.
+        // Lost writes are found soonest with three members, where two are a majority.
         let forgets = matches!(fault, Fault::ForgetVote | Fault::AnswerBeforeSync);
         let plan = |seed| match fault {
             _ if forgets => Plan::new(seed, 3).among_crashes(),
@@ -121,7 +123,7 @@ fn deliberate_faults_are_found() {
     }
 }
 
-/// openraft itself notices, in a way that ends the whole process.
+/// openraft itself detects this fault, and can end the whole process.
 #[test]
 fn a_commit_without_a_quorum_is_found() {
     let seeds = tries(10).to_string();
@@ -132,6 +134,6 @@ fn a_commit_without_a_quorum_is_found() {
     assert!(simulate(&[]).status.success());
     let found = simulate(&["--fault", "commit-without-quorum"]);
     let said = String::from_utf8_lossy(&[found.stdout, found.stderr].concat()).into_owned();
-    // The process may end by it, or say it and go on.
+    // The process either ends with a panic, or reports the failure and continues.
     assert!(said.contains("panicked") || said.contains("FAILED"), "{said}");
 }

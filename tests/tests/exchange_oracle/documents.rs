@@ -1,4 +1,4 @@
-//! The documents that members write, and what each view is to show of them.
+//! The documents that members write, and what each view must show of them.
 
 use std::collections::BTreeSet;
 
@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use crate::oracle::Marking;
 
-/// A document, and what `read` and `read_sources` are to give of it.
+/// A document, and what `read` and `read_sources` must show of it.
 pub struct Written {
     pub whole: Value,
     pub read: Value,
@@ -36,7 +36,7 @@ pub fn written(kind: &str, serial: usize, marking: &Marking, links: &BTreeSet<St
         "evidence" => (
             json!({ "title": title, "material": "audio", "description": format!("Description {serial}") }),
             json!({ "evidence": { "holder": format!("Holder {serial}"), "sha256": "ab".repeat(32) } }),
-            // In no view, but for what of the links the reader may know.
+            // These fields are in no view, except the links that the reader may know.
             json!({ "locator": format!("vault {serial}"), "links": links }),
         ),
         other => panic!("{other} is not drafted"),
@@ -51,7 +51,7 @@ fn merged<'a>(parts: impl IntoIterator<Item = &'a Value>) -> Value {
     Value::Object(fields.collect())
 }
 
-/// What is in an item or a copy, by the view's name, without the commitments, which are of random bytes.
+/// The documents of an item or a copy, by the view's name. The commitments are left out, because they are random.
 pub fn shown(upsert: &[comity_core::view::ItemDocument]) -> std::collections::BTreeMap<String, Value> {
     let read = |document: &comity_core::view::ItemDocument| {
         let mut value: Value = serde_json::from_str(&document.text).unwrap();

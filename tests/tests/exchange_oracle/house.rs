@@ -1,5 +1,5 @@
-//! The nodes of a case, opened in one process and served by nobody: what one gives another is handed over here, in the order in
-//! which the edge does it.
+//! The nodes of a case, opened in one process without servers. The test passes their messages, in the same order as
+//! `comity-api`.
 
 use std::sync::Arc;
 
@@ -32,7 +32,7 @@ pub struct House {
 /// One member's node.
 pub struct Room {
     opened: Opened,
-    /// When what has ended was last looked for.
+    /// When the node last searched for expired shares and policies.
     looked: Timestamp,
     pub operator: SpiffeId,
     pub officer: SpiffeId,
@@ -88,8 +88,8 @@ impl House {
         }
     }
 
-    /// Closes every node, and opens it again. Nobody who was suspended is welcomed back, as if the nodes had been down when it was
-    /// readmitted: what changed meanwhile is told all the same.
+    /// Closes every node and opens it again. The nodes are not told of a readmission, as if they had been down at that
+    /// time. A readmitted member must still get what changed meanwhile.
     pub async fn reopen(&mut self, wording_counts: bool, suspended: Option<usize>) {
         for room in std::mem::take(&mut self.rooms) {
             room.opened.consensus.shutdown().await;
@@ -102,7 +102,7 @@ impl House {
         &self.rooms[member]
     }
 
-    /// Every node decides again what has ended.
+    /// Every node decides again on what has expired.
     pub async fn requeue_expired(&mut self) {
         for room in &mut self.rooms {
             let now = room.node().exchange.now();
@@ -115,7 +115,7 @@ impl House {
 impl Room {
     async fn open(seat: &Seat) -> Self {
         let mut config = Config::load(&seat.config(), std::iter::empty()).unwrap();
-        // What a partner is told is looked at, not when.
+        // The test checks what a partner gets, not when.
         config.exchange.answer_tick_ms = 0;
         let opened = open(&config).await.unwrap();
         opened.node.exchange.apply_equivalences().await.unwrap();
@@ -142,13 +142,13 @@ impl Room {
         self.opened.node.members.member()
     }
 
-    /// Has something that was asked for wait, and another person approves it.
+    /// Submits an action for approval, and approves it as another person.
     pub async fn approve(&self, asked: &Asked) {
         let waiting = self.node().approvals.ask(asked.clone()).await.unwrap();
         self.node().approvals.decide(&self.approver, &waiting.approval.id, Decided::Yes(None)).await.unwrap();
     }
 
-    /// Makes the next page for a partner and records it: it may leave now.
+    /// Makes the next page for a partner and records it, so that it may be sent.
     pub async fn page(&self, partner: MemberId, sent: u64) -> Result<Option<Page>, AppError> {
         let page = self.node().exchange.next_page(partner, sent).await?;
         self.node().exchange.record_refusals(partner).await?;
@@ -163,14 +163,14 @@ impl Room {
         Ok(Some(page))
     }
 
-    /// Takes a partner's page in; returns the receipt.
+    /// Verifies and stores a partner's page, and returns the receipt.
     pub async fn take(&self, from: MemberId, page: Page) -> Vec<u8> {
         let node = self.node();
         let verified = node.exchange.verify_page(from, page.envelope, page.items, page.next_cursor).unwrap();
         node.exchange.store_page(verified).await.unwrap()
     }
 
-    /// What the access log says last of an action, with this outcome, about a member.
+    /// What the newest access record with this action, outcome and member touched.
     pub async fn last_record(&self, action: &str, outcome: Outcome, member: MemberId) -> Option<Vec<Touched>> {
         let filter = AccessFilter {
             action: Some(action.into()),

@@ -1,4 +1,4 @@
-//! What passes on the line from one member to another, looked at by somebody who knows what may.
+//! Checks the pages that one member sends to another against the oracle.
 
 use std::collections::BTreeMap;
 
@@ -9,19 +9,20 @@ use crate::documents::shown;
 use crate::oracle::{Member, Oracle};
 use crate::plan::MEMBERS;
 
-/// One line, as it was seen so far.
+/// What was sent from one member to another so far.
 #[derive(Debug, Default)]
 pub struct Line {
-    /// Which record each number is about: the first is number 1.
+    /// The record of each item number, beginning with number 1.
     numbers: Vec<String>,
-    /// Pages that left and will arrive late.
+    /// Pages that were sent and will arrive late.
     pub late: Vec<Page>,
-    /// Something arrived, or will, that the receiver did not sign for: what it holds is known after the next exchange.
+    /// Whether pages were sent without a receipt. The receiver's copies are then unknown until the next exchange.
     pub unsettled: bool,
 }
 
 impl Line {
-    /// Looks at a page that follows number `after`, made between two instants. Panics where it tells what it must not.
+    /// Checks a page that follows number `after` and was made between the two times in `made`. Panics if it reveals too
+    /// much.
     pub fn see(&mut self, oracle: &mut Oracle, (from, to): (Member, Member), after: u64, page: &Page, made: [i64; 2]) {
         let route = format!("{} to {}", MEMBERS[from], MEMBERS[to]);
         assert!(!page.items.is_empty(), "{route}: a page without items");
@@ -76,5 +77,5 @@ impl Line {
     }
 }
 
-/// The lines by originator and receiver.
+/// By originator and receiver.
 pub type Lines = BTreeMap<(Member, Member), Line>;

@@ -1,5 +1,5 @@
-//! What a member's node holds after an exchange is what a naive oracle says it may see: nothing more, nothing less, whatever its
-//! partners do, in whatever order, and wherever a line is cut.
+//! After an exchange, a member's node holds exactly what a simple oracle says it may see, whatever its partners do, in
+//! any order, and wherever a connection is cut.
 //!
 //! `PROPTEST_CASES` says how many cases are drawn.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
@@ -20,7 +20,7 @@ use proptest::sample::Index;
 use proptest::strategy::{Strategy as _, ValueTree as _};
 use proptest::test_runner::{Config, TestRunner};
 
-/// Cases where `PROPTEST_CASES` does not say.
+/// The number of cases if `PROPTEST_CASES` is not set.
 const CASES: u32 = 20;
 
 #[test]
@@ -40,12 +40,12 @@ fn a_partner_holds_after_each_exchange_exactly_what_it_may_see() {
     }
 }
 
-/// Whichever record there is.
+/// A fixed index, for cases with only one record.
 fn first() -> Index {
     any::<Index>().new_tree(&mut TestRunner::deterministic()).unwrap().current()
 }
 
-/// A life of one French record that is shared with Germany, under a policy of its own.
+/// Plays rounds with one French record that is shared with Germany under this policy.
 async fn lives(policy: Vec<Rule>, rounds: Vec<Vec<Step>>) {
     let french = Marking { tier: 3, to: [1].into(), tiger: false, orcon: false, handling: "free", wording: true };
     let begin = vec![
@@ -57,7 +57,7 @@ async fn lives(policy: Vec<Rule>, rounds: Vec<Vec<Step>>) {
     play::play(&Case { policies: vec![((0, 1), policy)], rounds }).await;
 }
 
-/// A table that came while somebody was suspended counts for it, too, once it is readmitted.
+/// A table of equivalences that changed during a member's suspension applies to that member after its readmission.
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_was_suspended_is_decided_on_by_the_table_of_now() {
     let away = |suspended| vec![Step::Restart { wording_counts: true, suspended }];
@@ -70,7 +70,7 @@ async fn what_was_recalled_on_its_way_is_not_taken_in() {
     lives(vec![Rule::everything()], vec![vec![Step::Cut { arrive: 0 }, recall]]).await;
 }
 
-/// What arrives late is an upsert that was made a retraction since, under its number.
+/// The late page has an upsert whose number has become a retraction meanwhile.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_arrives_after_it_was_taken_back_is_taken_back_again() {
     let cut = || Step::Cut { arrive: 0 };
@@ -78,7 +78,7 @@ async fn what_arrives_after_it_was_taken_back_is_taken_back_again() {
     lives(vec![Rule::everything()], vec![vec![cut(), withdraw, cut()]]).await;
 }
 
-/// From the instant on at which a policy ends it neither permits what is held nor forbids what is not.
+/// From the moment at which a policy ends, it neither permits nor forbids anything.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_policy_that_ends_is_decided_on_without_anybodys_doing() {
     let forbidden = vec![Rule::everything(), Rule::nothing(End::Soon)];
@@ -87,7 +87,7 @@ async fn a_policy_that_ends_is_decided_on_without_anybodys_doing() {
     lives(vec![Rule::everything()], vec![vec![], vec![ends], vec![Step::Wait]]).await;
 }
 
-/// A policy ends first, and nothing changes; then the share does.
+/// First a policy ends, which changes nothing. Then the share ends.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_end_after_an_end_is_met() {
     let policy = vec![Rule::everything(), Rule::everything_until(End::Soon)];

@@ -1,4 +1,5 @@
-//! What each member may see of every record, naively: from the design's words, over plain structs, every time anew.
+//! A simple model of what each member may see of every record. It follows the design's text and computes each answer
+//! from plain structs, without a cache.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -6,10 +7,10 @@ use serde_json::{Value, json};
 
 use crate::plan::{ACTIONS, CEILINGS, MEMBERS, TIERS, Written, permits};
 
-/// Members are numbers here, and instants microseconds since the epoch.
+/// Members are numbers here, and times are microseconds since the epoch.
 pub type Member = usize;
 
-/// The wording that one table of equivalences counts as secret, and the other does not know.
+/// A national wording that one table of equivalences counts as secret, and the other does not know.
 pub const WORDING: &str = "SECRET DES ALLIES";
 const WORDING_TIER: u8 = 4;
 
@@ -44,7 +45,7 @@ impl Marking {
         marking
     }
 
-    /// The same, for one member alone.
+    /// The same marking, releasable only to `originator`.
     pub fn answering(&self, originator: Member) -> Self {
         Self { to: BTreeSet::from([originator]), ..self.clone() }
     }
@@ -54,7 +55,7 @@ impl Marking {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Terms {
     pub until: Option<i64>,
-    /// It was released onward, for this.
+    /// The purpose, if it was released onward.
     pub purpose: Option<String>,
 }
 
@@ -68,14 +69,14 @@ pub struct Record {
     /// What `read` shows of it, and what `read_sources` does.
     pub read: Value,
     pub sources: Value,
-    /// Ids of records, of anybody's.
+    /// The ids of the linked records, of any member.
     pub links: BTreeSet<String>,
-    /// Whose record it answers.
+    /// The originator of the record that this one answers.
     pub answers: Option<Member>,
     pub shares: BTreeMap<Member, Terms>,
     pub withdrawn: bool,
     pub recalled: bool,
-    /// To whom any of it ever went, as was seen on the wire.
+    /// The members to which any part of it was ever sent, according to the pages.
     pub went_to: BTreeSet<Member>,
 }
 
@@ -107,7 +108,7 @@ pub struct Oracle {
     pub policies: BTreeMap<(Member, Member), Vec<Written>>,
     pub wording_counts: bool,
     pub suspended: Option<Member>,
-    /// What everybody has of others' records: by member, then by record.
+    /// Each member's copies of other members' records, by record id.
     pub copies: BTreeMap<Member, BTreeMap<String, Copy>>,
 }
 
@@ -124,19 +125,19 @@ impl Oracle {
         MEMBERS.iter().position(|member| id.starts_with(member)).unwrap()
     }
 
-    /// What a marking counts as, on a record of this member.
+    /// The effective tier of a marking on a record of this member.
     pub fn tier(&self, by: Member, marking: &Marking) -> u8 {
         let counts = self.wording_counts && marking.wording && by == 0;
         if counts { marking.tier.max(WORDING_TIER) } else { marking.tier }
     }
 
-    /// How many of the three views a party may have: none, or the first so many.
+    /// How many of the three views a party may have, counted from the first.
     pub fn views(&self, record: &Record, party: Member, at: i64) -> usize {
         let share = record.shares.get(&party);
         share.map_or(0, |terms| self.views_on(record, party, terms, at))
     }
 
-    /// The same, on terms that may not have been decided on yet.
+    /// Like [`Self::views`], on terms that may not be approved yet.
     pub fn views_on(&self, record: &Record, party: Member, terms: &Terms, at: i64) -> usize {
         let tier = self.tier(record.by, &record.marking);
         let onward = terms.purpose.is_some();
@@ -162,7 +163,7 @@ impl Oracle {
         ACTIONS.iter().take_while(|action| permits(file, action, &asked, at)).count()
     }
 
-    /// Exactly what a party may have of a record; nothing where it must not learn that there is one.
+    /// Exactly what a party may have of a record. `None` if it must not learn that the record exists.
     pub fn documents(&self, record: &Record, party: Member, at: i64) -> Option<Documents> {
         let views = self.views(record, party, at);
         let terms = record.shares.get(&party)?;
@@ -203,8 +204,8 @@ impl Oracle {
         Some(documents)
     }
 
-    /// Whether a member that points to a record may name it to a party: its own where the party sees that there is one, the
-    /// party's own, and no third one's.
+    /// Whether `by` may show a link to a party. It may if the linked record is the party's, or is its own and the party
+    /// can discover it. It never shows a third member's record.
     fn may_know(&self, party: Member, by: Member, link: &str, at: i64) -> bool {
         let owner = Self::owner(link);
         owner == party || (owner == by && self.views(self.record(link), party, at) > 0)
@@ -221,13 +222,13 @@ impl Oracle {
         own.filter_map(copy).collect()
     }
 
-    /// Two instants and every one in between at which something else holds than just before.
+    /// The two times, and every time between them at which a share or policy ends.
     pub fn moments(&self, [from, until]: [i64; 2]) -> Vec<i64> {
         let between = self.ends().filter(|end| from < *end && *end < until);
         [from, until].into_iter().chain(between).collect()
     }
 
-    /// Every instant at which something ends.
+    /// Every time at which a share or policy ends.
     pub fn ends(&self) -> impl Iterator<Item = i64> {
         let policies = self.policies.values().flatten().filter_map(|written| written.until);
         let shares = self.records.iter().flat_map(|record| record.shares.values()).filter_map(|terms| terms.until);
@@ -235,7 +236,7 @@ impl Oracle {
     }
 }
 
-/// An instant as documents have it.
+/// A time in the format of documents.
 pub fn text_of(micros: i64) -> String {
     comity_core::Timestamp::from_micros(micros).unwrap().to_string()
 }

@@ -1,13 +1,13 @@
-//! What a case is drawn from: what members do, in which order, and the policies that they write, as Cedar and in plain Rust.
+//! Generates cases: what members do in which order, and their policies, both as Cedar and in plain Rust.
 
 use proptest::prelude::*;
 use proptest::sample::{Index, select, subsequence};
 
 use crate::oracle::{Asked, Marking};
 
-/// The members of every case. An accreditation for each: Germany's is the lowest.
+/// The members of every case.
 pub const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
-/// By number, as [`TIERS`] counts.
+/// Each member's highest tier, as an index into [`TIERS`]. Germany's is the lowest.
 pub const CEILINGS: [u8; 3] = [4, 3, 4];
 pub const TIERS: [&str; 6] = ["public", "official", "restricted", "confidential", "secret", "top_secret"];
 pub const HANDLING: [&str; 3] = ["free", "with_consent", "never"];
@@ -20,13 +20,13 @@ pub enum End {
     Never,
     /// So soon that a test can wait for it.
     Soon,
-    /// After what was to end soon at the same time.
+    /// After a `Soon` that was set at the same time.
     Later,
-    /// After every test.
+    /// After the end of any test.
     Far,
 }
 
-/// What one member does, or what happens to a line between two.
+/// An action of a member, or a fault of the connections.
 #[derive(Debug, Clone)]
 pub enum Step {
     Draft {
@@ -73,13 +73,14 @@ pub enum Step {
     Recall {
         record: Index,
     },
-    /// Every line is cut: pages leave; the first so many of each arrive, the others late, and no receipt does.
+    /// Every connection is cut. The first `arrive` pages of each arrive at once and the others late. No receipt
+    /// arrives.
     Cut {
         arrive: usize,
     },
-    /// Until the next of what ends soon has ended.
+    /// Waits for the next `Soon` or `Later` end.
     Wait,
-    /// All nodes, with another table of equivalences, and a list in which somebody is suspended or nobody is.
+    /// Restarts all nodes, with one of the two tables of equivalences and optionally a suspended member.
     Restart {
         wording_counts: bool,
         suspended: Option<usize>,
@@ -106,11 +107,11 @@ enum Condition {
     Onward,
     Answers,
     ThisRecord(Index),
-    /// Errs above `official`.
+    /// Fails to evaluate for tiers above `official`.
     Overflow,
 }
 
-/// A policy that was written: its rules, with what was not known before.
+/// A rule with its record id and its end time filled in.
 #[derive(Debug, Clone)]
 pub struct Written {
     rule: Rule,
@@ -130,12 +131,12 @@ impl Rule {
         Self { permit: true, actions: ACTIONS.to_vec(), condition: Condition::Always, end }
     }
 
-    /// Forbids everything, until then.
+    /// Forbids everything until `end`.
     pub fn nothing(end: End) -> Self {
         Self { permit: false, end, ..Self::everything() }
     }
 
-    /// Puts in what is known now: when `Soon` and `Far` are, and which records there are.
+    /// Fills in the end time and the record id, which are known only while the case runs.
     pub fn written(&self, ends: impl Fn(End) -> Option<i64>, records: &[String]) -> Written {
         let record = match &self.condition {
             Condition::ThisRecord(index) if !records.is_empty() => Some(index.get(records).clone()),
@@ -146,7 +147,7 @@ impl Rule {
 }
 
 impl Written {
-    /// As an officer writes it.
+    /// The policy as Cedar text.
     pub fn cedar(&self, until: Option<String>) -> String {
         let Rule { permit, actions, condition, .. } = &self.rule;
         let condition = match condition {
@@ -190,7 +191,7 @@ impl Written {
 
 struct Errs;
 
-/// Whether a file lets an action happen: something permits it, nothing forbids it, nothing errs.
+/// Whether a file allows an action: some policy permits it, none forbids it, and none fails to evaluate.
 pub fn permits(file: &[Written], action: &str, asked: &Asked<'_>, at: i64) -> bool {
     let mut permitted = false;
     for policy in file {
@@ -301,8 +302,8 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// A case: the policies that are in force first, by originator and party; what is there first; and rounds of steps, after each of
-/// which the nodes exchange what they have.
+/// The initial policies, by originator and party, and rounds of steps. The first round drafts and shares records. The
+/// nodes exchange their records after each round.
 #[derive(Debug, Clone)]
 pub struct Case {
     pub policies: Vec<((usize, usize), Vec<Rule>)>,
@@ -315,7 +316,7 @@ pub fn case() -> impl Strategy<Value = Case> {
         proptest::collection::vec(file(), pairs.len()).prop_map(move |files| pairs.into_iter().zip(files).collect());
     let begin = (proptest::collection::vec(draft(), 2..5), proptest::collection::vec(share(), 1..4))
         .prop_map(|(drafts, shares)| [drafts, shares].concat());
-    // What was sent and did not arrive is decided on again once something has changed.
+    // Steps follow the cut, because items that did not arrive are decided again after a change.
     let cut = ((0..3_usize).prop_map(|arrive| Step::Cut { arrive }), proptest::collection::vec(step(), 0..4))
         .prop_map(|(cut, then)| [vec![cut], then].concat());
     let round = (proptest::collection::vec(step(), 1..4), proptest::option::weighted(0.6, cut))

@@ -1,4 +1,5 @@
-//! A case, played: members do what the plan says, the nodes exchange what they have, and what everybody holds is compared.
+//! Plays a case: the members carry out its steps, the nodes exchange records, and their copies are compared with the
+//! oracle.
 
 mod compare;
 mod onward;
@@ -19,13 +20,13 @@ use crate::line::Lines;
 use crate::oracle::{Copy, Marking, Member, Oracle, Record, Terms, text_of};
 use crate::plan::{CEILINGS, Case, End, KINDS, MEMBERS, Rule, Step};
 
-/// When `Soon` is, in microseconds.
+/// The time until `Soon`, in microseconds.
 const SOON: i64 = 300_000;
-/// When `Later` is.
+/// The time until `Later`.
 const LATER: i64 = 1_000_000;
-/// When `Far` is.
+/// The time until `Far`.
 const FAR: i64 = 3_600_000_000;
-/// What ends within this long may end while somebody acts on it.
+/// A share or policy that ends within this time may end during a step.
 const MARGIN: i64 = FAR / 2;
 /// More pages than any case has under way.
 const PAGES: usize = 20;
@@ -71,7 +72,7 @@ struct Play {
     lines: Lines,
     requests: Vec<Request>,
     recalls: BTreeSet<String>,
-    /// Who was not given which record that somebody decided to share with it, when that was last looked at.
+    /// The shared records that were refused to a party, at the last comparison.
     refused: BTreeSet<(Member, String)>,
     /// When the last exchange that was compared began.
     settled: i64,
@@ -103,7 +104,7 @@ fn id(text: &str) -> RecordId {
     text.parse().unwrap()
 }
 
-/// What was asked for while its end was still to come, and was slower than that.
+/// Whether a request was refused because its end time passed while it was being made.
 fn too_late<T>(asked: &Result<T, AppError>, until: Option<i64>) -> bool {
     matches!(asked, Err(AppError::Invalid(_))) && until.is_some_and(|until| until <= now())
 }
@@ -120,7 +121,7 @@ impl Play {
         (!records.is_empty()).then(|| (*index.get(&records)).clone())
     }
 
-    /// A copy of a record that people at its holder's node see, and go on seeing for a while.
+    /// Picks a copy that its holder's people can see and that does not expire soon.
     fn copy(&self, index: &Index, kinds: &[&str]) -> Option<(Member, String, Copy)> {
         let mut copies = Vec::new();
         for (holder, held) in &self.oracle.copies {
@@ -168,7 +169,7 @@ impl Play {
                 tokio::time::sleep(Duration::from_micros(left + 1)).await;
             }
             Step::Restart { wording_counts, suspended } => {
-                // Whoever is suspended keeps what it has: that is known after an exchange.
+                // A suspended member keeps its copies. Exchange first, so that the oracle knows them.
                 self.settle(true).await;
                 self.house.reopen(*wording_counts, *suspended).await;
                 self.oracle.wording_counts = *wording_counts;
@@ -177,7 +178,8 @@ impl Play {
         }
     }
 
-    /// A marking that its author may give: within its node's accreditation, and no wording that means more than its tier.
+    /// Changes a marking so that its author may use it: within its node's accreditation, and without a wording that
+    /// means a higher tier.
     fn lawful(&self, by: Member, marking: &Marking) -> Marking {
         let tier = marking.tier.min(CEILINGS[by]);
         let plain = Marking { tier, wording: false, ..marking.clone() };
@@ -206,7 +208,7 @@ impl Play {
         self.oracle.record_mut(&row.id.to_string()).links = links;
     }
 
-    /// A record that is new to the oracle, shown to nobody.
+    /// Adds a record without shares to the oracle.
     fn know(
         &mut self,
         by: Member,
@@ -248,7 +250,7 @@ impl Play {
             .unwrap()
             .row;
         let known = self.oracle.record_mut(&record.id);
-        // What two people decided to show was the version that they looked at.
+        // The shares were approved for the earlier version only.
         known.shares.clear();
         (known.version, known.marking, known.links) = (row.version.to_string(), marking, links);
         (known.read, known.sources) = (document.read, document.sources);
@@ -306,7 +308,7 @@ impl Play {
         self.oracle.suspended.is_none_or(|suspended| ![from, to].contains(&suspended))
     }
 
-    /// The sender makes all that it has; the first pages arrive at once, the others late; no receipt does.
+    /// The sender makes all its pages. The first `arrive` arrive at once and the others late. No receipt arrives.
     async fn cut(&mut self, pair: (Member, Member), arrive: usize) {
         if !self.is_open(pair) {
             return;
@@ -325,13 +327,13 @@ impl Play {
             sent = page.sent.last_number;
             if n < arrive { drop(to.take(from.member(), page).await) } else { late.push(page) }
         }
-        // What is sent twice arrives late once, as it was first sent.
+        // A page that is sent twice arrives late only once, in its first form.
         if line.late.is_empty() {
             line.late = late;
         }
     }
 
-    /// Everything that one member has for another. Returns how many pages that took.
+    /// Sends everything that one member has for another. Returns the number of pages.
     async fn exchange(&mut self, pair: (Member, Member)) -> usize {
         let (from, to) = (self.house.room(pair.0), self.house.room(pair.1));
         if !self.is_open(pair) {
@@ -386,8 +388,8 @@ impl Play {
         }
     }
 
-    /// Exchanges everything and compares what everybody holds with what it may see. `recalls_first`: recalls are fetched before
-    /// pages, which may bring what was just destroyed.
+    /// Exchanges everything and compares each member's copies with the oracle. With `recalls_first`, recalls are
+    /// fetched before pages, so a page may bring a record that was just destroyed.
     async fn settle(&mut self, recalls_first: bool) {
         loop {
             let begin = now();
@@ -407,7 +409,8 @@ impl Play {
             let seen = self.seen().await;
             let end = now();
             if self.oracle.ends().any(|at| begin < at && at <= end) {
-                // Something ended meanwhile: before and after are both right. Each end is met once.
+                // A share or policy ended meanwhile, so either state would be right. Try again: each end causes this
+                // only once.
                 continue;
             }
             assert_eq!(again, 0, "a second exchange moves something");

@@ -1,4 +1,4 @@
-//! A list in which the members have suspended one of them, as a file that proves itself: what a node begins with that was away.
+//! Makes an exported list in which one member is suspended. A node that was away can start from such a file.
 
 use std::sync::Arc;
 
@@ -19,7 +19,7 @@ fn key(federation: &Federation, member: MemberId, which: &str) -> SigningKey {
     SigningKeyFile::load(&folder.join(format!("signing-{which}.key"))).unwrap().signing_key().clone()
 }
 
-/// Everybody else votes for it.
+/// All other members vote for the suspension of `target`.
 pub fn list_without(federation: &Federation, genesis: &Arc<Genesis>, target: MemberId) -> Vec<u8> {
     let others: Vec<MemberId> = genesis.voters().map(|row| row.member).filter(|member| *member != target).collect();
     let named = |n: u8| (genesis.federation(), CommandId::new([n; 16]));

@@ -1,7 +1,8 @@
-//! Two nodes whose stores differ in what a partner may not learn of answer it alike, to the byte, over real TLS: pages, notices,
-//! cursors, recalls, errors, and how long each message is. What is random or of the clock is named in one place, `wire.rs`.
+//! Two nodes whose stores differ only in what a partner may not learn give it the same bytes, over real TLS: pages,
+//! notices, cursors, recalls, errors, and the length of each message. `wire.rs` lists the random and time-dependent
+//! parts that are left out.
 //!
-//! The size of the access log's checkpoint is the one stated exception, and no part of what is compared.
+//! The size of the access log's checkpoint is the only documented exception, and is not compared.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one test")]
 
@@ -18,14 +19,14 @@ use stores::{Ids, put};
 use support::{Field, PATIENCE};
 use wire::{Exchange, Peer, Said};
 
-/// A hidden thing that is done while the partner listens, and needs two people.
+/// Changes that the partner must not notice, approved by two people while its stream is open.
 async fn hidden_changes(field: &Field, ids: &Ids) {
     let all = field.file("all.cedar", "permit (principal, action, resource);");
     field.approved("FR", Role::Policy, &["policy", "apply", "--party", "CA", &all]).await;
     for _ in 0..3 {
         let drafted = field.draft("FR", &["CA"]).await;
         field.approved("FR", Role::Operator, &["proposal", "share", &drafted, "--with", "CA"]).await;
-        // For the partner, and above what its policy permits.
+        // Releasable to the partner, but above the tier that the policy permits.
         let denied = field.file(
             "denied.yaml",
             "title: Denied\nmarking: {tier: secret, releasable_to: [DE]}\ndate: 2017-04-04\nplace: Nowhere\n",
@@ -45,7 +46,7 @@ async fn recall(field: &Field, id: &RecordId) {
     field.approved("FR", Role::Operator, &start).await;
 }
 
-/// France's node runs alone: nobody says how far they saw its access log, so that a person has it start.
+/// France's node runs alone, so no witness confirms its access log and an administrator must start it.
 async fn start_alone(field: &Field) {
     let start = ["node", "start-unconfirmed", "--reason", "it runs alone in this test", "--yes"];
     let begin = std::time::Instant::now();
@@ -55,14 +56,14 @@ async fn start_alone(field: &Field) {
     }
 }
 
-/// All that Germany's node hears of France's in the course of everything that it can ask.
+/// Makes every request that Germany's node can make, and returns all replies of France's node.
 async fn heard(field: &mut Field, laden: bool) -> Vec<Said> {
     let ids = put(&field.federation, laden).await;
     field.federation.spawn(0).unwrap();
     start_alone(field).await;
     let de = Peer::of(field, "DE").await;
     if laden {
-        // Canada has some of it, so that it can be recalled from there.
+        // Canada fetches its records, so that they can be recalled from it.
         let mut ca = Peer::of(field, "CA").await.open(&[]).await.unwrap();
         assert!(ca.all().await.iter().any(|said| said.is_page()), "Canada is given something");
     }
@@ -76,7 +77,7 @@ async fn heard(field: &mut Field, laden: bool) -> Vec<Said> {
         hidden_changes(field, &ids).await;
     }
     visible_change(field, &ids.later, &mut stream, &mut heard).await;
-    // One that is recalled from it, before and after others are recalled elsewhere.
+    // A recall from Germany, between recalls from Canada.
     recall(field, &ids.recalled).await;
     heard.extend(stream.until(|said| said.tells_recalls()).await);
     if laden {
@@ -102,7 +103,7 @@ async fn visible_change(field: &Field, id: &RecordId, stream: &mut Exchange, hea
     heard.extend(stream.all().await);
 }
 
-/// What it is told where it asks for what it must not.
+/// The replies to invalid requests.
 async fn refusals(de: &Peer, stream: &mut Exchange, cursor: &[u8]) -> Vec<Said> {
     let mut heard = Vec::new();
     let mut forged = cursor.to_vec();
@@ -112,7 +113,7 @@ async fn refusals(de: &Peer, stream: &mut Exchange, cursor: &[u8]) -> Vec<Said> 
     }
     heard.push(Said::refused(de.open_in([9; 32]).await.err()));
     heard.push(Said::refused(de.receipt_first().await));
-    // Signed, and for numbers that were not given: how many there are is what it might try to learn.
+    // Signed receipts for numbers that were not sent. A partner could try to learn from them how many there are.
     for beyond in [1, 1_000_000] {
         stream.sign_for(stream.last + beyond).await;
         heard.extend(stream.all_to_the_end().await);
@@ -122,13 +123,13 @@ async fn refusals(de: &Peer, stream: &mut Exchange, cursor: &[u8]) -> Vec<Said> 
     heard
 }
 
-/// What the door says that every member keeps.
+/// The replies of the recall RPCs, which every member can call.
 async fn recalls(de: &Peer, other: RecordId) -> Vec<Said> {
     let mut heard = Vec::new();
     for after in [0, 1, 2, 1_000] {
         heard.push(de.fetch_recalls(after).await);
     }
-    // An answer to a recall that it was never told of: there, or not there.
+    // Answers a recall that Germany was never told of. The record exists in only one of the two stores.
     let statement = AnswerStatement {
         federation: de.federation,
         from: "FR".parse().unwrap(),

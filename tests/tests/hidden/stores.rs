@@ -1,5 +1,5 @@
-//! Two stores of France that differ in what Germany may not learn of. Ids, versions, salts and instants are drawn from one seed, so
-//! that what both have is the same to the byte.
+//! Two stores of France that differ only in what Germany may not learn. Ids, versions and salts come from fixed seeds
+//! and the time is fixed, so that their common records have the same bytes.
 
 use std::collections::BTreeSet;
 
@@ -13,22 +13,22 @@ use comity_store::{KeyFile, NationalStore, StoreLocation};
 use comity_tests::seed::Dice;
 use serde_json::{Value, json};
 
-/// More than two pages hold.
+/// More records than fit into two pages.
 const VISIBLE: usize = 1_100;
-/// So many visible records to one of each hidden kind.
+/// One hidden record of each kind is added for this many visible records.
 const EVERY: usize = 8;
 pub const READS: &str = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 3 };"#;
 
-/// What a test goes on to do something with.
+/// The records that the test uses later.
 pub struct Ids {
-    /// To be shared with Germany while it listens.
+    /// To be shared with Germany while its stream is open.
     pub later: RecordId,
     pub last: RecordId,
     /// To be recalled from Germany.
     pub recalled: RecordId,
     /// What Canada has and Germany does not.
     pub recalled_elsewhere: Vec<RecordId>,
-    /// An id that nothing has.
+    /// An id that no record has.
     pub absent: RecordId,
 }
 

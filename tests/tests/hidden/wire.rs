@@ -1,4 +1,4 @@
-//! The peer port of France's node, as another member's node hears it.
+//! A client of the peer port of France's node, acting as another member's node.
 
 use std::time::{Duration, Instant};
 
@@ -23,20 +23,20 @@ use tonic::{Status, Streaming};
 
 use crate::support::{Field, PATIENCE};
 
-/// How long a node is listened to for what must not come.
+/// How long the test waits for messages that must not come.
 const SILENCE: Duration = Duration::from_millis(400);
-/// How often an idle stream says that it is.
+/// The interval of an idle stream's heartbeats.
 const BEAT_SECONDS: u64 = 10;
 const FR: &str = "FR";
 
-/// Something that was heard, without what is random or of the clock:
+/// A reply without its random and time-dependent parts. Left out are:
 ///
-/// - an item's salt: 32 fresh random bytes, so that its hash tells nothing;
-/// - in a page's statement the root, which is over those salts, and the instant; in a recall's the recall's id, which is 80 fresh
-///   random bits, and the instant;
-/// - in a page's cursor what follows the number: it is keyed, and another where the number was given at another instant;
-/// - signatures, which are over these; and since an instant's text is as long as its fraction of a second happens to be, a signed
-///   envelope counts as long as what it states without them;
+/// - an item's salt: 32 new random bytes, so that its hash reveals nothing;
+/// - the root of a page's statement, which covers those salts; a recall's id, which is 80 new random bits; and the time
+///   in both;
+/// - the part of a page's cursor after the number: it is keyed, and depends on when the number was given;
+/// - signatures, which cover these parts. The text of a time varies in length with its fraction of a second, so an
+///   envelope counts with the length of its statement without these parts;
 /// - the values of an error's metadata, of which one is the date.
 ///
 /// Everything else is compared, and a message's length is that of the gRPC message.
@@ -63,7 +63,7 @@ impl Said {
         matches!(self, Self::Notice { up_to_date: true, .. })
     }
 
-    /// Of which kind, and how long.
+    /// Its kind and its length.
     pub fn size(&self) -> (&'static str, usize) {
         match self {
             Self::Page { length, .. } => ("page", *length),
@@ -109,7 +109,7 @@ impl Said {
     }
 }
 
-/// What an envelope states without some fields, and how many bytes of the envelope go beyond that.
+/// An envelope's statement without the `random` fields, and how many bytes longer the envelope is.
 fn statement(envelope: &[u8], random: &[&str]) -> (Value, usize) {
     let parsed = Envelope::from_bytes(envelope).unwrap();
     let mut statement: Value = canonical::from_slice(&parsed.payload).unwrap();
@@ -179,7 +179,7 @@ impl Peer {
     async fn begin(&self, first: Ask) -> Result<Exchange, Status> {
         let (asks, outgoing) = mpsc::channel(8);
         asks.send(v1::ExchangeRequest { message: Some(first) }).await.unwrap();
-        // Before the node's clock for this stream begins: its first beats would come too early otherwise.
+        // Taken before the node starts its timer for this stream. Otherwise the first heartbeats would seem too early.
         let opened = Instant::now();
         let answers = self.client.clone().exchange(ReceiverStream::new(outgoing)).await?.into_inner();
         let (member, federation, key) = (self.member, self.federation, self.key.clone());
@@ -230,20 +230,20 @@ pub struct Exchange {
     member: MemberId,
     federation: Hex32,
     key: SigningKey,
-    /// Those that came, in order.
+    /// The cursors that were received, in order.
     pub cursors: Vec<Vec<u8>>,
-    /// The last number that came.
+    /// The last item number that was received.
     pub last: u64,
     opened: Instant,
-    /// Whether it was said that there is nothing more, and no page came since.
+    /// Whether the node said that the stream is up to date, and sent no page since.
     idle: bool,
-    /// How often that was said once more.
+    /// How often it repeated that notice.
     beats: u64,
 }
 
 impl Exchange {
-    /// The next that comes. That there is still nothing more is said by the clock, so it is counted alone: no more often than the
-    /// time that has passed lets expect, whatever else happens at the node.
+    /// The next reply. Repeated "up to date" notices depend on the clock, so they are only counted. There must be no
+    /// more of them than the elapsed time explains, whatever else happens at the node.
     async fn next(&mut self) -> Said {
         loop {
             let said = self.message().await;
@@ -273,7 +273,7 @@ impl Exchange {
         Said::of(response)
     }
 
-    /// Signs for a number that may not have come.
+    /// Sends a receipt for a number that may not have been received.
     pub async fn sign_for(&self, number: u64) {
         self.sign(number, Hex32([0; 32])).await;
     }
@@ -291,7 +291,7 @@ impl Exchange {
         self.asks.send(v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)) }).await.unwrap();
     }
 
-    /// What comes until something does that is waited for.
+    /// The replies up to and including the first wanted one.
     pub async fn until(&mut self, wanted: impl Fn(&Said) -> bool) -> Vec<Said> {
         let mut heard = Vec::new();
         loop {
@@ -304,7 +304,7 @@ impl Exchange {
         }
     }
 
-    /// What comes until it is said that there is nothing more, and anything that comes soon after.
+    /// The replies until the stream is up to date, and any that follow soon after.
     pub async fn all(&mut self) -> Vec<Said> {
         let mut heard = self.until(Said::is_idle).await;
         while let Ok(more) = tokio::time::timeout(SILENCE, self.next()).await {

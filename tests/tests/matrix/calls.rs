@@ -1,4 +1,4 @@
-//! What each method is asked: real ids, real documents, real signatures, so that an outcome says something.
+//! The request for each method. It has real ids, documents and signatures, so that the outcome is meaningful.
 
 use comity_core::access::log_origin;
 use comity_core::canonical::{self, Hex32};
@@ -18,11 +18,10 @@ use crate::stage::{GRANTED, OWN, Stage, Subject};
 const POLICY: &str =
     r#"@id("reads") permit (principal, action == Action::"discover", resource) when { resource.tier <= 2 };"#;
 
-/// Whoever asks.
 pub struct Caller<'a> {
     pub stage: &'a Stage,
     pub member: MemberId,
-    /// As whom: no two of a party's people hand in the very same command.
+    /// Part of the command ids, so that no two people of a party submit the same command.
     pub role: Role,
 }
 
@@ -36,7 +35,7 @@ impl Caller<'_> {
         SigningKeyFile::load(&folder.join(format!("signing-{which}.key"))).unwrap().signing_key().clone()
     }
 
-    /// The head of a member's access log when it was empty, behind whatever was cosigned already.
+    /// The checkpoint of a member's empty access log, which is older than any that was cosigned.
     fn empty_head(&self, member: &str) -> Vec<u8> {
         let domain = format!("{}.comity.example", member.to_lowercase());
         let origin = log_origin(&domain.parse().unwrap(), 1);
@@ -60,7 +59,7 @@ impl Caller<'_> {
         Some(v1::ConsensusSender { federation: self.federation().0.to_vec(), node_id: node_id(self.member, 1) })
     }
 
-    /// Of before there was any leader: whoever is let in is told that there is a later one.
+    /// A vote of term 0, before any leader. A caller that is admitted is told that there is a later term.
     fn vote(&self, committed: bool) -> Option<v1::RaftVote> {
         Some(v1::RaftVote { term: 0, node_id: node_id(self.member, 1), committed })
     }
@@ -69,7 +68,8 @@ impl Caller<'_> {
         Some(v1::RaftLogId { term: 0, node_id: 0, index: 0 })
     }
 
-    /// An attestation that comes too soon: ordered like any other command, and refused by every node when its turn comes.
+    /// An attestation that comes too soon. It is ordered like any other command, and every node refuses it when it
+    /// applies it.
     fn command(&self) -> v1::RaftCommand {
         let command = Command::AttestTime(AttestTime {
             federation: self.federation(),
@@ -86,12 +86,12 @@ impl Caller<'_> {
         if self.member.as_str() == OWN { "DE".to_owned() } else { OWN.to_owned() }
     }
 
-    /// A party to which the record could go, and which does not have it where the asker is not that party itself.
+    /// A party to which the record is releasable, which does not have it and is not the caller.
     fn third(&self) -> String {
         if self.member.as_str() == "CA" { "IIIM".to_owned() } else { "CA".to_owned() }
     }
 
-    /// What a method is asked about this subject.
+    /// The encoded request of a method about this subject.
     pub fn asks(&self, method: &str, subject: &Subject) -> Vec<u8> {
         let Stage { entry, voted, silent, agreed, gap, .. } = self.stage;
         let federation = self.federation().0.to_vec();
@@ -351,7 +351,7 @@ impl Caller<'_> {
                 v1::ChangeKeysRequest { command: Some(command), signatures: Vec::new(), ..Default::default() }
                     .encode_to_vec()
             }
-            // Signed by a key that cannot revoke: nobody's keys are to be lost here.
+            // Signed by a key that cannot revoke, so that no member loses its keys in this test.
             "MemberService/SubmitSigned" => {
                 let command = Command::RevokeKeys(RevokeKeys {
                     federation: self.federation(),
@@ -405,7 +405,7 @@ impl Caller<'_> {
             "AuditService/GetAccessCheckpoint" => v1::GetAccessCheckpointRequest {}.encode_to_vec(),
             "AuditService/CheckAccessLog" => v1::CheckAccessLogRequest {}.encode_to_vec(),
             "AuditService/ListArchivedSegments" => v1::ListArchivedSegmentsRequest::default().encode_to_vec(),
-            // Of before there was anything.
+            // A time before the first record.
             "NodeService/ArchiveLog" => {
                 v1::ArchiveLogRequest { before: Some(Default::default()), ..Default::default() }.encode_to_vec()
             }
@@ -528,7 +528,7 @@ fn document(title: &str, releasable: &[&str]) -> Vec<u8> {
     .into_bytes()
 }
 
-/// Where a record went, not who asked for it in vain.
+/// Matches the pages that contained a record, not the refused requests for it.
 fn sent_pages(record: String) -> v1::AccessRecordFilter {
     v1::AccessRecordFilter { action: "PeerService/Exchange page".into(), resource: record, ..Default::default() }
 }

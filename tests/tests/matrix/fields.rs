@@ -1,4 +1,4 @@
-//! What is said of a request that is not as it must be: it names the request's own fields, of every call that people make.
+//! For every call that people make, the error for an invalid request names only fields of that request.
 
 use std::collections::BTreeMap;
 
@@ -10,7 +10,7 @@ use crate::support::Field;
 use crate::wire::{call, line};
 use crate::{OWN, PEOPLE, TURN};
 
-/// A field of a request as its proto has it.
+/// A field of a request, as its proto file declares it.
 #[derive(Debug, Clone)]
 struct Declared {
     kind: String,
@@ -44,7 +44,7 @@ fn requests() -> BTreeMap<String, Vec<Declared>> {
     calls.into_iter().map(|(name, request)| (name, messages.get(&request).cloned().unwrap_or_default())).collect()
 }
 
-/// The field with something in it that nothing takes; nothing of a field that takes anything, or holds others.
+/// Encodes the field with an invalid value. `None` for types that accept any value or contain other fields.
 fn spoilt(field: &Declared) -> Option<Vec<u8>> {
     let mut message = Vec::new();
     match field.kind.as_str() {
@@ -77,7 +77,7 @@ async fn a_refusal_names_the_requests_own_fields_and_no_limit_is_negative() {
         let strings = fields.iter().filter(|declared| declared.kind == "string").filter_map(spoilt);
         let all = ("string", "all of them", strings.flatten().collect());
         for (kind, what, message) in each.chain([all]) {
-            // What is watched comes once there is something.
+            // A watch would not answer until something happens.
             if rpc.name.contains("/Watch") && kind == "string" {
                 continue;
             }

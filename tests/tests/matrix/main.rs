@@ -1,5 +1,5 @@
-//! Each RPC, as each role, by what the caller has to do with the record that it is about: the expected outcomes are the table in
-//! `outcomes.md`, and an RPC that is missing in it fails.
+//! Calls each RPC as each role, in each relation of the caller to the record. `outcomes.md` has the expected outcomes,
+//! and the test fails for an RPC that is missing there.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one test")]
 
@@ -34,14 +34,14 @@ use wire::{Answer, call, line};
 
 const PEOPLE: [(Role, &str); 5] =
     [(Operator, "desk-1"), (Approver, "desk-2"), (Policy, "legal-1"), (Auditor, "audit-1"), (Admin, "ops-1")];
-/// Who stands in each relation.
+/// The party for each relation.
 const PARTIES: [&str; 6] = [OWN, "DE", "CA", "AU", "OPCW", "IIIM"];
-/// The relations in which nothing may show that the record is there.
+/// The relations in which no answer may reveal that the record exists.
 const NOTHING_SHOWS: [usize; 2] = [2, 5];
-/// The relations in the order in which they call: the record's own people change it, so they come last.
+/// The order in which the relations call. The originator's people change the record, so they come last.
 const ORDER: [usize; 6] = [2, 5, 1, 4, 3, 0];
-/// What shows what the other calls have led to, and what changes the record for every call that comes after: called at the end, in
-/// this order.
+/// These are called last, in this order, because they show the results of other calls or change the record for all
+/// later calls.
 const LAST: [&str; 6] = [
     "ApprovalService/ListApprovals",
     "ReleaseService/ListReleases",
@@ -50,9 +50,9 @@ const LAST: [&str; 6] = [
     "RecordService/UpdateRecord",
     "RecordService/WithdrawRecord",
 ];
-/// Calls at one time.
+/// The number of concurrent calls.
 const AT_ONE_TIME: usize = 24;
-/// One federation at a time: ports that are free for one are then not taken by the other's calls.
+/// Only one federation runs at a time, so that one's connections do not take the ports that another found free.
 static TURN: Mutex<()> = Mutex::const_new(());
 
 fn is_for_people(method: &str) -> bool {
@@ -85,7 +85,7 @@ fn the_table_names_every_rpc_once() {
     }
 }
 
-/// One relation's lines to the node that it calls, by role.
+/// One relation's connections to the node that it calls, by role.
 async fn channels(stage: &Stage, relation: usize) -> BTreeMap<&'static str, Channel> {
     let (federation, party) = (&stage.field.federation, PARTIES[relation]);
     let mut channels = BTreeMap::new();
@@ -96,14 +96,14 @@ async fn channels(stage: &Stage, relation: usize) -> BTreeMap<&'static str, Chan
     channels
 }
 
-/// What is wrong with an answer to somebody who may know nothing: it differs from the answer about what does not exist.
+/// Describes how the answer about a hidden record differs from the answer about one that does not exist, if it does.
 fn tells(stage: &Stage, method: &str, about: &Answer, absent: &Answer) -> Option<String> {
     let nothing = stage.subject.absent();
     let mut about = about.clone();
     for (id, other) in stage.subject.ids().into_iter().zip(nothing.ids()) {
         about = about.with(id, other);
     }
-    // Where something new came of it, its id and its time are another's each time.
+    // A call that creates something returns a new id and time each time, so its body is not compared.
     let made = about.code == Code::Ok && !["Get", "List", "Fetch", "Explain"].iter().any(|verb| method.contains(verb));
     if made {
         about.body.clone_from(&absent.body);
@@ -136,7 +136,7 @@ async fn each_rpc_as_each_role_in_each_relation() {
             let message = caller.asks(&line.method, &stage.subject);
             let answer = noted(role, &line.method, message.clone()).await;
             let absent = caller.asks(&line.method, &stage.subject.absent());
-            // Asked about nothing where that makes another question.
+            // Also asks about ids that do not exist, if that changes the request.
             let told = if NOTHING_SHOWS.contains(&relation) && line.roles.contains(&role) && absent != message {
                 let nothing = noted(role, &line.method, absent).await;
                 tells(&stage, &line.method, &answer, &nothing)
@@ -181,7 +181,7 @@ async fn each_rpc_as_each_role_in_each_relation() {
     let as_found: Vec<String> = lines.iter().map(|line| as_found(line, &found)).collect();
     assert!(wrong.is_empty(), "{}\n\nall that was found:\n{}", wrong.join("\n"), as_found.join("\n"));
 
-    // Each of them is in the log of the node that it was made to, refusals too, and each page that came.
+    // Every call, including refused ones, and every received page is in the access log of the node that was called.
     let callers = [&PEOPLE[..], &[(Node, NODE)]].concat();
     let missing = journal.compare(&mut stage.field.federation, &callers).await;
     assert!(missing.is_empty(), "{}", missing.join("\n"));
@@ -207,7 +207,7 @@ async fn each_port_admits_its_own_callers_and_serves_its_own_methods() {
         };
         assert!(matches!(answered, Code::Unavailable | Code::Unknown | Code::Cancelled), "{of} {role}: {answered:?}");
     }
-    // What belongs to the other port, or to nobody, is not there.
+    // Methods of the other port and methods that do not exist are unknown.
     let nobodys = ["ListService/Rewrite", "NoService/Nothing"];
     let of = |people: bool| RPCS.iter().map(|rpc| rpc.name).filter(move |name| is_for_people(name) == people);
     for (role, name) in PEOPLE {
@@ -220,11 +220,11 @@ async fn each_port_admits_its_own_callers_and_serves_its_own_methods() {
     for method in of(true).chain(nobodys) {
         assert_eq!(call(&node, method, Vec::new()).await.outcome(&[]), "METHOD_UNKNOWN", "{method} on the peer port");
     }
-    // A stranger to the federation's genesis is told so by every peer service that takes one.
+    // Every peer service whose request names a federation refuses a caller of another federation.
     for method in ["PeerService/FetchRecalls", "PeerService/AnswerRecall", "CheckpointService/Cosign"] {
         assert_eq!(call(&node, method, Vec::new()).await.outcome(&[]), "OTHER_FEDERATION", "{method}");
     }
-    // What nobody serves was asked for, and who was turned away at the door: recorded, too.
+    // Calls of unknown methods and refused handshakes are recorded, too.
     drop(node);
     field.federation.shut_down(Duration::from_secs(20)).await;
     let records = stores::access_records(&field.federation, OWN.parse().unwrap()).await.unwrap();
@@ -254,8 +254,8 @@ fn field_of(number: u8, bytes: &[u8]) -> Vec<u8> {
     message
 }
 
-/// Lines, codes that drive a terminal and a megabyte, in each field of each request and of what it carries: every call is one record all the
-/// same, small, and fit to be shown.
+/// Puts line breaks, terminal control codes and a megabyte into each field of each request and of its nested messages.
+/// Every call still gives one record that is small and safe to show.
 #[tokio::test(flavor = "multi_thread")]
 async fn whatever_is_written_into_a_field_is_one_bounded_record() {
     const FIELDS: u8 = 6;
@@ -268,7 +268,7 @@ async fn whatever_is_written_into_a_field_is_one_bounded_record() {
         let (role, name) = PEOPLE.iter().copied().find(|(role, _)| rpc.roles.contains(role)).unwrap();
         let channel = line(&field.federation, OWN, true, OWN, role, name).await.unwrap();
         let nested = (1..=FIELDS).flat_map(|outer| (1..=FIELDS).map(move |inner| (outer, inner)));
-        // One in five still has each outer field.
+        // Every fifth pair still covers each outer field.
         let nested = nested.step_by(if comity_core::testing::wants_few_tries() { 5 } else { 1 });
         let nested = nested.map(|(outer, inner)| field_of(outer, &field_of(inner, short.as_bytes())));
         let messages: Vec<Vec<u8>> = (1..=FIELDS).map(|n| field_of(n, long.as_bytes())).chain(nested).collect();
@@ -279,7 +279,7 @@ async fn whatever_is_written_into_a_field_is_one_bounded_record() {
             *called.entry(rpc.name).or_default() += 1;
         }
     }
-    // As a person reads it.
+    // Reads the log with the command line, as a person does.
     field.read("FR", Auditor, &["audit", "log", "--limit", "3000"]).await;
     field.federation.shut_down(Duration::from_secs(20)).await;
     let mut recorded = BTreeMap::<String, u64>::new();

@@ -1,5 +1,5 @@
-//! Every call that was made has its record in the access log of the node that it was made to: by whom, from where, what, and with
-//! what outcome.
+//! Checks that every call has a record in the access log of the node that was called, with its caller, address, method
+//! and outcome.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Mutex;
@@ -20,7 +20,8 @@ use prost::Message as _;
 
 use crate::wire::Answer;
 
-/// The nodes that call: certificates of their own, so that what real nodes say to each other is told apart.
+/// The name of the calling nodes. They have their own certificates, so that their calls can be told from those of the
+/// real nodes.
 pub const NODE: &str = "matrix-1";
 
 /// Gives every party a certificate for the node of this name.
@@ -33,7 +34,7 @@ pub fn issue_node_certificates(federation: &Federation) {
     }
 }
 
-/// One call, as the log must have it: at whose node, in whose name, what, and how it ended.
+/// One call as the log must record it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct Call {
     at: String,
@@ -43,12 +44,12 @@ struct Call {
     reason: Option<String>,
 }
 
-/// What was called, and which pages came.
+/// The calls that were made and the pages that were received.
 #[derive(Debug)]
 pub struct Journal {
     begun: Timestamp,
     calls: Mutex<BTreeMap<Call, u64>>,
-    /// By whose node it was asked for: the root and the last number of a page.
+    /// For each page: the member that asked for it, its root and its last number.
     pages: Mutex<BTreeSet<(MemberId, String, u64)>>,
 }
 
@@ -57,7 +58,7 @@ impl Journal {
         Self { begun: Timestamp::from_jiff(jiff::Timestamp::now()), calls: Mutex::default(), pages: Mutex::default() }
     }
 
-    /// Notes a call in somebody's name to the node of `at`, and what was answered.
+    /// Notes a call by a person or node of `of` to the node of `at`, and its answer.
     pub fn note(&self, at: &str, of: &str, role: Role, name: &str, method: &str, answer: &Answer) {
         let (outcome, reason) = answer.recorded();
         let who = id_of(of, role, name);
@@ -77,7 +78,7 @@ impl Journal {
         }
     }
 
-    /// Stops the nodes and holds their logs against what was called. Returns what is missing, too much or otherwise there.
+    /// Stops the nodes and compares their logs with the calls. Returns the records that are missing, extra or wrong.
     pub async fn compare(&self, federation: &mut Federation, callers: &[(Role, &str)]) -> Vec<String> {
         federation.shut_down(Duration::from_secs(20)).await;
         let (mut recorded, mut pages, mut wrong) = (BTreeMap::<Call, u64>::new(), BTreeSet::new(), Vec::new());
@@ -90,7 +91,7 @@ impl Journal {
                 }
                 let who = who.to_string();
                 wrong.extend(untold(&record));
-                // What a look into the log came to is a second record of the same call.
+                // The end of a watch is a second record of the same call.
                 if record.action == WATCH_ENDED {
                     continue;
                 }
@@ -129,7 +130,7 @@ impl Journal {
     }
 }
 
-/// What every record of a caller must say beside what was compared.
+/// Checks the fields that every record must have besides those in [`Call`].
 fn untold(record: &AccessRecord) -> Option<String> {
     let by_connection = recording_of(&record.action) == Recording::ByConnection;
     let member = record.who.as_ref().map(|who| who.trust_domain().to_string());
@@ -144,7 +145,7 @@ fn recording_of(action: &str) -> Recording {
     RPCS.iter().find(|rpc| rpc.name == action).map_or(Recording::EachCall, |rpc| rpc.recording)
 }
 
-/// By connection it is only counted what was let in and what was not.
+/// A method that is recorded by connection has only counts of allowed and denied calls, without reasons.
 fn as_it_is_recorded(call: Call) -> Call {
     let denied = call.outcome == Outcome::Denied.as_str();
     match recording_of(&call.action) {

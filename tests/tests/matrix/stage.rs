@@ -1,4 +1,4 @@
-//! What the calls are about: a record of France's that some hold and others must not learn of, and what surrounds it.
+//! What the calls are about: a French record that some parties hold and others must not learn of, and related data.
 
 use comity_core::Role::{Operator, Policy};
 use comity_core::export::ListExport;
@@ -23,34 +23,34 @@ const LIST: &str = r#"<CONSOLIDATED_LIST dateGenerated="2026-01-01T00:00:00Z"><I
     <INDIVIDUAL><FIRST_NAME>RITA</FIRST_NAME><SECOND_NAME>ROE</SECOND_NAME><REFERENCE_NUMBER>QDi.901</REFERENCE_NUMBER></INDIVIDUAL>
     </INDIVIDUALS></CONSOLIDATED_LIST>"#;
 
-/// A federation in which everything that a call can be about is there.
+/// A federation that has everything that a call can be about.
 pub struct Stage {
     pub field: Field,
     pub subject: Subject,
     /// An entry of the list, with a measure of France's.
     pub entry: String,
-    /// A proposal before the members, decided by votes.
+    /// A ballot on a proposal, decided by votes.
     pub voted: String,
-    /// Another text for the entry, decided by silence; Germany holds it.
+    /// A ballot on another text for the entry, decided by silence. Germany has placed a hold on it.
     pub silent: String,
     /// An agreed position, as the members cosigned it.
     pub agreed: AgreedPosition,
-    /// That Canada has contributed nothing to the list.
+    /// The gap that says that Canada has contributed nothing to the list.
     pub gap: String,
 }
 
-/// What the partners that are not granted it must not learn of.
+/// The ids that parties without access must not learn.
 #[derive(Debug, Clone)]
 pub struct Subject {
     /// Shared with those in [`GRANTED`].
     pub record: String,
     /// Its version.
     pub etag: String,
-    /// Another, which they had and gave back.
+    /// Another record, which was shared with them and then recalled.
     pub recalled: String,
     /// The recall of that one.
     pub recall: String,
-    /// What waits in France for a second person: the record is to be shared more widely.
+    /// A French approval that waits for a second person, to share the record more widely.
     pub approval: String,
 }
 
@@ -59,7 +59,7 @@ impl Subject {
         [&self.record, &self.recalled, &self.recall, &self.approval]
     }
 
-    /// The same with ids that nobody ever gave to anything, of the same form.
+    /// The same, with ids of the same form that do not exist.
     pub fn absent(&self) -> Self {
         let absent = |id: &str| {
             let (begin, _) = id.rsplit_once('-').unwrap();
@@ -105,7 +105,7 @@ impl Stage {
 
         let record = shared(&field, &GRANTED).await;
         let recalled = shared(&field, &GRANTED).await;
-        // The others have something of France's, too: their streams are not empty for want of anything.
+        // The other parties also get a French record, so that their streams are not empty.
         shared(&field, &NOT_GRANTED).await;
         let start = ["recall", "start", &recalled, "--reason", "A source is at risk.", "--yes"];
         field.approved(OWN, Operator, &start).await;
@@ -155,7 +155,7 @@ async fn policy(field: &Field, of: &str, party: &str) {
     field.approved(of, Policy, &["policy", "apply", "--party", party, &file]).await;
 }
 
-/// A proposal of France's that could go to everybody by its marking, and was shared with these, who have received it.
+/// Makes a French proposal that is releasable to all, shares it with these parties, and waits until they have it.
 async fn shared(field: &Field, with: &[&str]) -> String {
     let proposal = field.draft(OWN, &[&GRANTED[..], &NOT_GRANTED].concat()).await;
     field.approved(OWN, Operator, &["proposal", "share", &proposal, "--with", &with.join(",")]).await;

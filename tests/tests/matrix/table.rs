@@ -1,4 +1,4 @@
-//! The expected outcomes, as `outcomes.md` has them.
+//! Reads the expected outcomes from `outcomes.md`.
 
 use std::collections::BTreeMap;
 
@@ -20,8 +20,8 @@ pub struct Line {
 }
 
 impl Line {
-    /// Whether an outcome is the one that the table has for a relation and a role: `ok`, or `ok; approver: NOT_FOUND` where a role is
-    /// answered otherwise, with ` or ` between those that are equally good.
+    /// Whether the table expects this outcome for a relation and a role. A cell is `ok`, or `ok; approver: NOT_FOUND`
+    /// if one role gets another answer. ` or ` separates outcomes that are equally good.
     pub fn expects(&self, relation: usize, role: Role, outcome: &str) -> bool {
         let mut parts = self.cells[relation].split("; ");
         let most = parts.next().unwrap();
@@ -52,7 +52,7 @@ pub fn lines() -> Vec<Line> {
 /// Outcomes by method and relation, of each role that may call.
 pub type Found = BTreeMap<(String, usize), Vec<(Role, String)>>;
 
-/// A line as it was found, to be put into the table where it is right.
+/// Formats the actual outcomes as a line that can be copied into the table if it is right.
 pub fn as_found(line: &Line, found: &Found) -> String {
     let roles: Vec<&str> = line.roles.iter().map(|role| role.as_str()).collect();
     let mut row = format!("| {} | {} |", line.method, roles.join(" "));
@@ -66,7 +66,8 @@ pub fn as_found(line: &Line, found: &Found) -> String {
     row
 }
 
-/// People type what they look for in the access log: the command line knows each call as the node records it.
+/// People type the names of calls to search the access log, so the command line must know the names that the node
+/// records.
 #[test]
 fn the_command_line_knows_every_call() {
     let mut served: Vec<&str> = comity_api::table::RPCS.iter().map(|rpc| rpc.name).collect();

@@ -1,5 +1,5 @@
-//! Each RPC for people, as somebody of the member itself who is not cleared for what the others work on: no answer tells of it, and each attempt
-//! is in the log with what was asked for.
+//! Calls each RPC for people as a person of the same member who is not cleared for the records. No answer reveals them,
+//! and each attempt is in the log with what was asked for.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -20,18 +20,18 @@ use crate::stage::{OWN, Stage, Subject};
 use crate::wire::{call, line};
 use crate::{PEOPLE, TURN, tells};
 
-/// Whoever is cleared for nothing that the stage is about.
+/// A person who is cleared for none of the fixture's records.
 const NOVICE: &str = "novice-1";
 /// A partner that holds what France shared with it.
 const HOLDER: &str = "DE";
-/// An auditor reads who touched which record: that is what the log is for.
+/// Left out, because auditors must be able to read who touched which record.
 const OF_AUDITORS: &str = "AuditService/";
 
 fn id(value: &Value) -> String {
     value["id"].as_str().unwrap_or_else(|| panic!("no id in {value}")).to_owned()
 }
 
-/// Gives a member's novice a certificate in each role, and says how little they may see.
+/// Issues a certificate in each role for a member's uncleared person, and gives that person a low clearance.
 async fn introduce(stage: &Stage, member: &str) {
     let seat = stage.field.federation.seat(member).unwrap();
     let (authority, now) = (Authority::load(&seat.folder).unwrap(), Timestamp::from_jiff(jiff::Timestamp::now()));
@@ -44,7 +44,7 @@ async fn introduce(stage: &Stage, member: &str) {
     stage.field.approved(member, Policy, &["policy", "people", "--apply", &people]).await;
 }
 
-/// What is about hidden records without being one. Returns the ids that nobody may learn who is not cleared.
+/// Adds approvals and drafts that are about hidden records. Returns all ids that an uncleared person must not learn.
 async fn surround(stage: &Stage) -> Vec<String> {
     let (field, Subject { record, recall, recalled, approval, .. }) = (&stage.field, &stage.subject);
     let because = ["--because", "an order of a court"];
@@ -95,7 +95,8 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
                 if !rpc.roles.contains(&role) {
                     continue;
                 }
-                // What is answered about nothing names nothing, so that this holds of those, too.
+                // The answer about a missing id names no hidden id either, so this also holds for requests that name
+                // one.
                 if answer.outcome(&ids) == "shows" {
                     wrong.push(format!("{} as {role} of {party} names what is hidden", rpc.name));
                 }
@@ -113,7 +114,7 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
                 .await;
                 assert_eq!(shown.outcome(&[&paper]), "shows", "what is marked official");
                 assert_eq!(shown.outcome(&ids), "ok", "where it points is hidden");
-                // Whoever cannot see a link does not take it out by saving what they see.
+                // Saving a record must not remove a link that the person cannot see.
                 let v1::Record { id, etag, document, .. } = v1::Record::decode(shown.body.as_slice()).unwrap();
                 let saved = v1::UpdateRecordRequest { id, etag, document, ..Default::default() }.encode_to_vec();
                 assert_eq!(call(&channel, "RecordService/UpdateRecord", saved).await.outcome(&ids), "ok");
@@ -131,7 +132,7 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
     every_attempt_says_what_was_asked_for(&mut stage, asked_in_vain).await;
 }
 
-/// Of those too who may not call it at all.
+/// This includes callers whose role may not call the method at all.
 async fn every_attempt_says_what_was_asked_for(stage: &mut Stage, asked: BTreeSet<(&str, &str, Role)>) {
     assert!(asked.iter().any(|(.., role)| *role == Role::Auditor) && asked.len() > 40, "{asked:?}");
     stage.field.federation.shut_down(Duration::from_secs(20)).await;

@@ -1,4 +1,4 @@
-//! One call as it goes over the wire: any method, any bytes, and everything that came back.
+//! Makes a raw call with any method and any bytes, and keeps the whole answer.
 
 use std::time::Duration;
 
@@ -18,7 +18,7 @@ use tonic_types::StatusExt as _;
 
 /// Longer than a call may take anywhere.
 const DEADLINE: Duration = Duration::from_secs(40);
-/// What is answered by a stream: its first message is looked at.
+/// Methods that answer with a stream. Only the first message is checked.
 const STREAMS: &[&str] = &[
     "ImportService/DiffSnapshots",
     "GapService/ListGaps",
@@ -33,7 +33,7 @@ const STREAMS: &[&str] = &[
     "ConsensusService/ReadCommands",
 ];
 
-/// Messages as they are.
+/// A codec that passes bytes unchanged.
 #[derive(Debug, Clone, Copy, Default)]
 struct Raw;
 
@@ -110,7 +110,7 @@ impl Answer {
         }
     }
 
-    /// As the access log has it.
+    /// The outcome and reason that the access log must have.
     pub fn recorded(&self) -> (Outcome, Option<String>) {
         let outcome = match self.code {
             Code::Ok => return (Outcome::Allowed, None),
@@ -121,7 +121,7 @@ impl Answer {
         (outcome, Some(reason))
     }
 
-    /// As the table has it: `shows` where any of these ids is in what was answered.
+    /// The outcome as written in the table: `shows` if the answer contains any of these ids.
     pub fn outcome(&self, ids: &[&str]) -> String {
         let names = |id: &&str| !id.is_empty() && self.body.windows(id.len()).any(|part| part == id.as_bytes());
         match (self.code, self.reason.as_str()) {
@@ -133,7 +133,7 @@ impl Answer {
         }
     }
 
-    /// With one id in the place of another, of the same length.
+    /// Replaces an id with another of the same length.
     pub fn with(mut self, id: &str, other: &str) -> Self {
         assert_eq!(id.len(), other.len());
         self.message = self.message.replace(id, other);
@@ -148,7 +148,7 @@ impl Answer {
     }
 }
 
-/// All of them but what time it is.
+/// All headers except the date, sorted.
 fn sorted(headers: &MetadataMap) -> Vec<(String, String)> {
     let headers = headers.clone().into_headers();
     let said = headers.iter().filter(|(name, _)| *name != http::header::DATE);
@@ -170,7 +170,7 @@ async fn once(channel: &Channel, method: &str, message: Vec<u8>) -> Result<Answe
     let mut grpc = tonic::client::Grpc::new(channel.clone()).max_decoding_message_size(usize::MAX);
     grpc.ready().await.map_err(|error| Status::unavailable(error.to_string()))?;
     let path = format!("/comity.v1.{method}").parse().unwrap();
-    // What asks on and on is held open; what asks once says that this was all.
+    // The request stream of an exchange stays open. All others end after one message.
     let (asks, asked) = tokio::sync::mpsc::channel(1);
     asks.send(message).await.unwrap();
     let open = (method == "PeerService/Exchange").then_some(asks);
@@ -178,14 +178,14 @@ async fn once(channel: &Channel, method: &str, message: Vec<u8>) -> Result<Answe
     let mut response = grpc.streaming(request, path, Raw).await?;
     let first = response.get_mut().message().await?;
     if !STREAMS.contains(&method) {
-        // Whatever the trailers say counts.
+        // Reads to the end, so that an error in the trailers counts.
         assert!(response.get_mut().message().await?.is_none(), "{method}: one answer");
     }
     drop(open);
     Ok(Answer::ok(response.metadata(), opened(method, first.unwrap_or_default())))
 }
 
-/// What is told as signed envelopes is told all the same: their payloads stand in the place of their text.
+/// Replaces signed envelopes with their payloads, so that ids in them are found, too.
 fn opened(method: &str, body: Vec<u8>) -> Vec<u8> {
     if method != "PeerService/FetchRecalls" {
         return body;
@@ -195,7 +195,7 @@ fn opened(method: &str, body: Vec<u8>) -> Vec<u8> {
     payloads.chain([told.position.to_be_bytes().to_vec()]).flatten().collect()
 }
 
-/// A line to a party's node in somebody's name: to its operator port, or to its peer port.
+/// Connects to the operator port or the peer port of `to`, with the certificate of a person or node of `of`.
 pub async fn line(
     federation: &Federation,
     to: &str,

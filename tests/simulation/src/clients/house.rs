@@ -1,4 +1,4 @@
-//! What concerns no ballot: measures, reviews, keys and people.
+//! Commands without a ballot: measures, reviews, keys and people.
 
 use comity_core::MemberId;
 use comity_core::contact::Contact;
@@ -7,7 +7,7 @@ use comity_core::testing::{Say, command_id, measure};
 
 use crate::world::{Machine, World};
 
-/// People of each member.
+/// The names of each member's people.
 const PEOPLE: [&str; 3] = ["desk-1", "desk-2", "desk-3"];
 
 pub(super) fn next(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Command> {
@@ -21,7 +21,7 @@ pub(super) fn next(world: &mut World, machine: usize, member: MemberId, list: &L
     Some(say?.command(world.federation.genesis.federation(), command_id(serial), member))
 }
 
-/// Where a member's node was lost and the members do not know the next one yet, what says so.
+/// The command that replaces a lost node, if the roster does not have its successor yet.
 pub(super) fn replace_node(world: &mut World, list: &ListState) -> Option<Submission> {
     let is_unknown = |machine: &&Machine| {
         let standing = list.roster().get(machine.member);
@@ -60,7 +60,7 @@ fn entries(world: &mut World, machine: usize, member: MemberId, list: &ListState
     })
 }
 
-/// One of a few addresses, so that now and then it is the same as before.
+/// Picks one of a few addresses, so that it is sometimes unchanged.
 fn contact(world: &mut World, machine: usize) -> Say {
     let email = Some(format!("list-{}@ministry.example", world.machines[machine].dice.between(0, 4)));
     Say::Contact(Contact { email, ..Contact::default() })
@@ -85,7 +85,7 @@ fn keys(world: &mut World, machine: usize, member: MemberId, list: &ListState) -
     let politics = world.plan.habits.politics;
     let dice = &mut world.machines[machine].dice;
     Some(match dice.between(0, 9) {
-        // One at a time, so that the others can help.
+        // Only one member at a time has revoked keys, so that the others can replace them.
         0..2 if politics && !revoked => Say::Revoke(dice.percent(50), true),
         2..6 if !own_node => Say::Rotate(Some(world.keychain.make()), None),
         _ => Say::Rotate(None, Some(world.keychain.make())),

@@ -1,4 +1,4 @@
-//! What a member that lies hands in: what is forged, altered, repeated, contradictory, or from another time.
+//! The commands of a dishonest member: forged, altered, repeated, contradictory, or with a false time.
 
 use comity_core::MemberId;
 use comity_core::list::{BallotId, Choice, Command, ListState, Submission};
@@ -23,23 +23,23 @@ pub(super) fn next(world: &mut World, machine: usize, list: &ListState) -> Optio
             let command = world.federation.vote_command(other, dice.pick(&open).copied()?, Choice::Yes, None, serial);
             Some(signed_by(world, own, &command))
         }
-        // Another member's proposal.
+        // Tables another member's proposal.
         1 => {
             let text = testing::public_text(serial);
             let command = world.federation.table_command(testing::proposal_id(other, serial), &text, serial);
             Some(Submission { public_text: Some(text), ..signed_by(world, own, &command) })
         }
-        // Another member's clock.
+        // Attests a time in another member's name.
         2 => {
             let command = world.federation.attest_command(other, far(clock.at(elapsed())), serial);
             Some(signed_by(world, own, &command))
         }
-        // Its own clock, far ahead.
+        // Attests a time that is far ahead.
         3 => {
             let command = world.federation.attest_command(own, far(clock.at(elapsed())), serial);
             world.keychain.sign(list, &command, None, 0)
         }
-        // A second first vote.
+        // A second vote that does not say that it replaces the first.
         4 => {
             let voted = list.open_ballots().filter(|ballot| ballot.votes.contains_key(&own));
             let voted: Vec<BallotId> = voted.map(|ballot| ballot.id).collect();
@@ -53,13 +53,13 @@ pub(super) fn next(world: &mut World, machine: usize, list: &ListState) -> Optio
             let command = another.vote_command(own, dice.pick(&open).copied()?, Choice::Yes, None, serial);
             world.keychain.sign(list, &command, None, 2)
         }
-        // A command id that was spent.
+        // A command id that was used before.
         6 => {
             let spent = dice.between(1, serial);
             let command = world.federation.vote_command(own, dice.pick(&open).copied()?, Choice::Yes, None, spent);
             world.keychain.sign(list, &command, None, 2)
         }
-        // Two votes in the place of one.
+        // A second replacement of the same vote.
         7 => {
             let replaced = list.open_ballots().flat_map(|ballot| ballot.replaced.iter().map(|r| (ballot.id, r)));
             let own_ones = replaced.filter(|(_, r)| r.member == own).map(|(id, r)| (id, r.replaced));
@@ -90,7 +90,6 @@ fn signed_by(world: &World, own: MemberId, command: &Command) -> Submission {
     Submission { envelope: command.sign(key).to_bytes(), public_text: None }
 }
 
-/// A year on.
 fn far(now: Timestamp) -> Timestamp {
     Timestamp::from_micros(now.as_micros().saturating_add(31_536_000_000_000)).unwrap_or(now)
 }

@@ -1,4 +1,4 @@
-//! What a member lays before the others.
+//! The motions that a member tables.
 
 use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
@@ -10,7 +10,7 @@ use comity_core::testing::{proposal_id, public_text, roster_member, statement_te
 use crate::plan::rule;
 use crate::world::World;
 
-/// So many voting members stay: with fewer, nobody could go wrong.
+/// The least number of voting members that stay. With fewer, no member could fail.
 const VOTERS_MIN: usize = 3;
 
 pub(super) fn table(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Submission> {
@@ -51,7 +51,7 @@ fn pick(world: &mut World, machine: usize, member: MemberId, list: &ListState, s
     })
 }
 
-/// Something about who belongs.
+/// A motion to admit, readmit, suspend or expel a member.
 fn roster(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Motion> {
     let newcomer = world.machines.last()?.member;
     let voters: Vec<MemberId> = list.roster().voters().keys().copied().collect();

@@ -1,4 +1,4 @@
-//! What a member hands in next, going by what its own node shows.
+//! Chooses a member's next command from the state of its own node.
 
 use comity_consensus::Consensus;
 use comity_core::MemberId;
@@ -10,10 +10,10 @@ use super::{house, lies, motions};
 use crate::keychain::is_able;
 use crate::world::{Shared, World};
 
-/// Ballots that are open at one time.
+/// No ballot is tabled while this many are open.
 const OPEN_MAX: usize = 12;
 
-/// What this machine's member hands in next; nothing if there is nothing to do.
+/// `None` if this machine's member has nothing to do.
 pub(super) fn next(world: &Shared, machine: usize, consensus: &Consensus) -> Option<Submission> {
     let world = &mut *world.borrow_mut();
     let (member, lies) = (world.machines[machine].member, world.machines[machine].lies);
@@ -27,7 +27,7 @@ pub(super) fn next(world: &Shared, machine: usize, consensus: &Consensus) -> Opt
     match die {
         0..12 => again(world, machine),
         12..32 if lies => consensus.read(|list| lies::next(world, machine, list)),
-        // Somebody tries whether those who were suspended or expelled are heard.
+        // A command of a member that has no vote, because it was suspended or expelled.
         32..40 => consensus.read(|list| {
             let banned = list.roster().iter().filter(|standing| !standing.is_voter());
             let banned: Vec<MemberId> = banned.map(|standing| standing.row.member).collect();
@@ -38,13 +38,14 @@ pub(super) fn next(world: &Shared, machine: usize, consensus: &Consensus) -> Opt
     }
 }
 
-/// Something that was handed in before, by anybody: whether it was accepted, refused or lost.
+/// Any member's earlier command, whether it was accepted, refused or lost.
 fn again(world: &mut World, machine: usize) -> Option<Submission> {
     let commands = world.ledger.commands();
     world.machines[machine].dice.pick(commands).map(|command| command.submission.clone())
 }
 
-/// At the end all vote for one ballot, again and again: whoever gave up on it does not know what became of it.
+/// At the end all members vote for one ballot. They retry until the vote is in the list, because a timeout does not
+/// tell the result.
 fn closing(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Submission> {
     let closing = world.closing.clone()?;
     match list.ballot(&closing.ballot) {
@@ -61,7 +62,7 @@ fn closing(world: &mut World, machine: usize, member: MemberId, list: &ListState
     }
 }
 
-/// What a member does, by and large honestly.
+/// A member's usual, mostly honest command.
 fn usual(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Submission> {
     let command = match world.machines[machine].dice.between(0, 99) {
         0..55 => decide(world, machine, member, list),
@@ -70,7 +71,7 @@ fn usual(world: &mut World, machine: usize, member: MemberId, list: &ListState) 
         _ => reconsider(world, machine, member, list),
     };
     if let Some(command) = command {
-        // Now and then one person too few signs.
+        // Sometimes only one person signs instead of two.
         let people = if world.machines[machine].dice.percent(15) { 1 } else { 2 };
         return world.keychain.sign(list, &command, None, people);
     }
@@ -108,7 +109,7 @@ fn decide(world: &mut World, machine: usize, member: MemberId, list: &ListState)
     })
 }
 
-/// Some members leave some ballots alone.
+/// Whether this member ignores this ballot.
 fn is_lazy(ballot: BallotId, member: MemberId, percent: u64) -> bool {
     let digest = comity_core::sha256(format!("{ballot}{member}").as_bytes());
     u64::from(digest[0]) * 100 < percent * 256

@@ -1,4 +1,4 @@
-//! Nothing is adopted by the silence of members who took no notice.
+//! No ballot is adopted by the silence of members that did not acknowledge it.
 
 use super::invariant::Invariant;
 use super::wrongly_adopted::adopted_wrongly;

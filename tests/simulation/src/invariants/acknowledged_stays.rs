@@ -1,4 +1,4 @@
-//! What was acknowledged stands where it was said to stand, for ever.
+//! An acknowledged command stays for ever at the leaf that the answer named.
 
 use super::invariant::Invariant;
 use crate::ledger::Ledger;
@@ -12,7 +12,7 @@ impl Invariant for AcknowledgedStays {
     }
 
     fn node(&mut self, node: &NodeView<'_>) -> Result<(), String> {
-        // Only when something is new: what was right stays right.
+        // Checked only when the node has new leaves, because earlier leaves do not change.
         if node.has_grown() { stands(&node.world.ledger, node.leaves, false) } else { Ok(()) }
     }
 

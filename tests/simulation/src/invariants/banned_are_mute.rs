@@ -1,4 +1,4 @@
-//! Whoever is suspended or expelled says nothing that has an effect.
+//! Commands of suspended or expelled members are refused, except that a suspended member can revoke its keys.
 
 use super::invariant::Invariant;
 use crate::judge::Judge;

@@ -1,4 +1,4 @@
-//! Every command in the log could be taken as things stood: its id new, its ballot open, its turn.
+//! Every command in the log was valid in the state before it: for example, its id was new and its ballot open.
 
 use super::invariant::Invariant;
 use crate::judge::Judge;

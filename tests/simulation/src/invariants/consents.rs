@@ -1,5 +1,5 @@
-//! Nothing is adopted by votes without the consents that its rule asks, and what is published names exactly those who
-//! consented, by what they signed.
+//! No ballot is adopted by votes without the consents that its rule requires. A publication names exactly the members
+//! that consented, with their signed commands.
 
 use std::collections::BTreeSet;
 
@@ -12,7 +12,7 @@ use super::wrongly_adopted::adopted_wrongly;
 use crate::judge::{Authority, How, Judge};
 use crate::views::NodeView;
 
-/// How many publications were looked at.
+/// Counts the publications that were checked.
 #[derive(Default)]
 pub(crate) struct Consents(u64);
 

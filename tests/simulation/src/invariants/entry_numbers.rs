@@ -1,4 +1,4 @@
-//! Entry numbers are given once, in their order, and stay with the ballot that gave them.
+//! Each entry number is given once, in order, and stays with its ballot.
 
 use super::invariant::Invariant;
 use crate::views::NodeView;

@@ -1,4 +1,4 @@
-//! The text of what failed or was annulled lies on no node's disk; the text of what stands lies on each.
+//! Texts of failed ballots and annulled entries are on no node's disk. All other texts are on every node's disk.
 
 use std::collections::BTreeSet;
 
@@ -20,7 +20,7 @@ impl Invariant for Erased {
             let Some(node) = &machine.consensus else { continue };
             let applied = end.judge.erased.iter().filter(|(_, leaf)| leaf < size);
             let erased: BTreeSet<Hex32> = applied.map(|(text, _)| *text).collect();
-            // What is tabled later this node has not seen yet.
+            // Only the ballots that this node has seen are checked.
             let tabled = node.read(|list| list.ballots().map(|ballot| ballot.public_part).collect::<Vec<_>>());
             for text in tabled {
                 let lies_there = match node.public_text(text).now_or_never() {

@@ -1,4 +1,4 @@
-//! No message, command or crash stops a node for good.
+//! No message, command or crash stops a node permanently.
 
 use super::invariant::Invariant;
 use crate::views::NodeView;

@@ -1,4 +1,4 @@
-//! List time never goes back, and is what a majority attested: never later than every honest clock.
+//! List time never goes back, is what a majority attested, and is never later than all honest clocks.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use comity_core::{MemberId, Timestamp};
 use super::invariant::Invariant;
 use crate::views::NodeView;
 
-/// What each node showed last.
+/// The last log size and list time of each node.
 #[derive(Default)]
 pub(crate) struct ListTime(BTreeMap<MemberId, (u64, Timestamp)>);
 

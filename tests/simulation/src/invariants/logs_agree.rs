@@ -1,4 +1,4 @@
-//! Every honest node's command log is a beginning of the one history.
+//! Every honest node's command log is a prefix of the same history.
 
 use super::invariant::Invariant;
 use crate::views::NodeView;

@@ -1,11 +1,11 @@
-//! A majority whose members all reach one another goes on deciding, whatever else is cut.
+//! A majority whose members all reach one another keeps deciding, whichever other links are cut.
 
 use std::time::Duration;
 
 use super::invariant::Invariant;
 use crate::views::NodeView;
 
-/// Within which time something that one of them hands in is decided.
+/// The time within which a command of one of its members must be decided.
 const WITHIN: Duration = Duration::from_secs(60);
 
 pub(crate) struct MajorityDecides;

@@ -1,4 +1,4 @@
-//! Every ballot stands as a plain reading of the log has it, and as many leaves are published.
+//! The state of every ballot and the number of publications are the same as in the model.
 
 use super::invariant::Invariant;
 use crate::judge::End;

@@ -1,4 +1,4 @@
-//! Where a member has its people sign, two different ones signed whatever it decided.
+//! If a member requires personal signatures, two different people signed each of its decisions.
 
 use super::invariant::Invariant;
 use crate::judge::Judge;

@@ -1,4 +1,4 @@
-//! No period ends before its time: not because somebody lies about time, and not while a hold stands.
+//! No period ends early, neither because a member attests a false time nor during a hold.
 
 use super::invariant::Invariant;
 use super::wrongly_adopted::adopted_wrongly;

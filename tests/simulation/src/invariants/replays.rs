@@ -1,4 +1,4 @@
-//! What a node shows is what the leaves alone come to: each is accepted once, and whatever was refused left nothing behind.
+//! A node's state equals a replay of its leaves. So each command is accepted once, and refused commands change nothing.
 
 use comity_core::canonical::Hex32;
 use comity_core::list::{ListState, check_accepted};

@@ -1,4 +1,4 @@
-//! Who voted for one candidate votes for none before it, whatever happened to the node in between.
+//! A node that voted for a candidate never votes for an earlier one, even after a crash.
 
 use comity_consensus::simulation::broken_promise;
 

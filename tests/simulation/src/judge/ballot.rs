@@ -1,4 +1,4 @@
-//! A ballot as the judge knows it: every vote in its order, and days that are counted one by one.
+//! A ballot in the model. It keeps every vote in order and counts days one by one.
 
 use std::collections::BTreeSet;
 
@@ -22,7 +22,7 @@ pub(crate) enum End {
 }
 
 impl End {
-    /// How a node has it; nothing while it is open.
+    /// Converts a node's state. `None` while the ballot is open.
     pub(crate) fn of(state: &BallotState) -> Option<Self> {
         Some(match state {
             BallotState::Open => return None,
@@ -42,7 +42,8 @@ impl End {
 pub(crate) enum How {
     Consents(Rule),
     Silence(Silence),
-    /// When the days have passed, by how many more they may still become longer, and whether the entry's proposer moved it.
+    /// Reverse silence: when the period ends, by how many days it can still be extended, and whether the entry's
+    /// proposer tabled it.
     Reverse {
         until: Timestamp,
         more: u32,
@@ -50,18 +51,18 @@ pub(crate) enum How {
     },
 }
 
-/// What happened to the silence of a ballot.
+/// An event that changes a ballot's period of silence.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Mark {
-    /// It is counted anew.
+    /// The period starts again.
     Anew,
-    /// A hold stands where none stood.
+    /// A hold began while there was no other.
     Stop,
     /// The last hold ended.
     Go,
-    /// Time leapt from here to the instant of the mark.
+    /// List time leapt from this time to the time of the mark.
     Leap(Timestamp),
-    /// One more day, for somebody who was not heard of.
+    /// One more day, because a member's node was not heard.
     More,
 }
 
@@ -83,16 +84,16 @@ pub(crate) struct Ballot {
     pub(crate) electorate: BTreeSet<MemberId>,
     pub(crate) how: How,
     pub(super) tabled: Timestamp,
-    /// Every vote that counted, in order, and its public leaf hash: the last of each member stands.
+    /// Every vote that counted, in order, with its public leaf hash. Each member's last vote is its current one.
     pub(super) votes: Vec<(Vote, Hex32)>,
-    /// Who has taken notice, and by which public leaf hash.
+    /// The members that acknowledged, each with the public leaf hash of its command.
     pub(crate) present: Vec<(MemberId, Hex32)>,
     pub(super) holds: Vec<Hold>,
     pub(super) marks: Vec<(Timestamp, Mark)>,
     pub(super) notice_over: bool,
-    /// Of the rules, at tabling.
+    /// The rules version at tabling.
     pub(super) version: u32,
-    /// From when to when time leapt while notice could be taken.
+    /// The start and end of each leap of list time during the time to acknowledge.
     pub(super) leaps: Vec<(Timestamp, Timestamp)>,
     /// How it ended, and at which leaf.
     pub(crate) end: Option<(End, u64)>,
@@ -104,7 +105,7 @@ fn day(at: Timestamp) -> i64 {
     at.as_micros().div_euclid(DAY_MICROS)
 }
 
-/// The day zero of the epoch was a Thursday.
+/// Day zero of the epoch was a Thursday.
 fn is_working(day: i64) -> bool {
     !matches!(day.rem_euclid(7), 2 | 3)
 }
@@ -117,8 +118,8 @@ fn close(day: i64, hour: u32) -> Timestamp {
     Timestamp::from_micros(day * DAY_MICROS + i64::from(hour) * 3_600_000_000).expect("an instant")
 }
 
-/// When as many working days have closed after a leap of time as were to close between an instant before it and another; no later than
-/// where all days of the rule are counted from there.
+/// The new deadline after list time leapt from `from` to `to`. As many working days close after `to` as were left
+/// between `from` and `until`, but it is never later than `all_days` working days after `to`.
 fn after_leap(from: Timestamp, until: Timestamp, to: Timestamp, all_days: u32, rule: &Silence) -> Timestamp {
     let closes = |after: Timestamp| {
         let days = (day(after)..).filter(|day| is_working(*day)).map(|day| close(day, rule.closing_hour));
@@ -138,7 +139,7 @@ impl Ballot {
         self.end.is_none()
     }
 
-    /// The votes that stand.
+    /// Each member's current vote.
     pub(crate) fn standing(&self) -> Vec<&(Vote, Hex32)> {
         let last = |member: &MemberId| self.votes.iter().rfind(|(vote, _)| vote.member == *member);
         self.electorate.iter().filter_map(last).collect()
@@ -161,7 +162,7 @@ impl Ballot {
         self.leaps.iter().fold(at_first, |until, (from, to)| after_leap(*from, until, *to, rule.notice_days, rule))
     }
 
-    /// When silence is complete, if no hold stands.
+    /// When the period of silence ends. `None` during a hold.
     pub(super) fn complete_at(&self, rule: &Silence) -> Option<Timestamp> {
         let (mut from, mut left, mut stopped) = (day(self.tabled), rule.period_days, false);
         for (at, mark) in &self.marks {
@@ -180,7 +181,7 @@ impl Ballot {
                 Mark::Leap(before) => {
                     let until = close(nth_working_day(from, left), rule.closing_hour);
                     let again = day(after_leap(*before, until, *at, rule.period_days, rule));
-                    // The day on which time leapt to may be one of them.
+                    // The day to which time leapt may be one of the days that are left.
                     from = day(*at) - 1;
                     left = (from + 1..=again).filter(|day| is_working(*day)).count() as u32;
                 }
@@ -214,7 +215,7 @@ impl Ballot {
         }
     }
 
-    /// More than half of the others have consented.
+    /// Extends each hold to which more than half of the other members have consented.
     pub(super) fn try_extend(&mut self, rule: &Silence) {
         let electorate = self.electorate.clone();
         for hold in self.holds.iter_mut().filter(|hold| !hold.ended && !hold.extended) {
@@ -227,7 +228,7 @@ impl Ballot {
         }
     }
 
-    /// The next instant at which something happens by itself.
+    /// The next deadline.
     pub(super) fn due(&self) -> Option<Timestamp> {
         if !self.is_open() {
             return None;
@@ -243,7 +244,7 @@ impl Ballot {
         }
     }
 
-    /// Whether the ballot takes this of its electorate.
+    /// Whether the ballot accepts this command from a member of its electorate.
     pub(super) fn takes(&self, by: MemberId, command: &Command) -> bool {
         if let Command::Vote(vote) = command {
             let standing = self.vote_of(by).map(|v| v.command_id);

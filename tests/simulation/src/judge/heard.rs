@@ -1,4 +1,4 @@
-//! Who was heard of, and what becomes of ballots that silence decides, from version 2 of the rules on.
+//! The rules for silence from version 2 on: which nodes were heard, and how that changes a ballot.
 
 use comity_core::calendar::days_after;
 use comity_core::list::{Choice, Motion};
@@ -14,7 +14,8 @@ fn hours_between(one: Timestamp, other: Timestamp) -> f64 {
 }
 
 impl Judge {
-    /// List time is another than before. After more than two hours at once nothing is decided by what nobody could say meanwhile.
+    /// Called when list time has moved. A leap of more than two hours postpones deadlines, because nobody could act
+    /// during it.
     pub(super) fn leap(&mut self, from: Timestamp) {
         let to = self.now;
         if hours_between(from, to) <= 2.0 {
@@ -33,7 +34,7 @@ impl Judge {
         }
     }
 
-    /// A node attested: it is heard of, unless the time that it states is another than now.
+    /// An attestation counts as hearing the node, unless its time is more than two hours from list time.
     pub(super) fn note_sign(&mut self, by: MemberId, stated: Timestamp) {
         let now = self.now;
         let person = self.person_mut(by);
@@ -42,7 +43,8 @@ impl Judge {
         }
     }
 
-    /// Who says nothing on a ballot and was not heard of again and again on the day before; nobody under version 1.
+    /// The members that neither tabled nor voted, and whose node was not heard throughout the day before `end` or whose
+    /// decision key is revoked. Empty under version 1.
     pub(super) fn unheard(&self, ballot: &Ballot, end: Timestamp) -> Vec<MemberId> {
         if ballot.version == 1 {
             return Vec::new();
@@ -53,7 +55,7 @@ impl Judge {
         silent.filter(|member| !self.person(*member).is_some_and(speaks)).collect()
     }
 
-    /// The days of a reverse silence have passed.
+    /// Decides or extends a reverse silence whose period has ended.
     pub(super) fn end_reverse(&mut self, n: usize, at: Timestamp) {
         let ballot = self.ballots[n].clone();
         let unheard = self.unheard(&ballot, at);
@@ -70,7 +72,7 @@ impl Judge {
         }
     }
 
-    /// Whether enough said yes to a delisting that needs nobody's.
+    /// Whether a delisting by reverse silence has enough `yes` votes to be adopted before its period ends.
     pub(super) fn is_delisted_early(&self, ballot: &Ballot) -> bool {
         let How::Reverse { own, .. } = ballot.how else { return false };
         let Motion::Delist { entry, ground } = &ballot.motion else { return false };
@@ -88,7 +90,7 @@ impl Judge {
     }
 }
 
-/// No two hours of the day before without a sign of its node.
+/// Whether its node was heard at least every two hours during the day before `end`.
 fn was_heard(person: &Person, end: Timestamp) -> bool {
     let begin = Timestamp::from_micros(end.as_micros() - 24 * HOUR_MICROS).expect("an instant");
     let signs = person.signs.iter().copied().filter(|sign| *sign > begin && *sign < end);

@@ -1,4 +1,4 @@
-//! A member as the judge knows it.
+//! A member in the model.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,6 @@ use comity_core::{Envelope, MemberId, Timestamp};
 
 use super::seals::is_signed_by;
 
-/// One enrolled person.
 #[derive(Debug, Clone)]
 pub(super) struct Clerk {
     pub(super) name: PersonName,
@@ -32,12 +31,12 @@ pub(crate) struct Person {
     pub(super) decision_revoked: bool,
     pub(super) node_revoked: bool,
     pub(super) attested: Option<Timestamp>,
-    /// When its node was heard of, in list time.
+    /// When its node was heard, in list time.
     pub(super) signs: Vec<Timestamp>,
     pub(super) clerks: Vec<Clerk>,
     /// Whether people must sign.
     pub(super) personal: bool,
-    /// Where the public writes to it.
+    /// Its public contact address.
     pub(super) contact: Option<Contact>,
 }
 
@@ -70,13 +69,13 @@ impl Person {
         self.clerks.iter().filter(|clerk| !clerk.revoked)
     }
 
-    /// How many different people would be left without a key.
+    /// How many different people would be left if this key were revoked.
     pub(super) fn people_without(&self, key: Option<&PublicKey>) -> usize {
         let left = self.enrolled().filter(|clerk| Some(&clerk.key) != key);
         left.map(|clerk| &clerk.name).collect::<BTreeSet<_>>().len()
     }
 
-    /// Whether its keys signed a command, and nobody else.
+    /// Checks that the command has the signatures of this member's required keys, and none of a foreign key.
     pub(crate) fn has_signed(&self, command: &Command, envelope: &Envelope) -> Result<(), String> {
         let member = self.member;
         let alone = |key: &PublicKey, which: &str| match envelope.signatures.len() {
@@ -114,7 +113,7 @@ impl Person {
         }
     }
 
-    /// Whether as many people signed as must.
+    /// Checks that enough different people signed.
     pub(crate) fn people_have_signed(&self, command: &Command, envelope: &Envelope) -> Result<(), String> {
         let needed = match command {
             Command::AttestTime(_) | Command::RevokeKeys(_) | Command::ReplaceNode(_) => 0,
@@ -130,7 +129,7 @@ impl Person {
         Ok(())
     }
 
-    /// Whether it may still say anything of this kind.
+    /// Checks that its status allows this kind of command.
     pub(crate) fn is_heard(&self, command: &Command) -> Result<(), String> {
         let heard = match (self.status, command) {
             (MemberStatus::Active, _) => true,

@@ -1,10 +1,10 @@
-//! Who signed an envelope, found out with nothing but Ed25519.
+//! Verifies the signatures of an envelope directly with Ed25519.
 
 use comity_core::Envelope;
 use comity_core::dsse::PublicKey;
 use ed25519_dalek::Signature;
 
-/// Whether this key signed exactly what the envelope holds.
+/// Whether this key signed the envelope's payload and its type.
 pub(super) fn is_signed_by(envelope: &Envelope, key: &PublicKey) -> bool {
     let (kind, payload) = (&envelope.payload_type, &envelope.payload);
     let mut signed = format!("DSSEv1 {} {kind} {} ", kind.len(), payload.len()).into_bytes();

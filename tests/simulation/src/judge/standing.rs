@@ -1,4 +1,4 @@
-//! Whether a node must accept what a command asks, where it is new and well signed.
+//! Whether a node must accept a new and correctly signed command.
 
 use comity_core::MemberId;
 use comity_core::dsse::PublicKey;
@@ -8,7 +8,7 @@ use comity_core::roster::MemberStatus;
 use super::{Judge, matter};
 
 impl Judge {
-    /// What is wrong with it as things stand.
+    /// Checks the command against the current state.
     pub(crate) fn fits(&self, command: &Command) -> Result<(), String> {
         let by = command.member();
         if self.spent.contains(&command.id()) {
@@ -43,7 +43,7 @@ impl Judge {
             }
             _ if !person.is_voter() => false,
             Command::AttestTime(c) => person.attested.is_none_or(|last| {
-                // Under version 2 a clock that was an hour ahead of list time is put right.
+                // Under version 2, a node can correct an attestation that is more than an hour ahead of list time.
                 let ahead = last.as_micros() - self.now.as_micros() > 3_600_000_000;
                 c.time.as_micros() - last.as_micros() >= 60_000_000 || self.version == 2 && ahead && c.time < last
             }),
@@ -106,7 +106,7 @@ impl Judge {
                 }) && keys.into_iter().all(|key| self.is_fresh(key))
             }
             Motion::ChangeRule { kind, rule } => self.rules.of(*kind) != *rule,
-            // Every node here can follow version 2 and says so when it attests, and none another.
+            // Every simulated node supports version 2 and no later one, and says so when it attests.
             Motion::RaiseVersion { version } => {
                 let mut voters = self.roster.iter().filter(|person| person.is_voter());
                 self.version == 1 && *version == 2 && voters.all(|person| person.attested.is_some())

@@ -8,6 +8,6 @@ pub(super) enum Cut {
     OneWay,
     /// Everything waits.
     Stalled,
-    /// The first is not let in by the second; the second reaches the first.
+    /// The second refuses connections from the first, but can still reach the first.
     Refused,
 }

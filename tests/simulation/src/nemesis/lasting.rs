@@ -1,4 +1,4 @@
-//! Lines that are cut for long, or come and go, around a majority of machines that all reach one another.
+//! Links that are cut permanently or repeatedly, outside a majority of machines that all reach one another.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,28 +8,28 @@ use crate::dice::Dice;
 /// Longer than any simulation.
 const FOR_GOOD_MS: u64 = 3_600_000;
 
-/// How a line fares.
+/// How a link is cut, and for how long.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Fate {
     pub(super) cut: Cut,
     /// How long it is cut at a time.
     pub(super) cut_ms: u64,
-    /// How long it is whole in between.
+    /// How long it works between two cuts.
     pub(super) whole_ms: u64,
 }
 
-/// How the lines fare of the one that leads.
+/// How the leader's links are cut.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Leading {
-    /// As everybody's.
+    /// Like all other links.
     Usual,
-    /// It reaches one other alone, for good.
+    /// Permanently, except the link to one machine.
     ReachesOne,
-    /// Each like the others.
+    /// All with the same pattern.
     Alike,
 }
 
-/// What befalls which lines; the others are whole.
+/// Chooses the links to cut and their patterns. The other links keep working.
 pub(super) fn draw(dice: &mut Dice, machines: usize, leader: Option<usize>) -> BTreeMap<(usize, usize), Fate> {
     let majority = majority(dice, machines, leader);
     let leader = leader.filter(|leader| !majority.contains(leader));
@@ -72,7 +72,7 @@ fn fate(dice: &mut Dice) -> Fate {
     Fate { cut, cut_ms: dice.between(100, 8_000), whole_ms: dice.between(100, 8_000) }
 }
 
-/// Just more than half of the machines, mostly without the one that leads.
+/// The smallest majority of the machines, usually without the leader.
 fn majority(dice: &mut Dice, machines: usize, leader: Option<usize>) -> BTreeSet<usize> {
     let mut rest: Vec<usize> = (0..machines).collect();
     if let Some(leader) = leader.filter(|_| dice.percent(75)) {

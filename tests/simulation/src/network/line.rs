@@ -10,8 +10,8 @@ use tokio::sync::watch;
 use tonic::transport::server::Connected;
 use turmoil::net::TcpStream;
 
-/// A connection that knows who is at the other end. It breaks when its link is mended: turmoil sends nothing again, so that
-/// what was lost on it would be missing for ever.
+/// A connection that knows its peer. It breaks when its link is repaired, because turmoil does not retransmit, so lost
+/// data would be missing for ever.
 pub(crate) struct Line {
     stream: TcpStream,
     peer: Peer,

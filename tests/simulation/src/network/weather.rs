@@ -1,4 +1,4 @@
-//! Calls that are lost, or whose answer is: the caller has given up before it hears of it, and does not know which it was.
+//! Loses requests and answers. The caller times out and cannot tell which of the two was lost.
 
 use std::pin::Pin;
 use std::sync::Arc;
@@ -17,7 +17,7 @@ const GIVEN_UP_AFTER: Duration = Duration::from_secs(100);
 
 const DATE: &str = "Mon, 24 Nov 2025 16:00:00 GMT";
 
-/// Lets a node's server feel the weather.
+/// Adds call faults to a node's server.
 #[derive(Clone)]
 pub(crate) struct WeatherLayer(pub(crate) Arc<Network>);
 
@@ -29,7 +29,7 @@ impl<S> Layer<S> for WeatherLayer {
     }
 }
 
-/// A server that feels the weather.
+/// A server that loses some requests and answers.
 #[derive(Clone)]
 pub(crate) struct Weathered<S> {
     inner: S,
@@ -52,7 +52,7 @@ where
 
     fn call(&mut self, request: http::Request<Body>) -> Self::Future {
         let fate = self.network.fate();
-        // The clone takes the place of the one that was asked whether it is ready.
+        // Uses the service that was polled as ready, and leaves the clone in its place.
         let clone = self.inner.clone();
         let mut inner = std::mem::replace(&mut self.inner, clone);
         Box::pin(async move {
@@ -64,7 +64,8 @@ where
                     Ok(Status::deadline_exceeded("lost").into_http())
                 }
             };
-            // hyper would write the real date, whose length decides what fits into one message: no seed would repeat itself.
+            // hyper would write the real date. Its length changes what fits into one message, so a seed would not
+            // repeat.
             answer.map(|mut answer| {
                 answer.headers_mut().insert(http::header::DATE, HeaderValue::from_static(DATE));
                 answer

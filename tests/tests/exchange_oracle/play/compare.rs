@@ -1,4 +1,4 @@
-//! What the nodes hold, show, recorded and gave back, against the oracle.
+//! Compares the nodes' copies, lists of records, access logs and recalls with the oracle.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,7 +66,7 @@ impl Play {
         self.compare_recalls().await;
     }
 
-    /// Each refusal to release what somebody decided to share is in the access log.
+    /// Each refusal to release a shared record is in the access log.
     async fn compare_refusals(&mut self, at: i64) {
         let mut refused = BTreeSet::new();
         for record in &self.oracle.records {
@@ -81,7 +81,7 @@ impl Play {
             let known = room.refused_since(record, code(*party), self.settled).await;
             assert!(known, "the refusal of {record} to {} is in no access record", MEMBERS[*party]);
         }
-        // Only what changed is decided on again once a member is readmitted.
+        // After a readmission, only records that changed are decided again.
         let closed: Vec<(usize, String)> = self
             .refused
             .iter()
@@ -92,7 +92,7 @@ impl Play {
         self.refused = refused;
     }
 
-    /// Everybody to whom a recalled record ever went has destroyed it, and said so.
+    /// Every member that was ever sent a recalled record has destroyed it and has confirmed that.
     async fn compare_recalls(&self) {
         for record in &self.recalls {
             let room = self.room(Oracle::owner(record));

@@ -23,7 +23,7 @@ impl Play {
         self.requests.push(Request { id, about, by, to, purpose, until });
     }
 
-    /// An answer to another's record, which its originator is shown.
+    /// Adds a record that answers another member's record and is shared with that member.
     pub(super) fn know_answer(
         &mut self,
         by: Member,
@@ -68,7 +68,7 @@ impl Play {
         self.decide(&record.id, *to.get(&others), None, true, Some(purpose), ends(end)).await;
     }
 
-    /// The originator grants or refuses, asked or unasked.
+    /// The originator grants or refuses an onward release, with or without a request.
     pub(super) async fn decide(
         &mut self,
         about: &str,
