@@ -45,7 +45,7 @@ pub(crate) use commands::Purged;
 pub(crate) use leaves::Leaves;
 pub use mark::{AccessLogMark, WitnessedHead};
 #[cfg(feature = "simulation")]
-pub use memory::{DiskHabits, SimulatedDisk};
+pub use memory::{DiskFaults, SimulatedDisk};
 pub use open::OpenLogError;
 pub(crate) use owner::LogOwner;
 

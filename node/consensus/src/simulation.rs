@@ -17,7 +17,7 @@ use crate::log_store::{LogOwner, LogStore};
 use crate::peers::Dial;
 use crate::{random, votes_given};
 
-pub use crate::log_store::{DiskHabits, SimulatedDisk};
+pub use crate::log_store::{DiskFaults, SimulatedDisk};
 pub use crate::peers::Dialler;
 pub use crate::votes_given::broken_promise;
 

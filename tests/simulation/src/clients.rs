@@ -1,10 +1,10 @@
 //! The commands that a member's people and its node submit.
 
 mod choice;
-mod house;
 mod lies;
 mod motions;
-mod moves;
+mod next_command;
+mod without_ballot;
 
 use std::rc::Rc;
 use std::time::Duration;
@@ -20,32 +20,32 @@ const ATTEST_MS: u64 = 400;
 
 /// Submits commands until the machine is crashed.
 pub(crate) async fn run(world: Shared, machine: usize, consensus: Consensus) {
-    let desks = world.borrow().plan.habits.desks;
-    for _ in 0..desks {
-        tokio::task::spawn_local(desk(Rc::clone(&world), machine, consensus.clone()));
+    let clients_per_member = world.borrow().plan.rates.clients_per_member;
+    for _ in 0..clients_per_member {
+        tokio::task::spawn_local(client(Rc::clone(&world), machine, consensus.clone()));
     }
     loop {
         attest(&world, machine, &consensus).await;
-        let often = if world.borrow().plan.habits.raises_version { 4 } else { 1 };
+        let often = if world.borrow().plan.rates.raises_version { 4 } else { 1 };
         tokio::time::sleep(pause(&world, machine, ATTEST_MS / 2 / often, ATTEST_MS * 2 / often)).await;
     }
 }
 
-async fn desk(world: Shared, machine: usize, consensus: Consensus) {
+async fn client(world: Shared, machine: usize, consensus: Consensus) {
     loop {
         tokio::time::sleep(pause(&world, machine, 20, 600)).await;
-        let patience = world.borrow_mut().machines[machine].dice.between(500, 16_000);
-        let Some(submission) = moves::next(&world, machine, &consensus) else { continue };
+        let timeout_ms = world.borrow_mut().machines[machine].dice.between(500, 16_000);
+        let Some(submission) = next_command::next(&world, machine, &consensus) else { continue };
         // A client that times out does not learn whether its command was accepted.
-        let handed_in = hand_in(&world, machine, &consensus, submission);
-        let _ = tokio::time::timeout(Duration::from_millis(patience), handed_in).await;
+        let submitted = submit(&world, machine, &consensus, submission);
+        let _ = tokio::time::timeout(Duration::from_millis(timeout_ms), submitted).await;
     }
 }
 
 /// How long a member waits before its next command.
 fn pause(world: &Shared, machine: usize, least_ms: u64, most_ms: u64) -> Duration {
     let world = &mut *world.borrow_mut();
-    let slowness = world.plan.habits.slowness;
+    let slowness = world.plan.rates.slowness;
     Duration::from_millis(world.machines[machine].dice.between(least_ms * slowness, most_ms * slowness))
 }
 
@@ -65,7 +65,7 @@ async fn attest(world: &Shared, machine: usize, consensus: &Consensus) {
         })
     };
     if let Some(submission) = submission
-        && hand_in(world, machine, consensus, submission).await
+        && submit(world, machine, consensus, submission).await
     {
         world.borrow_mut().machines[machine].decided_at = elapsed();
     }
@@ -83,11 +83,11 @@ fn in_time(list: &ListState, pending: &[PendingCommand], now: Timestamp) -> Time
 
 /// Submits one command at this machine's node and records the answer. Returns whether this call got it accepted or
 /// refused.
-async fn hand_in(world: &Shared, machine: usize, consensus: &Consensus, submission: Submission) -> bool {
+async fn submit(world: &Shared, machine: usize, consensus: &Consensus, submission: Submission) -> bool {
     let number = {
         let mut world = world.borrow_mut();
         let member = world.machines[machine].member;
-        let number = world.ledger.hand_in(member, &submission);
+        let number = world.ledger.record(member, &submission);
         world.line(elapsed(), &format!("{member} hands in {number}"));
         number
     };
@@ -100,13 +100,13 @@ async fn hand_in(world: &Shared, machine: usize, consensus: &Consensus, submissi
         Ok(accepted) => {
             if let Err(before) = world.ledger.acknowledge(number, accepted.leaf) {
                 let leaf = accepted.leaf;
-                world.complaint = Some(format!("{number} was acknowledged at leaf {before}, now at {leaf}"));
+                world.wrong_answer = Some(format!("{number} was acknowledged at leaf {before}, now at {leaf}"));
             }
             format!("accepted at {}", accepted.leaf)
         }
         Err(SubmitError::Refused(refusal)) => format!("refused: {}", refusal.reason()),
         Err(SubmitError::Stopped(why)) => {
-            world.complaint = Some(format!("{member}'s node has stopped: {why}"));
+            world.wrong_answer = Some(format!("{member}'s node has stopped: {why}"));
             "stopped".to_owned()
         }
         Err(SubmitError::NoQuorum { .. }) => "no quorum".to_owned(),

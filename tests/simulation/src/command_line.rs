@@ -62,11 +62,11 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
     }
     let (first, count) = options.seed.map_or((options.from, options.seeds), |seed| (seed, 1));
     let failed = run_all(&options, first, count);
-    let is_as_it_must_be = match options.fault {
+    let is_expected = match options.fault {
         None => failed.is_empty(),
         Some(fault) => is_found(fault, &failed),
     };
-    if is_as_it_must_be { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if is_expected { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
 /// Whether an invariant detected the fault. A panic, a node that ended or a failure to heal does not count.
@@ -75,7 +75,7 @@ fn is_found(fault: Fault, failed: &[(u64, Failure)]) -> bool {
         Failure::Broken { broken, .. } => Some((seed, broken.invariant)),
         _ => None,
     });
-    say(&match shown {
+    print_line(&match shown {
         Some((seed, invariant)) => format!("{fault} was found by seed {seed}: {invariant}"),
         None => format!("{fault} WAS NOT FOUND: no invariant broke"),
     });
@@ -88,13 +88,13 @@ fn run_all(options: &Options, first: u64, count: u64) -> Vec<(u64, Failure)> {
         let plan = Plan::new(seed, options.voters as usize);
         let plan = match (options.cuts, options.crashes) {
             (true, _) => plan.with_lasting_cuts(),
-            (_, true) => plan.among_crashes(),
+            (_, true) => plan.with_frequent_crashes(),
             _ if options.versions => plan.across_versions(),
             _ => plan,
         };
         plan.with_fault(options.fault).shown(options.trace)
     };
-    let ended = |seed, result: &Result<Report, Failure>, seconds| say(&describe(options, seed, result, seconds));
+    let ended = |seed, result: &Result<Report, Failure>, seconds| print_line(&describe(options, seed, result, seconds));
     // With a deliberate fault, the first seed that finds it is enough.
     run_seeds(first..first + count, plan, options.fault.is_some(), ended)
 }
@@ -102,10 +102,10 @@ fn run_all(options: &Options, first: u64, count: u64) -> Vec<(u64, Failure)> {
 fn describe(options: &Options, seed: u64, result: &Result<Report, Failure>, seconds: f64) -> String {
     match result {
         Ok(report) => {
-            let Report { trace, leaves, entries, handed_in, acknowledged, waited, .. } = report;
+            let Report { trace, leaves, entries, submitted, acknowledged, waited, .. } = report;
             let trace = trace.get(..16).unwrap_or(trace);
             format!(
-                "seed {seed}: holds; {leaves} leaves, {entries} entries, {acknowledged} of {handed_in} acknowledged, \
+                "seed {seed}: holds; {leaves} leaves, {entries} entries, {acknowledged} of {submitted} acknowledged, \
                  a majority waited {:.1} s, one of it {:.1} s; trace {trace}; {seconds:.1} s",
                 waited.majority.as_secs_f64(),
                 waited.member.as_secs_f64()
@@ -125,7 +125,7 @@ fn describe(options: &Options, seed: u64, result: &Result<Report, Failure>, seco
     }
 }
 
-fn say(line: &str) {
+fn print_line(line: &str) {
     // A closed stdout is no reason to stop.
     let _ = writeln!(std::io::stdout(), "{line}");
 }

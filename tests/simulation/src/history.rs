@@ -10,8 +10,8 @@ use comity_core::merkle;
 use futures::FutureExt as _;
 
 use crate::invariants::{Broken, Invariant, all};
-use crate::judge::Judge;
 use crate::leaf::Leaf;
+use crate::model::Model;
 use crate::views::{EndView, NodeView};
 use crate::world::{Machine, Shared, World};
 
@@ -21,9 +21,9 @@ const FETCH: usize = 256;
 /// The leaves that were collected, and the invariants that check them.
 pub(crate) struct History {
     leaves: Vec<Leaf>,
-    judge: Judge,
+    model: Model,
     /// How many leaves of each machine's node were checked since it started.
-    looked: Vec<u64>,
+    checked: Vec<u64>,
     /// How many leaves each node had applied shortly before the end.
     applied: Vec<u64>,
     invariants: Vec<Box<dyn Invariant>>,
@@ -31,11 +31,11 @@ pub(crate) struct History {
 
 impl History {
     pub(crate) fn new(world: &World) -> Self {
-        let judge = Judge::new(&world.federation.genesis);
+        let model = Model::new(&world.federation.genesis);
         Self {
             leaves: Vec::new(),
-            judge,
-            looked: vec![0; world.machines.len()],
+            model,
+            checked: vec![0; world.machines.len()],
             applied: vec![0; world.machines.len()],
             invariants: all(world),
         }
@@ -47,20 +47,20 @@ impl History {
 
     /// After a crash, the machine's node is checked again from the first leaf.
     pub(crate) fn forget(&mut self, machine: usize) {
-        self.looked[machine] = 0;
+        self.checked[machine] = 0;
     }
 
     /// Checks every running node. Deliberate faults are switched off meanwhile, so that they do not affect the checks.
-    pub(crate) fn look(&mut self, world: &Shared, now: Duration) -> Result<(), Broken> {
+    pub(crate) fn check(&mut self, world: &Shared, now: Duration) -> Result<(), Broken> {
         fault::without(|| {
             let lines = {
                 let world = world.borrow();
                 let mut lines = Vec::new();
-                if let Some(complaint) = &world.complaint {
-                    return Err(Broken { invariant: "answers are true", what: complaint.clone() });
+                if let Some(wrong_answer) = &world.wrong_answer {
+                    return Err(Broken { invariant: "answers are true", what: wrong_answer.clone() });
                 }
                 for machine in 0..world.machines.len() {
-                    lines.extend(self.look_at(&world, machine, now)?);
+                    lines.extend(self.check_node(&world, machine, now)?);
                 }
                 lines
             };
@@ -70,7 +70,7 @@ impl History {
         })
     }
 
-    fn look_at(&mut self, world: &World, machine: usize, now: Duration) -> Result<Option<String>, Broken> {
+    fn check_node(&mut self, world: &World, machine: usize, now: Duration) -> Result<Option<String>, Broken> {
         let Some(consensus) = &world.machines[machine].consensus else { return Ok(None) };
         let member = world.machines[machine].member;
         let size = consensus.read(|list| list.commands().size());
@@ -86,24 +86,24 @@ impl History {
                 let (number, hash) = (self.len(), merkle::leaf_hash(&envelope));
                 let leaf = Leaf { number, hash, envelope, command, signed, shown_by: member };
                 for invariant in &mut self.invariants {
-                    let held = invariant.leaf(&leaf, &self.judge);
+                    let held = invariant.leaf(&leaf, &self.model);
                     held.map_err(|what| Broken { invariant: invariant.name(), what })?;
                 }
-                self.judge.hear(&leaf);
+                self.model.apply(&leaf);
                 self.leaves.push(leaf);
             }
         }
         let status = consensus.status();
-        let from = self.looked[machine];
-        let (leaves, judge, invariants) = (&self.leaves, &self.judge, &mut self.invariants);
+        let from = self.checked[machine];
+        let (leaves, model, invariants) = (&self.leaves, &self.model, &mut self.invariants);
         let (size, root) = consensus.read(|list| {
-            let view = NodeView { member, list, status: &status, from, leaves, judge, world, now };
+            let view = NodeView { member, list, status: &status, from, leaves, model, world, now };
             for invariant in invariants {
                 invariant.node(&view).map_err(|what| Broken { invariant: invariant.name(), what })?;
             }
             Ok((list.commands().size(), list.commands().root()))
         })?;
-        self.looked[machine] = size;
+        self.checked[machine] = size;
         let grown = size > from;
         let leader = status.leader.map_or("nobody".to_owned(), |leader| leader.to_string());
         Ok(grown.then(|| format!("{member} has {size} leaves, root {root}; {leader} leads term {}", status.term)))
@@ -117,7 +117,7 @@ impl History {
 
     /// The last check, after the federation has healed.
     pub(crate) fn end(&mut self, world: &World) -> Result<(), Broken> {
-        let view = EndView { leaves: &self.leaves, judge: &self.judge, world, applied: &self.applied };
+        let view = EndView { leaves: &self.leaves, model: &self.model, world, applied: &self.applied };
         fault::without(|| {
             for invariant in &mut self.invariants {
                 invariant.end(&view).map_err(|what| Broken { invariant: invariant.name(), what })?;

@@ -2,13 +2,14 @@
 
 mod absent;
 mod acknowledged_stays;
-mod banned_are_mute;
-mod commands_fit;
+mod commands_valid;
 mod consents;
+mod election_votes_kept;
 mod entry_numbers;
 mod erased;
-mod goes_on;
+mod excluded_are_refused;
 mod invariant;
+mod keeps_running;
 mod list_time;
 mod logs_agree;
 mod majority_decides;
@@ -17,7 +18,6 @@ mod people_sign;
 mod periods;
 mod replays;
 mod signed;
-mod votes_stand;
 mod wrongly_adopted;
 
 pub(crate) use self::invariant::Invariant;
@@ -37,11 +37,11 @@ pub struct Broken {
 pub(crate) fn all(world: &World) -> Vec<Box<dyn Invariant>> {
     vec![
         Box::new(logs_agree::LogsAgree),
-        Box::new(votes_stand::VotesStand),
+        Box::new(election_votes_kept::ElectionVotesKept),
         Box::new(signed::Signed),
-        Box::new(banned_are_mute::BannedAreMute),
+        Box::new(excluded_are_refused::ExcludedAreRefused),
         Box::new(people_sign::PeopleSign),
-        Box::new(commands_fit::CommandsFit),
+        Box::new(commands_valid::CommandsValid),
         Box::new(list_time::ListTime::default()),
         Box::new(consents::Consents::default()),
         Box::new(absent::Absent),
@@ -51,7 +51,7 @@ pub(crate) fn all(world: &World) -> Vec<Box<dyn Invariant>> {
         Box::new(acknowledged_stays::AcknowledgedStays),
         Box::new(replays::Replays::new(&world.federation)),
         Box::new(erased::Erased),
-        Box::new(goes_on::GoesOn),
+        Box::new(keeps_running::KeepsRunning),
         Box::new(majority_decides::MajorityDecides),
     ]
 }

@@ -62,7 +62,7 @@ impl Keychain {
             _ => vec![standing.row.decision_key],
         };
         if standing.personal_signatures && command.is_deciding() {
-            keys.extend(clerks(standing).into_iter().take(people));
+            keys.extend(personal_keys(standing).into_iter().take(people));
         }
         let (first, others) = keys.split_first()?;
         let mut envelope = command.sign(self.get(first));
@@ -72,7 +72,7 @@ impl Keychain {
 }
 
 /// One key of each person who can sign.
-fn clerks(standing: &Standing) -> Vec<PublicKey> {
+fn personal_keys(standing: &Standing) -> Vec<PublicKey> {
     let mut names = BTreeSet::new();
     standing.enrolled().filter(|person| names.insert(&person.name)).map(|person| person.key).collect()
 }

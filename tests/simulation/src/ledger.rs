@@ -9,7 +9,7 @@ use comity_core::list::Submission;
 use comity_core::merkle;
 
 #[derive(Debug, Clone)]
-pub(crate) struct HandedIn {
+pub(crate) struct Submitted {
     /// The member at whose node it was first submitted.
     pub(crate) by: MemberId,
     pub(crate) submission: Submission,
@@ -21,7 +21,7 @@ pub(crate) struct HandedIn {
 /// All submitted commands.
 #[derive(Debug, Default)]
 pub(crate) struct Ledger {
-    commands: Vec<HandedIn>,
+    commands: Vec<Submitted>,
     by_hash: BTreeMap<Hex32, usize>,
     serial: u64,
 }
@@ -34,13 +34,13 @@ impl Ledger {
     }
 
     /// Records a command before it is submitted, and returns its number.
-    pub(crate) fn hand_in(&mut self, by: MemberId, submission: &Submission) -> usize {
+    pub(crate) fn record(&mut self, by: MemberId, submission: &Submission) -> usize {
         let leaf_hash = merkle::leaf_hash(&submission.envelope);
         if let Some(known) = self.by_hash.get(&leaf_hash) {
             return *known;
         }
         let number = self.commands.len();
-        self.commands.push(HandedIn { by, submission: submission.clone(), leaf_hash, acknowledged: None });
+        self.commands.push(Submitted { by, submission: submission.clone(), leaf_hash, acknowledged: None });
         self.by_hash.insert(leaf_hash, number);
         number
     }
@@ -48,7 +48,7 @@ impl Ledger {
     /// Records the leaf at which a command was acknowledged. Fails with the earlier leaf if that was a different one.
     pub(crate) fn acknowledge(&mut self, number: usize, leaf: u64) -> Result<(), u64> {
         match self.commands.get_mut(number) {
-            Some(HandedIn { acknowledged: Some(before), .. }) if *before != leaf => Err(*before),
+            Some(Submitted { acknowledged: Some(before), .. }) if *before != leaf => Err(*before),
             Some(command) => {
                 command.acknowledged = Some(leaf);
                 Ok(())
@@ -57,7 +57,7 @@ impl Ledger {
         }
     }
 
-    pub(crate) fn commands(&self) -> &[HandedIn] {
+    pub(crate) fn commands(&self) -> &[Submitted] {
         &self.commands
     }
 

@@ -1,7 +1,7 @@
 //! The network between members' machines: turmoil's, with a line of text that names the caller instead of TLS.
 
-mod line;
-pub(crate) mod weather;
+pub(crate) mod call_faults;
+mod connection;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -21,7 +21,7 @@ use turmoil::net::{TcpListener, TcpStream};
 
 use crate::dice::Dice;
 use crate::plan::Plan;
-pub(crate) use line::Line;
+pub(crate) use connection::Connection;
 
 /// The port on which nodes listen.
 const PORT: u16 = 7_443;
@@ -31,23 +31,23 @@ const DIAL_TIMEOUT: Duration = Duration::from_secs(5);
 /// The links between members' machines.
 pub(crate) struct Network {
     /// How often the connections of each link were reset.
-    mended: BTreeMap<(MemberId, MemberId), watch::Sender<u64>>,
+    resets: BTreeMap<(MemberId, MemberId), watch::Sender<u64>>,
     /// Pairs in which the second refuses connections from the first.
     refused: Mutex<BTreeSet<(MemberId, MemberId)>>,
-    weather: Mutex<Weather>,
+    call_faults: Mutex<CallFaults>,
 }
 
 /// Decides which calls are lost.
 #[derive(Debug)]
-struct Weather {
+struct CallFaults {
     dice: Dice,
     lost_per_mille: u64,
 }
 
 /// The fault of one call.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Fate {
-    Arrives,
+enum CallFault {
+    None,
     RequestLost,
     AnswerLost,
 }
@@ -58,59 +58,63 @@ fn pair(a: MemberId, b: MemberId) -> (MemberId, MemberId) {
 
 impl Network {
     pub(crate) fn new(plan: &Plan, members: &[MemberId]) -> Self {
-        let mut mended = BTreeMap::new();
+        let mut resets = BTreeMap::new();
         for a in members {
             for b in members.iter().filter(|b| a < b) {
-                mended.insert((*a, *b), watch::channel(0).0);
+                resets.insert((*a, *b), watch::channel(0).0);
             }
         }
         let dice = Dice::new(plan.seed, "weather");
         let refused = Mutex::default();
-        Self { mended, refused, weather: Mutex::new(Weather { dice, lost_per_mille: plan.habits.lost_per_mille }) }
+        Self {
+            resets,
+            refused,
+            call_faults: Mutex::new(CallFaults { dice, lost_per_mille: plan.rates.lost_per_mille }),
+        }
     }
 
     /// Ends refusals in both directions. Resets the link's connections, because data that was lost on them is never
     /// sent again.
-    pub(crate) fn mend(&self, a: MemberId, b: MemberId) {
+    pub(crate) fn repair(&self, a: MemberId, b: MemberId) {
         self.refused().retain(|refused| pair(refused.0, refused.1) != pair(a, b));
-        self.hang_up(a, b);
+        self.reset_connections(a, b);
     }
 
     /// From now on `to` refuses connections from `from`, but can still reach it.
     pub(crate) fn refuse(&self, from: MemberId, to: MemberId) {
         self.refused().insert((from, to));
-        self.hang_up(from, to);
+        self.reset_connections(from, to);
     }
 
     fn refused(&self) -> MutexGuard<'_, BTreeSet<(MemberId, MemberId)>> {
         self.refused.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    fn hang_up(&self, a: MemberId, b: MemberId) {
-        if let Some(link) = self.mended.get(&pair(a, b)) {
+    fn reset_connections(&self, a: MemberId, b: MemberId) {
+        if let Some(link) = self.resets.get(&pair(a, b)) {
             link.send_modify(|times| *times += 1);
         }
     }
 
-    pub(crate) fn clear_up(&self) {
-        self.weather.lock().unwrap_or_else(PoisonError::into_inner).lost_per_mille = 0;
+    pub(crate) fn stop_losing_calls(&self) {
+        self.call_faults.lock().unwrap_or_else(PoisonError::into_inner).lost_per_mille = 0;
     }
 
-    fn fate(&self) -> Fate {
-        let mut weather = self.weather.lock().unwrap_or_else(PoisonError::into_inner);
-        let lost = weather.lost_per_mille;
-        if !weather.dice.per_mille(lost) {
-            Fate::Arrives
-        } else if weather.dice.percent(50) {
-            Fate::RequestLost
+    fn draw_call_fault(&self) -> CallFault {
+        let mut call_faults = self.call_faults.lock().unwrap_or_else(PoisonError::into_inner);
+        let lost = call_faults.lost_per_mille;
+        if !call_faults.dice.per_mille(lost) {
+            CallFault::None
+        } else if call_faults.dice.percent(50) {
+            CallFault::RequestLost
         } else {
-            Fate::AnswerLost
+            CallFault::AnswerLost
         }
     }
 
-    fn line(&self, stream: TcpStream, peer: Peer, own: MemberId) -> io::Result<Line> {
-        let link = self.mended.get(&pair(own, peer.member)).ok_or(io::ErrorKind::HostUnreachable)?;
-        Ok(Line::new(stream, peer, link.subscribe()))
+    fn connection(&self, stream: TcpStream, peer: Peer, own: MemberId) -> io::Result<Connection> {
+        let link = self.resets.get(&pair(own, peer.member)).ok_or(io::ErrorKind::HostUnreachable)?;
+        Ok(Connection::new(stream, peer, link.subscribe()))
     }
 
     /// How a member's node connects to the others. It sends its own name and cannot send another one.
@@ -129,19 +133,19 @@ impl Network {
     }
 
     /// As with TLS, connecting succeeds only once the other side has answered.
-    async fn dial(&self, own: MemberId, member: MemberId) -> io::Result<Line> {
+    async fn dial(&self, own: MemberId, member: MemberId) -> io::Result<Connection> {
         if self.refused().contains(&(own, member)) {
             return Err(io::ErrorKind::ConnectionRefused.into());
         }
         let stream = TcpStream::connect((host(member), PORT)).await?;
-        let mut line = self.line(stream, peer(member)?, own)?;
-        line.write_all(format!("{own}\n").as_bytes()).await?;
-        line.read_exact(&mut [0]).await?;
-        Ok(line)
+        let mut connection = self.connection(stream, peer(member)?, own)?;
+        connection.write_all(format!("{own}\n").as_bytes()).await?;
+        connection.read_exact(&mut [0]).await?;
+        Ok(connection)
     }
 
     /// The incoming connections of a member's node.
-    pub(crate) async fn listen(self: &Arc<Self>, own: MemberId) -> io::Result<ReceiverStream<io::Result<Line>>> {
+    pub(crate) async fn listen(self: &Arc<Self>, own: MemberId) -> io::Result<ReceiverStream<io::Result<Connection>>> {
         let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, PORT)).await?;
         let (accepted, incoming) = mpsc::channel(64);
         let network = Arc::clone(self);
@@ -149,9 +153,9 @@ impl Network {
             while let Ok((stream, _)) = listener.accept().await {
                 let (network, accepted) = (Arc::clone(&network), accepted.clone());
                 tokio::spawn(async move {
-                    if let Ok(line) = network.greet(stream, own).await {
+                    if let Ok(connection) = network.greet(stream, own).await {
                         // The receiver is gone once the node stops.
-                        let _ = accepted.send(Ok(line)).await;
+                        let _ = accepted.send(Ok(connection)).await;
                     }
                 });
             }
@@ -159,13 +163,13 @@ impl Network {
         Ok(ReceiverStream::new(incoming))
     }
 
-    async fn greet(&self, mut stream: TcpStream, own: MemberId) -> io::Result<Line> {
+    async fn greet(&self, mut stream: TcpStream, own: MemberId) -> io::Result<Connection> {
         let mut name = [0; 3];
         stream.read_exact(&mut name).await?;
         let member = std::str::from_utf8(&name).ok().and_then(|name| name.trim_end().parse().ok());
-        let mut line = self.line(stream, peer(member.ok_or(io::ErrorKind::InvalidData)?)?, own)?;
-        line.write_all(b"\n").await?;
-        Ok(line)
+        let mut connection = self.connection(stream, peer(member.ok_or(io::ErrorKind::InvalidData)?)?, own)?;
+        connection.write_all(b"\n").await?;
+        Ok(connection)
     }
 }
 

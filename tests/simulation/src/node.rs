@@ -11,12 +11,12 @@ use comity_core::roster::Standing;
 use tonic::transport::Server;
 
 use crate::clients;
-use crate::network::weather::WeatherLayer;
+use crate::network::call_faults::CallFaultLayer;
 use crate::world::{Machine, Shared, elapsed};
 
 /// Runs until the machine is crashed.
 pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
-    let bootstrap = seat(&world, machine).await;
+    let bootstrap = bootstrap_list(&world, machine).await;
     let (config, network) = {
         let mut world = world.borrow_mut();
         let member = world.machines[machine].member;
@@ -39,7 +39,7 @@ pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
     let consensus = Consensus::open_simulated(config).await?;
     let incoming = network.listen(member).await?;
     let service = consensus.service().ok_or("every node that is simulated takes part")?.into_server();
-    let server = Server::builder().layer(WeatherLayer(network)).add_service(service);
+    let server = Server::builder().layer(CallFaultLayer(network)).add_service(service);
     tokio::spawn(server.serve_with_incoming(incoming));
     consensus.start().await?;
     world.borrow_mut().machines[machine].consensus = Some(consensus.clone());
@@ -49,7 +49,7 @@ pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
 
 /// The list with which a node starts: none for the first node of a founding member. A new member's node, or the
 /// successor of a lost one, waits until the roster has it.
-async fn seat(world: &Shared, machine: usize) -> Option<Arc<ListState>> {
+async fn bootstrap_list(world: &Shared, machine: usize) -> Option<Arc<ListState>> {
     loop {
         {
             let world = world.borrow();

@@ -20,7 +20,7 @@ pub struct Plan {
     /// Voting members.
     pub(crate) voters: usize,
     /// How long faults are injected before everything is healed.
-    pub(crate) turmoil: Duration,
+    pub(crate) fault_time: Duration,
     /// How long healing may take.
     pub(crate) healing: Duration,
     /// A deliberate fault in the code, if any.
@@ -29,39 +29,39 @@ pub struct Plan {
     pub(crate) shown: bool,
     /// How long a step of the simulation is.
     pub(crate) tick: Duration,
-    pub(crate) habits: Habits,
+    pub(crate) rates: FaultRates,
 }
 
 /// How frequent and severe faults are, and how the members behave.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Habits {
+pub(crate) struct FaultRates {
     /// The longest that a sync takes.
     pub(crate) sync_max_ms: u64,
     /// On average a node crashes in one of this many syncs. 0 means never.
-    pub(crate) dies_once_in: u64,
+    pub(crate) crashes_once_in: u64,
     /// How many of a thousand calls lose their request or their answer.
     pub(crate) lost_per_mille: u64,
     /// The longest round trip between two members.
     pub(crate) round_trip_max_ms: u64,
     /// The longest time between two injected faults.
-    pub(crate) calm_max_ms: u64,
+    pub(crate) fault_gap_max_ms: u64,
     /// Whether the only faults are permanent or repeated cuts of links, outside a majority whose members all reach one
     /// another.
     pub(crate) lasting_cuts: bool,
     /// Whether machines crash for a moment as soon as they have voted in an election.
-    pub(crate) strikes_voters: bool,
+    pub(crate) crashes_voters: bool,
     /// How far a clock may be off, in seconds of wall time.
     pub(crate) skew_max_s: u64,
     /// Whether the last voting member submits dishonest commands.
     pub(crate) liar: bool,
     /// Whether members are suspended, expelled, readmitted and admitted, and lose keys.
-    pub(crate) politics: bool,
+    pub(crate) changes_membership: bool,
     /// How many people of each member submit commands at the same time.
-    pub(crate) desks: usize,
+    pub(crate) clients_per_member: usize,
     /// The factor for a member's pause between two commands.
     pub(crate) slowness: u64,
     /// The share of ballots that a member ignores.
-    pub(crate) lazy_percent: u64,
+    pub(crate) ignored_percent: u64,
     pub(crate) rules: Rules,
     /// Whether the members raise the rules version. Days then pass slowly enough that a node can be heard throughout
     /// one.
@@ -74,52 +74,52 @@ impl Plan {
         let mut dice = Dice::new(seed, "plan");
         // Some seeds have frequent faults and slow disks.
         let rough = voters <= MANY && dice.percent(25);
-        let habits = Habits {
+        let rates = FaultRates {
             sync_max_ms: if rough { dice.between(20, 120) } else { dice.between(1, 25) },
-            dies_once_in: *dice.pick::<u64>(if rough { &[20, 60] } else { &[0, 100, 300, 1_000] }).unwrap_or(&0),
+            crashes_once_in: *dice.pick::<u64>(if rough { &[20, 60] } else { &[0, 100, 300, 1_000] }).unwrap_or(&0),
             lost_per_mille: *dice.pick(&[0, 5, 20, 80]).unwrap_or(&0),
             // Neighbours, or members on every continent.
             round_trip_max_ms: *dice.pick(&[20, 400, 400]).unwrap_or(&400),
-            calm_max_ms: if rough { dice.between(200, 900) } else { dice.between(800, 4_000) },
+            fault_gap_max_ms: if rough { dice.between(200, 900) } else { dice.between(800, 4_000) },
             lasting_cuts: false,
-            strikes_voters: false,
+            crashes_voters: false,
             skew_max_s: dice.between(0, 3_600 * 48),
             liar: dice.percent(70),
-            politics: voters <= MANY && dice.percent(75),
-            desks: 3,
+            changes_membership: voters <= MANY && dice.percent(75),
+            clients_per_member: 3,
             slowness: 1,
-            lazy_percent: *dice.pick(&[0, 15, 45]).unwrap_or(&0),
+            ignored_percent: *dice.pick(&[0, 15, 45]).unwrap_or(&0),
             rules: rules(&mut dice),
             raises_version: false,
         };
         let plan = Self {
             seed,
             voters,
-            turmoil: Duration::from_secs(if voters > MANY { 10 } else { 30 }),
+            fault_time: Duration::from_secs(if voters > MANY { 10 } else { 30 }),
             healing: Duration::from_secs(60),
             fault: None,
             shown: false,
             tick: Duration::from_millis(if voters > MANY { 5 } else { 1 }),
-            habits,
+            rates,
         };
-        let only_lines = voters <= MAJORITIES_MAX && Dice::new(seed, "lines").percent(20);
-        if only_lines { plan.with_lasting_cuts() } else { plan }
+        let only_cuts = voters <= MAJORITIES_MAX && Dice::new(seed, "lines").percent(20);
+        if only_cuts { plan.with_lasting_cuts() } else { plan }
     }
 
     /// The same seed, but the only faults are cut links. They last long enough to show whether a majority keeps
     /// deciding.
     #[must_use]
     pub fn with_lasting_cuts(mut self) -> Self {
-        self.turmoil = Duration::from_secs(75);
+        self.fault_time = Duration::from_secs(75);
         self.tick = self.tick.max(Duration::from_millis(4));
-        self.habits = Habits {
-            dies_once_in: 0,
+        self.rates = FaultRates {
+            crashes_once_in: 0,
             lost_per_mille: 0,
             lasting_cuts: true,
-            politics: false,
-            desks: 1,
+            changes_membership: false,
+            clients_per_member: 1,
             slowness: 8,
-            ..self.habits
+            ..self.rates
         };
         self
     }
@@ -127,16 +127,16 @@ impl Plan {
     /// The same seed, but with short distances, slow disks and frequent crashes, also directly after a vote. This finds
     /// lost writes soonest.
     #[must_use]
-    pub fn among_crashes(mut self) -> Self {
-        self.turmoil = Duration::from_secs(30);
-        self.habits = Habits {
+    pub fn with_frequent_crashes(mut self) -> Self {
+        self.fault_time = Duration::from_secs(30);
+        self.rates = FaultRates {
             sync_max_ms: 60,
-            dies_once_in: 20,
+            crashes_once_in: 20,
             round_trip_max_ms: 20,
-            calm_max_ms: 400,
+            fault_gap_max_ms: 400,
             lasting_cuts: false,
-            strikes_voters: true,
-            ..self.habits
+            crashes_voters: true,
+            ..self.rates
         };
         self
     }
@@ -145,23 +145,23 @@ impl Plan {
     /// slowly that a connected node is heard throughout each day.
     #[must_use]
     pub fn across_versions(mut self) -> Self {
-        self.turmoil = Duration::from_secs(60);
+        self.fault_time = Duration::from_secs(60);
         // The last ballot may need a silence of four days and a weekend, and a day takes fifteen seconds.
         self.healing = Duration::from_secs(120);
-        self.habits.raises_version = true;
-        self.habits.calm_max_ms = 15_000;
+        self.rates.raises_version = true;
+        self.rates.fault_gap_max_ms = 15_000;
         // Some clocks are so far off that their nodes' attestations do not count as being heard.
-        self.habits.skew_max_s = 3_600 * (1 + self.seed % 3);
+        self.rates.skew_max_s = 3_600 * (1 + self.seed % 3);
         for kind in [BallotKind::List, BallotKind::Amend] {
-            self.habits.rules.set(kind, SHORT_SILENCE.parse().unwrap_or(Rule::Unanimity));
+            self.rates.rules.set(kind, SHORT_SILENCE.parse().unwrap_or(Rule::Unanimity));
         }
-        self.habits.rules.reverse_silence_days = 1;
+        self.rates.rules.reverse_silence_days = 1;
         self
     }
 
     /// The number of machines: one for each voting member, and one for a new member if members can be admitted.
     pub(crate) fn machines(&self) -> usize {
-        self.voters + usize::from(self.habits.politics)
+        self.voters + usize::from(self.rates.changes_membership)
     }
 
     /// The same plan with a deliberate fault in the code.

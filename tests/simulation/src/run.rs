@@ -6,7 +6,7 @@ use std::panic::AssertUnwindSafe;
 use std::rc::Rc;
 use std::time::{Duration, UNIX_EPOCH};
 
-use comity_consensus::simulation::{DiskHabits, set_seed};
+use comity_consensus::simulation::{DiskFaults, set_seed};
 use comity_core::MemberId;
 use comity_core::fault;
 use comity_core::list::{Ballot, BallotState, ListState};
@@ -15,16 +15,16 @@ use turmoil::Sim;
 
 use crate::dice::Dice;
 use crate::history::History;
+use crate::injector::FaultInjector;
 use crate::invariants::Broken;
 use crate::keychain::is_able;
 use crate::ledger::Ledger;
-use crate::nemesis::Nemesis;
 use crate::node;
 use crate::plan::Plan;
-use crate::world::{Closing, Machine, Shared, Waited, World};
+use crate::world::{LastBallot, Machine, Shared, Waited, World};
 
 /// How often the invariants are checked.
-const LOOK_EVERY: Duration = Duration::from_millis(20);
+const CHECK_EVERY: Duration = Duration::from_millis(20);
 
 /// How long a node's disk may lag behind its list.
 const SETTLING: Duration = Duration::from_secs(1);
@@ -41,7 +41,7 @@ pub struct Report {
     /// Entries on the list.
     pub entries: u64,
     /// Commands that were submitted.
-    pub handed_in: usize,
+    pub submitted: usize,
     /// Submitted commands that were acknowledged.
     pub acknowledged: usize,
     /// The longest waits for a decision in a connected majority.
@@ -93,7 +93,7 @@ fn simulate(plan: &Plan) -> Result<Report, Failure> {
     let mut sim = turmoil::Builder::new()
         .rng_seed(plan.seed)
         .epoch(UNIX_EPOCH + Duration::from_secs(1_764_000_000))
-        .simulation_duration(plan.turmoil + plan.healing + SETTLING * 2)
+        .simulation_duration(plan.fault_time + plan.healing + SETTLING * 2)
         .tick_duration(plan.tick)
         .tcp_capacity(1_024)
         .enable_random_order()
@@ -104,27 +104,27 @@ fn simulate(plan: &Plan) -> Result<Report, Failure> {
         let world = Rc::clone(&world);
         sim.host(host, move || node::run(Rc::clone(&world), machine));
     }
-    spread(&sim, &world, plan);
+    set_latencies(&sim, &world, plan);
     let history = History::new(&world.borrow());
-    let mut course = Course { history, world, looked: Duration::ZERO, waited: Waited::default() };
-    let mut nemesis = Nemesis::new(plan);
-    while sim.elapsed() < plan.turmoil {
-        nemesis.act(&mut sim, &course.world);
-        course.step(&mut sim)?;
+    let mut runner = Runner { history, world, checked: Duration::ZERO, waited: Waited::default() };
+    let mut injector = FaultInjector::new(plan);
+    while sim.elapsed() < plan.fault_time {
+        injector.act(&mut sim, &runner.world);
+        runner.step(&mut sim)?;
     }
-    course.calm(&mut sim, &mut nemesis);
-    course.heal(&mut sim, &mut nemesis, plan)?;
-    course.settle(&mut sim)?;
-    course.report(&sim)
+    runner.stop_faults(&mut sim, &mut injector);
+    runner.heal(&mut sim, &mut injector, plan)?;
+    runner.settle(&mut sim)?;
+    runner.report(&sim)
 }
 
 /// Gives each link a latency from the seed. No message takes longer than half of the longest round trip.
-fn spread(sim: &Sim<'_>, world: &Shared, plan: &Plan) {
+fn set_latencies(sim: &Sim<'_>, world: &Shared, plan: &Plan) {
     let mut dice = Dice::new(plan.seed, "distances");
     let hosts: Vec<String> = world.borrow().machines.iter().map(Machine::host).collect();
     for (n, a) in hosts.iter().enumerate() {
         for b in hosts.iter().skip(n + 1) {
-            let most_us = dice.between(0, plan.habits.round_trip_max_ms * 500);
+            let most_us = dice.between(0, plan.rates.round_trip_max_ms * 500);
             let least_us = most_us * dice.between(50, 100) / 100;
             sim.set_link_latency(a.as_str(), b.as_str(), Duration::from_micros(least_us));
             sim.set_link_max_message_latency(a.as_str(), b.as_str(), Duration::from_micros(most_us));
@@ -132,25 +132,25 @@ fn spread(sim: &Sim<'_>, world: &Shared, plan: &Plan) {
     }
 }
 
-struct Course {
+struct Runner {
     world: Shared,
     history: History,
-    looked: Duration,
+    checked: Duration,
     waited: Waited,
 }
 
-impl Course {
+impl Runner {
     fn step(&mut self, sim: &mut Sim<'_>) -> Result<(), Failure> {
         sim.step().map_err(|error| Failure::Ended(sim.elapsed(), error.to_string()))?;
         let now = sim.elapsed();
-        if now >= self.looked + LOOK_EVERY {
-            self.looked = now;
-            self.look(now)?;
+        if now >= self.checked + CHECK_EVERY {
+            self.checked = now;
+            self.check(now)?;
         }
         Ok(())
     }
 
-    fn look(&mut self, now: Duration) -> Result<(), Failure> {
+    fn check(&mut self, now: Duration) -> Result<(), Failure> {
         let down: Vec<usize> = {
             let world = self.world.borrow();
             (0..world.machines.len()).filter(|n| world.machines[*n].consensus.is_none()).collect()
@@ -159,34 +159,34 @@ impl Course {
         let waited = self.world.borrow().waited(now);
         self.waited.majority = self.waited.majority.max(waited.majority);
         self.waited.member = self.waited.member.max(waited.member);
-        self.history.look(&self.world, now).map_err(|broken| Failure::Broken { at: now, broken })
+        self.history.check(&self.world, now).map_err(|broken| Failure::Broken { at: now, broken })
     }
 
-    fn calm(&mut self, sim: &mut Sim<'_>, nemesis: &mut Nemesis) {
+    fn stop_faults(&mut self, sim: &mut Sim<'_>, injector: &mut FaultInjector) {
         {
             let mut world = self.world.borrow_mut();
-            world.network.clear_up();
-            let sync_max_ms = world.plan.habits.sync_max_ms;
+            world.network.stop_losing_calls();
+            let sync_max_ms = world.plan.rates.sync_max_ms;
             for machine in &world.machines {
-                machine.disk.set_habits(DiskHabits { sync_max_ms, dies_once_in: 0 });
+                machine.disk.set_faults(DiskFaults { sync_max_ms, crashes_once_in: 0 });
             }
             world.line(sim.elapsed(), "everything heals");
         }
-        nemesis.bury(sim, &self.world);
-        nemesis.heal(sim, &self.world);
+        injector.crash_stopped(sim, &self.world);
+        injector.heal(sim, &self.world);
     }
 
     /// Runs until every voting member's node is up and has decided a new ballot on which all vote.
-    fn heal(&mut self, sim: &mut Sim<'_>, nemesis: &mut Nemesis, plan: &Plan) -> Result<(), Failure> {
+    fn heal(&mut self, sim: &mut Sim<'_>, injector: &mut FaultInjector, plan: &Plan) -> Result<(), Failure> {
         let began = sim.elapsed();
         loop {
-            nemesis.bury(sim, &self.world);
-            nemesis.heal(sim, &self.world);
+            injector.crash_stopped(sim, &self.world);
+            injector.heal(sim, &self.world);
             self.step(sim)?;
-            let Some(open) = self.open(sim) else { return Ok(()) };
+            let Some(unfinished) = self.unfinished(sim) else { return Ok(()) };
             let waited = sim.elapsed().saturating_sub(began);
             if waited > plan.healing {
-                return Err(Failure::NotHealed(waited, open));
+                return Err(Failure::NotHealed(waited, unfinished));
             }
         }
     }
@@ -202,34 +202,34 @@ impl Course {
     }
 
     /// What is still missing for the federation to be healed, if anything.
-    fn open(&self, sim: &Sim<'_>) -> Option<String> {
+    fn unfinished(&self, sim: &Sim<'_>) -> Option<String> {
         let mut world = self.world.borrow_mut();
         let Some(voters) = world.furthest(|list| list.roster().voters().keys().copied().collect::<Vec<_>>()) else {
             return Some("no node runs".to_owned());
         };
-        let down = |voter: &MemberId| world.machines[world.place(*voter)].consensus.is_none();
+        let down = |voter: &MemberId| world.machines[world.index_of(*voter)].consensus.is_none();
         if let Some(down) = voters.iter().find(|voter| down(voter)) {
             return Some(format!("{down}'s node does not run"));
         }
         let able = |member: MemberId| world.furthest(|list| is_able(list, member)) == Some(true);
         let failed = |id| world.furthest(|list| list.ballot(&id).is_some_and(|ballot| has_failed(list, ballot)));
-        let stands = |closing: &Closing| failed(closing.ballot) != Some(true);
-        let tabling = world.closing.clone().filter(stands);
-        let tabling = tabling.filter(|closing| able(world.machines[closing.machine].member));
-        let Some(closing) = tabling else {
+        let has_not_failed = |last_ballot: &LastBallot| failed(last_ballot.ballot) != Some(true);
+        let tabling = world.last_ballot.clone().filter(has_not_failed);
+        let tabling = tabling.filter(|last_ballot| able(world.machines[last_ballot.machine].member));
+        let Some(last_ballot) = tabling else {
             let Some(member) = voters.into_iter().find(|voter| able(*voter)) else {
                 return Some("no member is left that can decide anything".to_owned());
             };
             world.line(sim.elapsed(), &format!("every node runs, and {member} tables the last ballot"));
-            let (machine, serial) = (world.place(member), world.ledger.serial());
+            let (machine, serial) = (world.index_of(member), world.ledger.serial());
             let text = public_text(serial);
             let command = world.federation.table_command(proposal_id(member, serial), &text, serial);
-            world.closing = Some(Closing { machine, ballot: ballot_id(&command), command, text });
+            world.last_ballot = Some(LastBallot { machine, ballot: ballot_id(&command), command, text });
             return Some("nothing is tabled".to_owned());
         };
-        let id = closing.ballot;
+        let id = last_ballot.ballot;
         let waits = |voter: &&MemberId| {
-            let node = world.machines[world.place(**voter)].consensus.as_ref();
+            let node = world.machines[world.index_of(**voter)].consensus.as_ref();
             !node.is_some_and(|node| node.read(|list| list.ballot(&id).is_some_and(|ballot| is_done(list, ballot))))
         };
         voters.iter().find(waits).map(|voter| format!("ballot {id} is not decided at {voter}'s node"))
@@ -237,7 +237,7 @@ impl Course {
 
     fn report(mut self, sim: &Sim<'_>) -> Result<Report, Failure> {
         let now = sim.elapsed();
-        self.look(now)?;
+        self.check(now)?;
         let world = self.world.borrow();
         self.history.end(&world).map_err(|broken| Failure::Broken { at: now, broken })?;
         let entries = world.machines.iter().filter_map(|machine| machine.consensus.as_ref());
@@ -248,7 +248,7 @@ impl Course {
             lines: world.trace.lines(),
             leaves: self.history.len(),
             entries: entries as u64,
-            handed_in: ledger.commands().len(),
+            submitted: ledger.commands().len(),
             acknowledged: ledger.acknowledged(),
             waited: self.waited,
         })

@@ -6,8 +6,8 @@ use comity_consensus::ListStatus;
 use comity_core::MemberId;
 use comity_core::list::ListState;
 
-use crate::judge::Judge;
 use crate::leaf::Leaf;
+use crate::model::Model;
 use crate::world::World;
 
 /// The state of a running node.
@@ -20,7 +20,7 @@ pub(crate) struct NodeView<'a> {
     /// All known leaves, including this node's.
     pub(crate) leaves: &'a [Leaf],
     /// The model's state after these leaves.
-    pub(crate) judge: &'a Judge,
+    pub(crate) model: &'a Model,
     pub(crate) world: &'a World,
     pub(crate) now: Duration,
 }
@@ -35,7 +35,7 @@ impl NodeView<'_> {
 /// The state after the federation has healed.
 pub(crate) struct EndView<'a> {
     pub(crate) leaves: &'a [Leaf],
-    pub(crate) judge: &'a Judge,
+    pub(crate) model: &'a Model,
     pub(crate) world: &'a World,
     /// How many leaves each machine's node had applied shortly before.
     pub(crate) applied: &'a [u64],

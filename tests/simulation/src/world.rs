@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_consensus::Consensus;
-use comity_consensus::simulation::{DiskHabits, SimulatedDisk};
+use comity_consensus::simulation::{DiskFaults, SimulatedDisk};
 use comity_core::MemberId;
 use comity_core::list::{BallotId, Command, ListState, PublicText};
 use comity_core::testing::{Federation, members};
@@ -32,10 +32,10 @@ pub(crate) struct World {
     pub(crate) ledger: Ledger,
     pub(crate) keychain: Keychain,
     /// Once this is set, members only table this ballot and vote on it.
-    pub(crate) closing: Option<Closing>,
+    pub(crate) last_ballot: Option<LastBallot>,
     pub(crate) trace: Trace,
     /// A wrong answer that a client noticed.
-    pub(crate) complaint: Option<String>,
+    pub(crate) wrong_answer: Option<String>,
 }
 
 /// Seconds of wall time per simulated second: two days.
@@ -45,7 +45,7 @@ const SLOW_RATE: u32 = 5_760;
 
 /// The ballot at the end, and on whose machine it is tabled.
 #[derive(Debug, Clone)]
-pub(crate) struct Closing {
+pub(crate) struct LastBallot {
     pub(crate) machine: usize,
     pub(crate) ballot: BallotId,
     pub(crate) command: Command,
@@ -87,24 +87,25 @@ impl Machine {
 
 impl World {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let federation = Federation::with(plan.voters, |document| document.rules = plan.habits.rules);
+        let federation = Federation::with(plan.voters, |document| document.rules = plan.rates.rules);
         let everybody = members(plan.machines());
         let network = Arc::new(Network::new(plan, &everybody));
         let mut dice = Dice::new(plan.seed, "machines");
         let created = federation.genesis.document().created.as_micros();
-        let habits = DiskHabits { sync_max_ms: plan.habits.sync_max_ms, dies_once_in: plan.habits.dies_once_in };
-        let rate = if plan.habits.raises_version { SLOW_RATE } else { RATE };
+        let disk_faults =
+            DiskFaults { sync_max_ms: plan.rates.sync_max_ms, crashes_once_in: plan.rates.crashes_once_in };
+        let rate = if plan.rates.raises_version { SLOW_RATE } else { RATE };
         let machine = |(n, member): (usize, MemberId)| {
-            let most = plan.habits.skew_max_s.saturating_mul(1_000_000);
+            let most = plan.rates.skew_max_s.saturating_mul(1_000_000);
             let skew = i64::try_from(dice.between(0, most * 2)).unwrap_or(0) - i64::try_from(most).unwrap_or(0);
             Machine {
                 member,
-                disk: SimulatedDisk::new(habits),
+                disk: SimulatedDisk::new(disk_faults),
                 clock: Clock { epoch_micros: created + 86_400_000_000 * 3, rate, skew_micros: skew },
                 dice: Dice::new(plan.seed, &format!("member {member}")),
                 consensus: None,
                 decided_at: Duration::ZERO,
-                lies: plan.habits.liar && n + 1 == plan.voters,
+                lies: plan.rates.liar && n + 1 == plan.voters,
                 incarnation: 1,
             }
         };
@@ -116,15 +117,15 @@ impl World {
             machines,
             ledger: Ledger::default(),
             keychain: Keychain::of(plan.machines()),
-            closing: None,
+            last_ballot: None,
             trace: Trace::new(plan.seed, plan.shown),
             plan: plan.clone(),
-            complaint: None,
+            wrong_answer: None,
         }
     }
 
     /// The index of a member's machine.
-    pub(crate) fn place(&self, member: MemberId) -> usize {
+    pub(crate) fn index_of(&self, member: MemberId) -> usize {
         self.machines.iter().position(|machine| machine.member == member).expect("a member of this world")
     }
 
@@ -132,7 +133,7 @@ impl World {
     /// change, because the majorities are not fixed then.
     pub(crate) fn waited(&self, now: Duration) -> Waited {
         let mut waited = Waited::default();
-        if self.plan.habits.politics {
+        if self.plan.rates.changes_membership {
             return waited;
         }
         for majority in self.reach.majorities() {

@@ -18,7 +18,7 @@ fn seeds(usual: u32) -> Range<u64> {
 }
 
 /// Prints a failure and the command that repeats it.
-fn complain(voters: usize, more: &str) -> impl Fn(u64, &Result<Report, Failure>, f64) {
+fn print_failure(voters: usize, more: &str) -> impl Fn(u64, &Result<Report, Failure>, f64) {
     move |seed, result, _| {
         if let Err(failure) = result {
             eprintln!("seed {seed}, {voters} voters: {failure}");
@@ -30,14 +30,14 @@ fn complain(voters: usize, more: &str) -> impl Fn(u64, &Result<Report, Failure>,
 }
 
 #[test]
-fn four_members_hold() {
-    let failed = run_seeds(seeds(50), |seed| Plan::new(seed, 4), false, complain(4, ""));
+fn invariants_hold_with_four_members() {
+    let failed = run_seeds(seeds(50), |seed| Plan::new(seed, 4), false, print_failure(4, ""));
     assert!(failed.is_empty(), "{failed:?}");
 }
 
 #[test]
-fn seven_members_hold() {
-    let failed = run_seeds(seeds(6), |seed| Plan::new(seed, 7), false, complain(7, ""));
+fn invariants_hold_with_seven_members() {
+    let failed = run_seeds(seeds(6), |seed| Plan::new(seed, 7), false, print_failure(7, ""));
     assert!(failed.is_empty(), "{failed:?}");
 }
 
@@ -46,19 +46,19 @@ fn seven_members_hold() {
 #[test]
 fn members_go_from_one_version_to_the_next() {
     let plan = |seed| Plan::new(seed, 4).across_versions();
-    let failed = run_seeds(seeds(4), plan, false, complain(4, " --versions"));
+    let failed = run_seeds(seeds(4), plan, false, print_failure(4, " --versions"));
     assert!(failed.is_empty(), "{failed:?}");
 }
 
 /// The only faults are cut links, for more than a minute.
 #[test]
-fn a_majority_that_reach_one_another_goes_on_deciding() {
+fn a_connected_majority_keeps_deciding() {
     let plan = |seed| Plan::new(seed, 5).with_lasting_cuts();
-    let failed = run_seeds(seeds(8), plan, false, complain(5, " --cuts"));
+    let failed = run_seeds(seeds(8), plan, false, print_failure(5, " --cuts"));
     assert!(failed.is_empty(), "{failed:?}");
     // With this seed the leader reaches the others but none of them reaches it, so it has to ask them for what they
     // know.
-    let failed = run_seeds(42..43, |seed| Plan::new(seed, 3), false, complain(3, ""));
+    let failed = run_seeds(42..43, |seed| Plan::new(seed, 3), false, print_failure(3, ""));
     assert!(failed.is_empty(), "{failed:?}");
 }
 
@@ -93,7 +93,7 @@ fn deliberate_faults_are_found() {
         // Lost writes are found soonest with three members, where two are a majority.
         let forgets = matches!(fault, Fault::ForgetVote | Fault::AnswerBeforeSync);
         let plan = |seed| match fault {
-            _ if forgets => Plan::new(seed, 3).among_crashes(),
+            _ if forgets => Plan::new(seed, 3).with_frequent_crashes(),
             Fault::CountTheUnheard => Plan::new(seed, 4).across_versions(),
             _ => Plan::new(seed, 4),
         };

@@ -5,9 +5,9 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one test")]
 
+mod cluster;
+mod connection;
 mod documents;
-mod house;
-mod line;
 mod oracle;
 mod plan;
 mod play;
@@ -46,7 +46,7 @@ fn first() -> Index {
 }
 
 /// Plays rounds with one French record that is shared with Germany under this policy.
-async fn lives(policy: Vec<Rule>, rounds: Vec<Vec<Step>>) {
+async fn play_one_record(policy: Vec<Rule>, rounds: Vec<Vec<Step>>) {
     let french = Marking { tier: 3, to: [1].into(), tiger: false, orcon: false, handling: "free", wording: true };
     let begin = vec![
         Step::Draft { by: 0, kind: "proposal", marking: french, links: Vec::new() },
@@ -59,38 +59,38 @@ async fn lives(policy: Vec<Rule>, rounds: Vec<Vec<Step>>) {
 
 /// A table of equivalences that changed during a member's suspension applies to that member after its readmission.
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_was_suspended_is_decided_on_by_the_table_of_now() {
+async fn the_current_equivalences_apply_to_a_readmitted_member() {
     let away = |suspended| vec![Step::Restart { wording_counts: true, suspended }];
-    lives(vec![Rule::everything()], vec![vec![], away(Some(1)), away(None)]).await;
+    play_one_record(vec![Rule::everything()], vec![vec![], away(Some(1)), away(None)]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_recalled_on_its_way_is_not_taken_in() {
+async fn a_record_that_is_recalled_in_transit_is_not_stored() {
     let recall = Step::Recall { record: first() };
-    lives(vec![Rule::everything()], vec![vec![Step::Cut { arrive: 0 }, recall]]).await;
+    play_one_record(vec![Rule::everything()], vec![vec![Step::Cut { arrive: 0 }, recall]]).await;
 }
 
 /// The late page has an upsert whose number has become a retraction meanwhile.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_arrives_after_it_was_taken_back_is_taken_back_again() {
+async fn a_record_that_arrives_after_its_retraction_is_retracted_again() {
     let cut = || Step::Cut { arrive: 0 };
     let withdraw = Step::Withdraw { record: first() };
-    lives(vec![Rule::everything()], vec![vec![cut(), withdraw, cut()]]).await;
+    play_one_record(vec![Rule::everything()], vec![vec![cut(), withdraw, cut()]]).await;
 }
 
 /// From the moment at which a policy ends, it neither permits nor forbids anything.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_policy_that_ends_is_decided_on_without_anybodys_doing() {
+async fn the_end_of_a_policy_takes_effect_automatically() {
     let forbidden = vec![Rule::everything(), Rule::nothing(End::Soon)];
-    lives(forbidden, vec![vec![], vec![Step::Wait], vec![]]).await;
+    play_one_record(forbidden, vec![vec![], vec![Step::Wait], vec![]]).await;
     let ends = Step::Policy { by: 0, party: 1, rules: vec![Rule::everything_until(End::Soon)] };
-    lives(vec![Rule::everything()], vec![vec![], vec![ends], vec![Step::Wait]]).await;
+    play_one_record(vec![Rule::everything()], vec![vec![], vec![ends], vec![Step::Wait]]).await;
 }
 
 /// First a policy ends, which changes nothing. Then the share ends.
 #[tokio::test(flavor = "multi_thread")]
-async fn an_end_after_an_end_is_met() {
+async fn a_share_that_ends_after_a_policy_ended_is_retracted() {
     let policy = vec![Rule::everything(), Rule::everything_until(End::Soon)];
     let again = Step::Share { record: first(), with: vec![1], end: End::Later };
-    lives(policy, vec![vec![again], vec![Step::Wait], vec![Step::Wait], vec![]]).await;
+    play_one_record(policy, vec![vec![again], vec![Step::Wait], vec![Step::Wait], vec![]]).await;
 }

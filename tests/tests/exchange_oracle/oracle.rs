@@ -141,14 +141,14 @@ impl Oracle {
     pub fn views_on(&self, record: &Record, party: Member, terms: &Terms, at: i64) -> usize {
         let tier = self.tier(record.by, &record.marking);
         let onward = terms.purpose.is_some();
-        let lawful = self.suspended != Some(party)
+        let passes_hard_rules = self.suspended != Some(party)
             && !record.withdrawn
             && !record.recalled
             && tier <= CEILINGS[party]
             && record.answers.is_none_or(|whom| whom == party || whom == record.by)
             && (onward || record.marking.to.contains(&party))
             && terms.until.is_none_or(|until| at < until);
-        if !lawful {
+        if !passes_hard_rules {
             return 0;
         }
         let asked = Asked {

@@ -171,7 +171,7 @@ impl Written {
         format!("{until}{effect}(principal, action in [{}], resource) {condition};\n", actions.join(", "))
     }
 
-    fn holds(&self, asked: &Asked<'_>) -> Result<bool, Errs> {
+    fn holds(&self, asked: &Asked<'_>) -> Result<bool, EvaluationError> {
         Ok(match &self.rule.condition {
             Condition::Always => true,
             Condition::TierAtMost(tier) => asked.tier <= *tier,
@@ -183,13 +183,13 @@ impl Written {
             Condition::Onward => asked.onward,
             Condition::Answers => asked.answers,
             Condition::ThisRecord(_) => self.record.as_deref() == Some(asked.record),
-            Condition::Overflow if asked.tier > 1 => return Err(Errs),
+            Condition::Overflow if asked.tier > 1 => return Err(EvaluationError),
             Condition::Overflow => true,
         })
     }
 }
 
-struct Errs;
+struct EvaluationError;
 
 /// Whether a file allows an action: some policy permits it, none forbids it, and none fails to evaluate.
 pub fn permits(file: &[Written], action: &str, asked: &Asked<'_>, at: i64) -> bool {
@@ -199,7 +199,7 @@ pub fn permits(file: &[Written], action: &str, asked: &Asked<'_>, at: i64) -> bo
             continue;
         }
         match policy.holds(asked) {
-            Err(Errs) => return false,
+            Err(EvaluationError) => return false,
             Ok(true) if policy.rule.permit => permitted = true,
             Ok(true) => return false,
             Ok(false) => {}

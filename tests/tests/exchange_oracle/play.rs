@@ -14,9 +14,9 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use proptest::sample::Index;
 use serde_json::{Value, json};
 
+use crate::cluster::{Cluster, TestNode};
+use crate::connection::Connections;
 use crate::documents::written;
-use crate::house::{House, Room};
-use crate::line::Lines;
 use crate::oracle::{Copy, Marking, Member, Oracle, Record, Terms, text_of};
 use crate::plan::{CEILINGS, Case, End, KINDS, MEMBERS, Rule, Step};
 
@@ -35,9 +35,9 @@ const PAIRS: [(Member, Member); 6] = [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2
 
 pub async fn play(case: &Case) {
     let mut play = Play {
-        house: House::build().await,
+        cluster: Cluster::build().await,
         oracle: Oracle::default(),
-        lines: Lines::default(),
+        connections: Connections::default(),
         requests: Vec::new(),
         recalls: BTreeSet::new(),
         refused: BTreeSet::new(),
@@ -67,9 +67,9 @@ struct Request {
 }
 
 struct Play {
-    house: House,
+    cluster: Cluster,
     oracle: Oracle,
-    lines: Lines,
+    connections: Connections,
     requests: Vec<Request>,
     recalls: BTreeSet<String>,
     /// The shared records that were refused to a party, at the last comparison.
@@ -110,8 +110,8 @@ fn too_late<T>(asked: &Result<T, AppError>, until: Option<i64>) -> bool {
 }
 
 impl Play {
-    fn room(&self, member: Member) -> &Room {
-        self.house.room(member)
+    fn test_node(&self, member: Member) -> &TestNode {
+        self.cluster.test_node(member)
     }
 
     /// One of the records that people draft and share.
@@ -127,7 +127,7 @@ impl Play {
         for (holder, held) in &self.oracle.copies {
             for (record, copy) in held {
                 let owner = Oracle::owner(record);
-                let settled = self.lines.get(&(owner, *holder)).is_none_or(|line| !line.unsettled);
+                let settled = self.connections.get(&(owner, *holder)).is_none_or(|connection| !connection.unsettled);
                 let lasts = copy.until.is_none_or(|until| until > now() + MARGIN);
                 let seen = self.oracle.tier(owner, &copy.marking) <= CEILINGS[*holder];
                 let of_kind = kinds.contains(&self.oracle.record(record).kind.as_str());
@@ -146,8 +146,9 @@ impl Play {
             Step::Revise { record, marking, links } => self.revise(record, marking, links).await,
             Step::Withdraw { record } => {
                 let Some(record) = self.chosen(record) else { return };
-                let room = self.room(record.by);
-                let done = room.node().records.withdraw_record(&room.operator, id(&record.id), None).await.unwrap();
+                let test_node = self.test_node(record.by);
+                let done =
+                    test_node.node().records.withdraw_record(&test_node.operator, id(&record.id), None).await.unwrap();
                 assert!(matches!(done, Withdrawal::Done(_)));
                 self.oracle.record_mut(&record.id).withdrawn = true;
             }
@@ -171,7 +172,7 @@ impl Play {
             Step::Restart { wording_counts, suspended } => {
                 // A suspended member keeps its copies. Exchange first, so that the oracle knows them.
                 self.settle(true).await;
-                self.house.reopen(*wording_counts, *suspended).await;
+                self.cluster.reopen(*wording_counts, *suspended).await;
                 self.oracle.wording_counts = *wording_counts;
                 self.oracle.suspended = *suspended;
             }
@@ -180,7 +181,7 @@ impl Play {
 
     /// Changes a marking so that its author may use it: within its node's accreditation, and without a wording that
     /// means a higher tier.
-    fn lawful(&self, by: Member, marking: &Marking) -> Marking {
+    fn allowed_marking(&self, by: Member, marking: &Marking) -> Marking {
         let tier = marking.tier.min(CEILINGS[by]);
         let plain = Marking { tier, wording: false, ..marking.clone() };
         let worded = Marking { wording: marking.wording && by == 0, ..plain.clone() };
@@ -198,18 +199,19 @@ impl Play {
 
     async fn draft(&mut self, by: Member, kind: &str, marking: &Marking, links: &[Index]) {
         self.serial += 1;
-        let (marking, links) = (self.lawful(by, marking), self.links(kind, links));
+        let (marking, links) = (self.allowed_marking(by, marking), self.links(kind, links));
         let document = written(kind, self.serial, &marking, &links);
-        let room = self.room(by);
+        let test_node = self.test_node(by);
         let bytes = document.whole.to_string();
-        let made = room.node().records.create_record(&room.operator, kind.parse().unwrap(), bytes.as_bytes(), None);
+        let made =
+            test_node.node().records.create_record(&test_node.operator, kind.parse().unwrap(), bytes.as_bytes(), None);
         let row = made.await.unwrap().row;
-        self.know(by, row.id, row.version.to_string(), kind, marking, (document.read, document.sources));
+        self.add_record(by, row.id, row.version.to_string(), kind, marking, (document.read, document.sources));
         self.oracle.record_mut(&row.id.to_string()).links = links;
     }
 
     /// Adds a record without shares to the oracle.
-    fn know(
+    fn add_record(
         &mut self,
         by: Member,
         id: RecordId,
@@ -238,14 +240,14 @@ impl Play {
     async fn revise(&mut self, record: &Index, marking: &Marking, links: &[Index]) {
         let Some(record) = self.chosen(record) else { return };
         self.serial += 1;
-        let (marking, links) = (self.lawful(record.by, marking), self.links(&record.kind, links));
+        let (marking, links) = (self.allowed_marking(record.by, marking), self.links(&record.kind, links));
         let document = written(&record.kind, self.serial, &marking, &links);
-        let room = self.room(record.by);
+        let test_node = self.test_node(record.by);
         let (before, bytes) = (record.version.parse().unwrap(), document.whole.to_string());
-        let row = room
+        let row = test_node
             .node()
             .records
-            .update_record(&room.operator, id(&record.id), before, bytes.as_bytes())
+            .update_record(&test_node.operator, id(&record.id), before, bytes.as_bytes())
             .await
             .unwrap()
             .row;
@@ -266,14 +268,14 @@ impl Play {
             return;
         }
         let until = ends(end);
-        let room = self.room(record.by);
+        let test_node = self.test_node(record.by);
         let codes = parties.iter().map(|party| code(*party)).collect();
         let wanted = vec![(id(&record.id), None)];
-        let asked = room.node().records.ask_share(&room.operator, wanted, codes, until.map(instant)).await;
+        let asked = test_node.node().records.ask_share(&test_node.operator, wanted, codes, until.map(instant)).await;
         if too_late(&asked, until) {
             return;
         }
-        room.approve(&asked.unwrap()).await;
+        test_node.approve(&asked.unwrap()).await;
         let terms = Terms { until, purpose: None };
         self.oracle.record_mut(&record.id).shares.extend(parties.into_iter().map(|party| (party, terms.clone())));
     }
@@ -282,26 +284,26 @@ impl Play {
         let records: Vec<String> = self.oracle.records.iter().map(|record| record.id.clone()).collect();
         let file: Vec<_> = rules.iter().map(|rule| rule.written(ends, &records)).collect();
         let text: String = file.iter().map(|written| written.cedar(written.until.map(text_of))).collect();
-        let room = self.room(by);
-        let asked = room.node().policies.ask_policy(&room.officer, code(party), text).await.unwrap();
-        room.approve(&asked).await;
+        let test_node = self.test_node(by);
+        let asked = test_node.node().policies.ask_policy(&test_node.officer, code(party), text).await.unwrap();
+        test_node.approve(&asked).await;
         self.oracle.policies.insert((by, party), file);
     }
 
     async fn opine(&mut self, copy: &Index) {
         let Some((by, about, copy)) = self.copy(copy, &["proposal"]) else { return };
-        let room = self.room(by);
+        let test_node = self.test_node(by);
         let text = "On what does it rest?";
-        let asked = room
+        let asked = test_node
             .node()
             .records
-            .ask_opinion(&room.operator, id(&about), Stance::Question, Some(text.into()))
+            .ask_opinion(&test_node.operator, id(&about), Stance::Question, Some(text.into()))
             .await
             .unwrap();
-        room.approve(&asked).await;
+        test_node.approve(&asked).await;
         let marking = copy.marking.answering(Oracle::owner(&about));
         let read = json!({ "marking": marking.json(), "about": about, "stance": "question", "text": text });
-        self.know_answer(by, &asked.action, "opinion", marking, read, Oracle::owner(&about));
+        self.add_answer(by, &asked.action, "opinion", marking, read, Oracle::owner(&about));
     }
 
     fn is_open(&self, (from, to): (Member, Member)) -> bool {
@@ -313,8 +315,8 @@ impl Play {
         if !self.is_open(pair) {
             return;
         }
-        let (from, to) = (self.house.room(pair.0), self.house.room(pair.1));
-        let line = self.lines.entry(pair).or_default();
+        let (from, to) = (self.cluster.test_node(pair.0), self.cluster.test_node(pair.1));
+        let connection = self.connections.entry(pair).or_default();
         let stored = to.node().exchange.progress_from(from.member()).await.unwrap();
         let mut sent =
             from.node().exchange.resume(to.member(), &stored.cursor, Some(stored.last_number)).await.unwrap();
@@ -322,20 +324,20 @@ impl Play {
         for n in 0..PAGES {
             let begin = now();
             let Some(page) = from.page(to.member(), sent).await.unwrap() else { break };
-            line.see(&mut self.oracle, pair, sent, &page, [begin, now()]);
-            line.unsettled = true;
+            connection.check_page(&mut self.oracle, pair, sent, &page, [begin, now()]);
+            connection.unsettled = true;
             sent = page.sent.last_number;
-            if n < arrive { drop(to.take(from.member(), page).await) } else { late.push(page) }
+            if n < arrive { drop(to.receive(from.member(), page).await) } else { late.push(page) }
         }
         // A page that is sent twice arrives late only once, in its first form.
-        if line.late.is_empty() {
-            line.late = late;
+        if connection.late.is_empty() {
+            connection.late = late;
         }
     }
 
     /// Sends everything that one member has for another. Returns the number of pages.
     async fn exchange(&mut self, pair: (Member, Member)) -> usize {
-        let (from, to) = (self.house.room(pair.0), self.house.room(pair.1));
+        let (from, to) = (self.cluster.test_node(pair.0), self.cluster.test_node(pair.1));
         if !self.is_open(pair) {
             if self.oracle.suspended == Some(pair.1) {
                 assert!(
@@ -352,11 +354,11 @@ impl Play {
             }
             return 0;
         }
-        let line = self.lines.entry(pair).or_default();
-        for page in std::mem::take(&mut line.late) {
-            to.take(from.member(), page).await;
+        let connection = self.connections.entry(pair).or_default();
+        for page in std::mem::take(&mut connection.late) {
+            to.receive(from.member(), page).await;
         }
-        line.unsettled = false;
+        connection.unsettled = false;
         for recalled in to.node().recalls.recalls_received(&to.operator, None, 200).await.unwrap() {
             let copy = to.store().copies().get(recalled.record).await.unwrap();
             assert!(copy.is_none(), "{} was destroyed, and came back", recalled.record);
@@ -368,9 +370,9 @@ impl Play {
                 from.node().exchange.resume(to.member(), &stored.cursor, Some(stored.last_number)).await.unwrap();
             let begin = now();
             let Some(page) = from.page(to.member(), sent).await.unwrap() else { return pages };
-            line.see(&mut self.oracle, pair, sent, &page, [begin, now()]);
+            connection.check_page(&mut self.oracle, pair, sent, &page, [begin, now()]);
             let (underway, touched) = (page.sent, page.touched.clone());
-            let receipt = to.take(from.member(), page).await;
+            let receipt = to.receive(from.member(), page).await;
             let received = to.last_record("receive page", Outcome::Allowed, from.member()).await.unwrap();
             let named = |touched: &[comity_core::access::Touched]| -> Vec<_> {
                 touched.iter().map(|t| (t.resource.clone(), t.version, t.view.clone())).collect()
@@ -382,9 +384,9 @@ impl Play {
         }
     }
 
-    async fn give_back_all(&self) {
+    async fn carry_out_all_recalls(&self) {
         for (from, to) in PAIRS {
-            self.room(to).give_back(self.room(from)).await;
+            self.test_node(to).carry_out_recalls(self.test_node(from)).await;
         }
     }
 
@@ -393,14 +395,14 @@ impl Play {
     async fn settle(&mut self, recalls_first: bool) {
         loop {
             let begin = now();
-            self.house.requeue_expired().await;
+            self.cluster.requeue_expired().await;
             if recalls_first {
-                self.give_back_all().await;
+                self.carry_out_all_recalls().await;
             }
             for pair in PAIRS {
                 self.exchange(pair).await;
             }
-            self.give_back_all().await;
+            self.carry_out_all_recalls().await;
             let mut again = 0;
             for pair in PAIRS {
                 again += self.exchange(pair).await;

@@ -15,9 +15,9 @@ use comity_cli::Exit;
 use comity_core::Role;
 use comity_core::recall::{Answer, AnswerStatement, sign_answer};
 use comity_core::{RecordId, Timestamp};
-use stores::{Ids, put};
+use stores::{Ids, fill_store};
 use support::{Field, PATIENCE};
-use wire::{Exchange, Peer, Said};
+use wire::{Exchange, Peer, Reply};
 
 /// Changes that the partner must not notice, approved by two people while its stream is open.
 async fn hidden_changes(field: &Field, ids: &Ids) {
@@ -57,77 +57,77 @@ async fn start_alone(field: &Field) {
 }
 
 /// Makes every request that Germany's node can make, and returns all replies of France's node.
-async fn heard(field: &mut Field, laden: bool) -> Vec<Said> {
-    let ids = put(&field.federation, laden).await;
+async fn collect_replies(field: &mut Field, with_hidden: bool) -> Vec<Reply> {
+    let ids = fill_store(&field.federation, with_hidden).await;
     field.federation.spawn(0).unwrap();
     start_alone(field).await;
     let de = Peer::of(field, "DE").await;
-    if laden {
+    if with_hidden {
         // Canada fetches its records, so that they can be recalled from it.
         let mut ca = Peer::of(field, "CA").await.open(&[]).await.unwrap();
-        assert!(ca.all().await.iter().any(|said| said.is_page()), "Canada is given something");
+        assert!(ca.all().await.iter().any(|reply| reply.is_page()), "Canada is given something");
     }
-    let mut heard = Vec::new();
+    let mut replies = Vec::new();
 
     // Everything from the beginning, in one stream.
     let mut stream = de.open(&[]).await.unwrap();
-    heard.extend(stream.all().await);
+    replies.extend(stream.all().await);
     let middle = stream.cursors[0].clone();
-    if laden {
+    if with_hidden {
         hidden_changes(field, &ids).await;
     }
-    visible_change(field, &ids.later, &mut stream, &mut heard).await;
+    visible_change(field, &ids.later, &mut stream, &mut replies).await;
     // A recall from Germany, between recalls from Canada.
     recall(field, &ids.recalled).await;
-    heard.extend(stream.until(|said| said.tells_recalls()).await);
-    if laden {
+    replies.extend(stream.until(|reply| reply.announces_recalls()).await);
+    if with_hidden {
         for id in ids.recalled_elsewhere.iter().skip(2) {
             recall(field, id).await;
         }
     }
-    visible_change(field, &ids.last, &mut stream, &mut heard).await;
+    visible_change(field, &ids.last, &mut stream, &mut replies).await;
 
     // Resumed from the middle; a page that was sent before is made again.
     drop(stream);
     let mut stream = de.open(&middle).await.unwrap();
-    heard.extend(stream.all().await);
-    heard.extend(refusals(&de, &mut stream, &middle).await);
-    heard.extend(recalls(&de, if laden { ids.recalled_elsewhere[0] } else { ids.absent }).await);
+    replies.extend(stream.all().await);
+    replies.extend(refusals(&de, &mut stream, &middle).await);
+    replies.extend(recalls(&de, if with_hidden { ids.recalled_elsewhere[0] } else { ids.absent }).await);
     field.federation.stop(0, std::time::Duration::from_secs(20)).await;
-    heard
+    replies
 }
 
-async fn visible_change(field: &Field, id: &RecordId, stream: &mut Exchange, heard: &mut Vec<Said>) {
+async fn visible_change(field: &Field, id: &RecordId, stream: &mut Exchange, replies: &mut Vec<Reply>) {
     field.approved("FR", Role::Operator, &["incident", "share", &id.to_string(), "--with", "DE"]).await;
-    heard.extend(stream.until(Said::is_page).await);
-    heard.extend(stream.all().await);
+    replies.extend(stream.until(Reply::is_page).await);
+    replies.extend(stream.all().await);
 }
 
 /// The replies to invalid requests.
-async fn refusals(de: &Peer, stream: &mut Exchange, cursor: &[u8]) -> Vec<Said> {
-    let mut heard = Vec::new();
+async fn refusals(de: &Peer, stream: &mut Exchange, cursor: &[u8]) -> Vec<Reply> {
+    let mut replies = Vec::new();
     let mut forged = cursor.to_vec();
     forged[7] ^= 1;
     for cursor in [forged, vec![0; 24], vec![1; 3]] {
-        heard.push(Said::refused(de.open(&cursor).await.err()));
+        replies.push(Reply::refused(de.open(&cursor).await.err()));
     }
-    heard.push(Said::refused(de.open_in([9; 32]).await.err()));
-    heard.push(Said::refused(de.receipt_first().await));
+    replies.push(Reply::refused(de.open_in([9; 32]).await.err()));
+    replies.push(Reply::refused(de.receipt_first().await));
     // Signed receipts for numbers that were not sent. A partner could try to learn from them how many there are.
     for beyond in [1, 1_000_000] {
         stream.sign_for(stream.last + beyond).await;
-        heard.extend(stream.all_to_the_end().await);
+        replies.extend(stream.all_to_the_end().await);
         *stream = de.open(cursor).await.unwrap();
-        heard.extend(stream.all().await);
+        replies.extend(stream.all().await);
     }
-    heard
+    replies
 }
 
 /// The replies of the recall RPCs, which every member can call.
-async fn recalls(de: &Peer, other: RecordId) -> Vec<Said> {
-    let mut heard = Vec::new();
+async fn recalls(de: &Peer, other: RecordId) -> Vec<Reply> {
+    let mut replies = Vec::new();
     for after in [0, 1, 2, 1_000] {
-        heard.push(de.fetch_recalls(after).await);
+        replies.push(de.fetch_recalls(after).await);
     }
     // Answers a recall that Germany was never told of. The record exists in only one of the two stores.
     let statement = AnswerStatement {
@@ -141,24 +141,28 @@ async fn recalls(de: &Peer, other: RecordId) -> Vec<Said> {
         backup_days: 0,
         answered_at: "2026-11-24T09:00:00Z".parse::<Timestamp>().unwrap(),
     };
-    heard.push(de.answer_recall(sign_answer(&statement, &de.key).to_bytes()).await);
-    heard.push(de.answer_recall(b"{}".to_vec()).await);
-    heard
+    replies.push(de.answer_recall(sign_answer(&statement, &de.key).to_bytes()).await);
+    replies.push(de.answer_recall(b"{}".to_vec()).await);
+    replies
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_hidden_changes_nothing_that_a_partner_hears() {
     let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let bare = heard(&mut field, false).await;
+    let without_hidden = collect_replies(&mut field, false).await;
     for gone in ["data", "policies", "store.key"] {
         let path = field.federation.seats[0].folder.join(gone);
         if path.is_dir() { std::fs::remove_dir_all(path).unwrap() } else { std::fs::remove_file(path).unwrap() }
     }
-    let laden = heard(&mut field, true).await;
-    let sizes = |heard: &[Said]| heard.iter().map(Said::size).collect::<Vec<_>>();
-    assert_eq!(sizes(&bare), sizes(&laden), "what kind of messages, and how long, in what order");
-    for (n, (bare, laden)) in bare.iter().zip(&laden).enumerate() {
-        assert_eq!(bare, laden, "message {n}");
+    let with_hidden = collect_replies(&mut field, true).await;
+    let sizes = |replies: &[Reply]| replies.iter().map(Reply::size).collect::<Vec<_>>();
+    assert_eq!(sizes(&without_hidden), sizes(&with_hidden), "what kind of messages, and how long, in what order");
+    for (n, (without_hidden, with_hidden)) in without_hidden.iter().zip(&with_hidden).enumerate() {
+        assert_eq!(without_hidden, with_hidden, "message {n}");
     }
-    assert!(bare.len() > 20 && bare.iter().filter(|said| said.is_page()).count() > 5, "{:?}", sizes(&bare));
+    assert!(
+        without_hidden.len() > 20 && without_hidden.iter().filter(|reply| reply.is_page()).count() > 5,
+        "{:?}",
+        sizes(&without_hidden)
+    );
 }

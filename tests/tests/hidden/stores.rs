@@ -39,7 +39,7 @@ struct Writer {
 }
 
 /// Fills France's store, while its node is down.
-pub async fn put(federation: &Federation, laden: bool) -> Ids {
+pub async fn fill_store(federation: &Federation, with_hidden: bool) -> Ids {
     let seat = federation.seat("FR").unwrap();
     let data = seat.folder.join("data");
     std::fs::create_dir_all(&data).unwrap();
@@ -63,12 +63,12 @@ pub async fn put(federation: &Federation, laden: bool) -> Ids {
         at,
     };
     store.policies().apply(policy("DE", READS)).await.unwrap();
-    if laden {
+    if with_hidden {
         let all = "permit (principal, action, resource) when { resource.tier >= 0 };";
         store.policies().apply(policy("CA", all)).await.unwrap();
     }
     let writer = Writer { store, author: person("operator/desk-1"), at };
-    let ids = writer.fill(laden).await;
+    let ids = writer.fill(with_hidden).await;
     writer.store.close().await;
     ids
 }
@@ -83,7 +83,7 @@ fn incident(title: &str, tier: &str, to: &[&str]) -> Value {
 }
 
 impl Writer {
-    async fn fill(&self, laden: bool) -> Ids {
+    async fn fill(&self, with_hidden: bool) -> Ids {
         let (mut open, mut hidden) = (Dice::new(1), Dice::new(2));
         let mut recalled_elsewhere = Vec::new();
         let mut visible = Vec::new();
@@ -92,7 +92,7 @@ impl Writer {
             let record = self.write(&mut open, RecordKind::Incident, document).await;
             self.share(record, "DE", None).await;
             visible.push(record.0);
-            if laden && n % EVERY == 0 {
+            if with_hidden && n % EVERY == 0 {
                 let for_canada = self.hide(&mut hidden, n).await;
                 recalled_elsewhere.push(for_canada);
                 if n < 10 * EVERY {

@@ -26,7 +26,7 @@ use crate::support::{Field, PATIENCE};
 /// How long the test waits for messages that must not come.
 const SILENCE: Duration = Duration::from_millis(400);
 /// The interval of an idle stream's heartbeats.
-const BEAT_SECONDS: u64 = 10;
+const HEARTBEAT_SECONDS: u64 = 10;
 const FR: &str = "FR";
 
 /// A reply without its random and time-dependent parts. Left out are:
@@ -41,7 +41,7 @@ const FR: &str = "FR";
 ///
 /// Everything else is compared, and a message's length is that of the gRPC message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Said {
+pub enum Reply {
     Page { length: usize, statement: Value, items: Vec<String>, cursor: Vec<u8> },
     Notice { length: usize, up_to_date: bool, recalls: bool },
     Recalls { length: usize, statements: Vec<Value>, position: u64 },
@@ -50,12 +50,12 @@ pub enum Said {
     Ended,
 }
 
-impl Said {
+impl Reply {
     pub fn is_page(&self) -> bool {
         matches!(self, Self::Page { .. })
     }
 
-    pub fn tells_recalls(&self) -> bool {
+    pub fn announces_recalls(&self) -> bool {
         matches!(self, Self::Notice { recalls: true, .. })
     }
 
@@ -143,14 +143,14 @@ impl Peer {
             key: SigningKeyFile::load(&keys).unwrap().signing_key().clone(),
         };
         let begin = Instant::now();
-        while peer.client.clone().fetch_recalls(peer.asking(0)).await.is_err() {
+        while peer.client.clone().fetch_recalls(peer.recalls_request(0)).await.is_err() {
             assert!(begin.elapsed() < PATIENCE, "the node of France does not listen");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         peer
     }
 
-    fn asking(&self, after: u64) -> v1::FetchRecallsRequest {
+    fn recalls_request(&self, after: u64) -> v1::FetchRecallsRequest {
         v1::FetchRecallsRequest { federation: self.federation.0.to_vec(), after }
     }
 
@@ -193,14 +193,14 @@ impl Peer {
             last: 0,
             opened,
             idle: false,
-            beats: 0,
+            heartbeats: 0,
         })
     }
 
-    pub async fn fetch_recalls(&self, after: u64) -> Said {
-        let told = match self.client.clone().fetch_recalls(self.asking(after)).await {
+    pub async fn fetch_recalls(&self, after: u64) -> Reply {
+        let told = match self.client.clone().fetch_recalls(self.recalls_request(after)).await {
             Ok(told) => told.into_inner(),
-            Err(status) => return Said::refused(Some(status)),
+            Err(status) => return Reply::refused(Some(status)),
         };
         let (length, position) = (told.encoded_len(), told.position);
         let (mut statements, mut beyond_all) = (Vec::new(), 0);
@@ -211,14 +211,14 @@ impl Peer {
             statements.push(statement);
             beyond_all += beyond;
         }
-        Said::Recalls { length: length - beyond_all, statements, position }
+        Reply::Recalls { length: length - beyond_all, statements, position }
     }
 
-    pub async fn answer_recall(&self, answer: Vec<u8>) -> Said {
+    pub async fn answer_recall(&self, answer: Vec<u8>) -> Reply {
         let request = v1::AnswerRecallRequest { federation: self.federation.0.to_vec(), answer };
         match self.client.clone().answer_recall(request).await {
-            Ok(_) => Said::Done,
-            Err(status) => Said::refused(Some(status)),
+            Ok(_) => Reply::Done,
+            Err(status) => Reply::refused(Some(status)),
         }
     }
 }
@@ -238,30 +238,33 @@ pub struct Exchange {
     /// Whether the node said that the stream is up to date, and sent no page since.
     idle: bool,
     /// How often it repeated that notice.
-    beats: u64,
+    heartbeats: u64,
 }
 
 impl Exchange {
     /// The next reply. Repeated "up to date" notices depend on the clock, so they are only counted. There must be no
     /// more of them than the elapsed time explains, whatever else happens at the node.
-    async fn next(&mut self) -> Said {
+    async fn next(&mut self) -> Reply {
         loop {
-            let said = self.message().await;
-            if !(said.is_idle() && self.idle) {
-                self.idle = said.is_idle() || (self.idle && !said.is_page());
-                return said;
+            let reply = self.message().await;
+            if !(reply.is_idle() && self.idle) {
+                self.idle = reply.is_idle() || (self.idle && !reply.is_page());
+                return reply;
             }
-            self.beats += 1;
-            assert!(self.beats <= self.opened.elapsed().as_secs() / BEAT_SECONDS + 1, "something is told by a beat");
+            self.heartbeats += 1;
+            assert!(
+                self.heartbeats <= self.opened.elapsed().as_secs() / HEARTBEAT_SECONDS + 1,
+                "something is told by a beat"
+            );
         }
     }
 
-    async fn message(&mut self) -> Said {
+    async fn message(&mut self) -> Reply {
         let next = tokio::time::timeout(PATIENCE, self.answers.message()).await.unwrap();
         let response = match next {
             Ok(Some(response)) => response,
-            Ok(None) => return Said::Ended,
-            Err(status) => return Said::refused(Some(status)),
+            Ok(None) => return Reply::Ended,
+            Err(status) => return Reply::refused(Some(status)),
         };
         if let Some(Answer::Page(page)) = &response.message {
             let envelope = Envelope::from_bytes(&page.envelope).unwrap();
@@ -270,7 +273,7 @@ impl Exchange {
             self.last = statement.first_number + statement.count - 1;
             self.sign(self.last, statement.root).await;
         }
-        Said::of(response)
+        Reply::of(response)
     }
 
     /// Sends a receipt for a number that may not have been received.
@@ -292,33 +295,33 @@ impl Exchange {
     }
 
     /// The replies up to and including the first wanted one.
-    pub async fn until(&mut self, wanted: impl Fn(&Said) -> bool) -> Vec<Said> {
-        let mut heard = Vec::new();
+    pub async fn until(&mut self, wanted: impl Fn(&Reply) -> bool) -> Vec<Reply> {
+        let mut replies = Vec::new();
         loop {
-            heard.push(self.next().await);
-            let last = heard.last().unwrap();
+            replies.push(self.next().await);
+            let last = replies.last().unwrap();
             if wanted(last) {
-                return heard;
+                return replies;
             }
-            assert!(!matches!(last, Said::Refused { .. } | Said::Ended), "{last:?}");
+            assert!(!matches!(last, Reply::Refused { .. } | Reply::Ended), "{last:?}");
         }
     }
 
     /// The replies until the stream is up to date, and any that follow soon after.
-    pub async fn all(&mut self) -> Vec<Said> {
-        let mut heard = self.until(Said::is_idle).await;
+    pub async fn all(&mut self) -> Vec<Reply> {
+        let mut replies = self.until(Reply::is_idle).await;
         while let Ok(more) = tokio::time::timeout(SILENCE, self.next()).await {
-            heard.push(more);
+            replies.push(more);
         }
-        heard
+        replies
     }
 
-    pub async fn all_to_the_end(&mut self) -> Vec<Said> {
-        let mut heard = Vec::new();
+    pub async fn all_to_the_end(&mut self) -> Vec<Reply> {
+        let mut replies = Vec::new();
         loop {
-            heard.push(self.next().await);
-            if matches!(heard.last().unwrap(), Said::Refused { .. } | Said::Ended) {
-                return heard;
+            replies.push(self.next().await);
+            if matches!(replies.last().unwrap(), Reply::Refused { .. } | Reply::Ended) {
+                return replies;
             }
         }
     }

@@ -13,13 +13,13 @@ use comity_proto::v1;
 use ed25519_dalek::SigningKey;
 use prost::Message as _;
 
-use crate::stage::{GRANTED, OWN, Stage, Subject};
+use crate::fixture::{Fixture, GRANTED, OWN, Subject};
 
 const POLICY: &str =
     r#"@id("reads") permit (principal, action == Action::"discover", resource) when { resource.tier <= 2 };"#;
 
 pub struct Caller<'a> {
-    pub stage: &'a Stage,
+    pub fixture: &'a Fixture,
     pub member: MemberId,
     /// Part of the command ids, so that no two people of a party submit the same command.
     pub role: Role,
@@ -31,7 +31,7 @@ impl Caller<'_> {
     }
 
     fn key_of(&self, member: &str, which: &str) -> SigningKey {
-        let folder = &self.stage.field.federation.seat(member).unwrap().folder;
+        let folder = &self.fixture.field.federation.seat(member).unwrap().folder;
         SigningKeyFile::load(&folder.join(format!("signing-{which}.key"))).unwrap().signing_key().clone()
     }
 
@@ -46,7 +46,7 @@ impl Caller<'_> {
     }
 
     fn federation(&self) -> Hex32 {
-        self.stage.field.federation.genesis.federation()
+        self.fixture.field.federation.genesis.federation()
     }
 
     fn command_id(&self, salt: u8) -> CommandId {
@@ -92,8 +92,8 @@ impl Caller<'_> {
     }
 
     /// The encoded request of a method about this subject.
-    pub fn asks(&self, method: &str, subject: &Subject) -> Vec<u8> {
-        let Stage { entry, voted, silent, agreed, gap, .. } = self.stage;
+    pub fn request(&self, method: &str, subject: &Subject) -> Vec<u8> {
+        let Fixture { entry, voted, silent, agreed, gap, .. } = self.fixture;
         let federation = self.federation().0.to_vec();
         let (record, partner) = (subject.record.clone(), self.partner());
         match method {
@@ -486,7 +486,7 @@ impl Caller<'_> {
                 v1::SubmitRequest { sender: self.sender(), command: Some(self.command()) }.encode_to_vec()
             }
             "ConsensusService/InstallSnapshot" => {
-                let genesis = &self.stage.field.federation.genesis;
+                let genesis = &self.fixture.field.federation.genesis;
                 let nodes: Vec<_> = genesis.voters().map(|row| (node_id(row.member, 1), row.member)).collect();
                 let voters = v1::RaftVoters { node_ids: nodes.iter().map(|(node, _)| *node).collect() };
                 let named = |(node_id, member): (u64, MemberId)| v1::RaftNode { node_id, member: member.to_string() };

@@ -7,8 +7,8 @@ use prost::encoding::{WireType, encode_key, encode_varint};
 use tonic::Code;
 
 use crate::support::Field;
-use crate::wire::{call, line};
-use crate::{OWN, PEOPLE, TURN};
+use crate::wire::{call, channel_to};
+use crate::{ONE_FEDERATION, OWN, PEOPLE};
 
 /// A field of a request, as its proto file declares it.
 #[derive(Debug, Clone)]
@@ -45,7 +45,7 @@ fn requests() -> BTreeMap<String, Vec<Declared>> {
 }
 
 /// Encodes the field with an invalid value. `None` for types that accept any value or contain other fields.
-fn spoilt(field: &Declared) -> Option<Vec<u8>> {
+fn with_invalid_value(field: &Declared) -> Option<Vec<u8>> {
     let mut message = Vec::new();
     match field.kind.as_str() {
         "string" | "bytes" => {
@@ -63,18 +63,18 @@ fn spoilt(field: &Declared) -> Option<Vec<u8>> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refusal_names_the_requests_own_fields_and_no_limit_is_negative() {
-    let _turn = TURN.lock().await;
+    let _lock = ONE_FEDERATION.lock().await;
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let requests = requests();
     let mut wrong = Vec::new();
     for rpc in RPCS.iter().filter(|rpc| rpc.listener == Listener::Operator) {
         let (role, name) = PEOPLE.iter().copied().find(|(role, _)| rpc.roles.contains(role)).unwrap();
-        let channel = line(&field.federation, OWN, true, OWN, role, name).await.unwrap();
+        let channel = channel_to(&field.federation, OWN, true, OWN, role, name).await.unwrap();
         let fields = &requests[rpc.name];
-        let each = fields
-            .iter()
-            .filter_map(|declared| Some((declared.kind.as_str(), declared.name.as_str(), spoilt(declared)?)));
-        let strings = fields.iter().filter(|declared| declared.kind == "string").filter_map(spoilt);
+        let each = fields.iter().filter_map(|declared| {
+            Some((declared.kind.as_str(), declared.name.as_str(), with_invalid_value(declared)?))
+        });
+        let strings = fields.iter().filter(|declared| declared.kind == "string").filter_map(with_invalid_value);
         let all = ("string", "all of them", strings.flatten().collect());
         for (kind, what, message) in each.chain([all]) {
             // A watch would not answer until something happens.

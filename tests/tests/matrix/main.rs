@@ -5,8 +5,8 @@
 
 mod calls;
 mod fields;
+mod fixture;
 mod recorded;
-mod stage;
 #[path = "../support/mod.rs"]
 mod support;
 mod table;
@@ -26,18 +26,18 @@ use tonic::Code;
 use tonic::transport::Channel;
 
 use calls::Caller;
+use fixture::{Fixture, OWN};
 use recorded::{Journal, NODE};
-use stage::{OWN, Stage};
 use support::Field;
 use table::{Found, Line, RELATIONS, as_found, lines};
-use wire::{Answer, call, line};
+use wire::{Answer, call, channel_to};
 
 const PEOPLE: [(Role, &str); 5] =
     [(Operator, "desk-1"), (Approver, "desk-2"), (Policy, "legal-1"), (Auditor, "audit-1"), (Admin, "ops-1")];
 /// The party for each relation.
 const PARTIES: [&str; 6] = [OWN, "DE", "CA", "AU", "OPCW", "IIIM"];
 /// The relations in which no answer may reveal that the record exists.
-const NOTHING_SHOWS: [usize; 2] = [2, 5];
+const WITHOUT_ACCESS: [usize; 2] = [2, 5];
 /// The order in which the relations call. The originator's people change the record, so they come last.
 const ORDER: [usize; 6] = [2, 5, 1, 4, 3, 0];
 /// These are called last, in this order, because they show the results of other calls or change the record for all
@@ -51,9 +51,9 @@ const LAST: [&str; 6] = [
     "RecordService/WithdrawRecord",
 ];
 /// The number of concurrent calls.
-const AT_ONE_TIME: usize = 24;
+const CONCURRENT_CALLS: usize = 24;
 /// Only one federation runs at a time, so that one's connections do not take the ports that another found free.
-static TURN: Mutex<()> = Mutex::const_new(());
+static ONE_FEDERATION: Mutex<()> = Mutex::const_new(());
 
 fn is_for_people(method: &str) -> bool {
     RPCS.iter().any(|rpc| rpc.name == method && rpc.listener == Listener::Operator)
@@ -86,21 +86,21 @@ fn the_table_names_every_rpc_once() {
 }
 
 /// One relation's connections to the node that it calls, by role.
-async fn channels(stage: &Stage, relation: usize) -> BTreeMap<&'static str, Channel> {
-    let (federation, party) = (&stage.field.federation, PARTIES[relation]);
+async fn channels(fixture: &Fixture, relation: usize) -> BTreeMap<&'static str, Channel> {
+    let (federation, party) = (&fixture.field.federation, PARTIES[relation]);
     let mut channels = BTreeMap::new();
     for (role, name) in PEOPLE {
-        channels.insert(role.as_str(), line(federation, party, true, party, role, name).await.unwrap());
+        channels.insert(role.as_str(), channel_to(federation, party, true, party, role, name).await.unwrap());
     }
-    channels.insert(Node.as_str(), line(federation, OWN, false, party, Node, NODE).await.unwrap());
+    channels.insert(Node.as_str(), channel_to(federation, OWN, false, party, Node, NODE).await.unwrap());
     channels
 }
 
 /// Describes how the answer about a hidden record differs from the answer about one that does not exist, if it does.
-fn tells(stage: &Stage, method: &str, about: &Answer, absent: &Answer) -> Option<String> {
-    let nothing = stage.subject.absent();
+fn find_leak(fixture: &Fixture, method: &str, about: &Answer, absent: &Answer) -> Option<String> {
+    let nothing = fixture.subject.absent();
     let mut about = about.clone();
-    for (id, other) in stage.subject.ids().into_iter().zip(nothing.ids()) {
+    for (id, other) in fixture.subject.ids().into_iter().zip(nothing.ids()) {
         about = about.with(id, other);
     }
     // A call that creates something returns a new id and time each time, so its body is not compared.
@@ -113,14 +113,14 @@ fn tells(stage: &Stage, method: &str, about: &Answer, absent: &Answer) -> Option
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_rpc_as_each_role_in_each_relation() {
-    let _turn = TURN.lock().await;
-    let mut stage = Stage::set().await;
-    recorded::issue_node_certificates(&stage.field.federation);
+    let _lock = ONE_FEDERATION.lock().await;
+    let mut fixture = Fixture::build().await;
+    recorded::issue_node_certificates(&fixture.field.federation);
     let journal = Journal::begin();
     let lines = lines();
     let (mut found, mut wrong) = (Found::new(), Vec::new());
     for relation in ORDER {
-        let channels = channels(&stage, relation).await;
+        let channels = channels(&fixture, relation).await;
         let member = PARTIES[relation].parse().unwrap();
         let noted = async |role: Role, method: &str, message: Vec<u8>| {
             let answer = call(&channels[role.as_str()], method, message).await;
@@ -132,18 +132,18 @@ async fn each_rpc_as_each_role_in_each_relation() {
             answer
         };
         let ask = async |line: &Line, role: Role| {
-            let caller = Caller { stage: &stage, member, role };
-            let message = caller.asks(&line.method, &stage.subject);
+            let caller = Caller { fixture: &fixture, member, role };
+            let message = caller.request(&line.method, &fixture.subject);
             let answer = noted(role, &line.method, message.clone()).await;
-            let absent = caller.asks(&line.method, &stage.subject.absent());
+            let absent = caller.request(&line.method, &fixture.subject.absent());
             // Also asks about ids that do not exist, if that changes the request.
-            let told = if NOTHING_SHOWS.contains(&relation) && line.roles.contains(&role) && absent != message {
+            let leak = if WITHOUT_ACCESS.contains(&relation) && line.roles.contains(&role) && absent != message {
                 let nothing = noted(role, &line.method, absent).await;
-                tells(&stage, &line.method, &answer, &nothing)
+                find_leak(&fixture, &line.method, &answer, &nothing)
             } else {
                 None
             };
-            (line.clone(), role, answer.outcome(&stage.subject.ids()), told)
+            (line.clone(), role, answer.outcome(&fixture.subject.ids()), leak)
         };
         let roles = |line: &Line| -> Vec<Role> {
             if is_for_people(&line.method) { PEOPLE.map(|(role, _)| role).to_vec() } else { vec![Node] }
@@ -154,7 +154,7 @@ async fn each_rpc_as_each_role_in_each_relation() {
         let ask = &ask;
         let mut answers: Vec<_> = first
             .map(|(line, role)| async move { ask(&line, role).await })
-            .buffer_unordered(AT_ONE_TIME)
+            .buffer_unordered(CONCURRENT_CALLS)
             .collect()
             .await;
         for method in LAST {
@@ -164,8 +164,8 @@ async fn each_rpc_as_each_role_in_each_relation() {
             }
         }
         answers.sort_by_key(|(line, role, ..)| (line.method.clone(), line.roles.iter().position(|r| r == role)));
-        for (line, role, outcome, told) in answers {
-            wrong.extend(told);
+        for (line, role, outcome, leak) in answers {
+            wrong.extend(leak);
             if !line.roles.contains(&role) {
                 if outcome != "ROLE_NOT_ALLOWED" {
                     wrong.push(format!("{} as {role}, {}: {outcome}", line.method, RELATIONS[relation]));
@@ -183,16 +183,16 @@ async fn each_rpc_as_each_role_in_each_relation() {
 
     // Every call, including refused ones, and every received page is in the access log of the node that was called.
     let callers = [&PEOPLE[..], &[(Node, NODE)]].concat();
-    let missing = journal.compare(&mut stage.field.federation, &callers).await;
+    let missing = journal.compare(&mut fixture.field.federation, &callers).await;
     assert!(missing.is_empty(), "{}", missing.join("\n"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_port_admits_its_own_callers_and_serves_its_own_methods() {
-    let _turn = TURN.lock().await;
+    let _lock = ONE_FEDERATION.lock().await;
     let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let connect =
-        async |operator_port, of, role, name| line(&field.federation, OWN, operator_port, of, role, name).await;
+        async |operator_port, of, role, name| channel_to(&field.federation, OWN, operator_port, of, role, name).await;
     // A node at the operator port, a person at the peer port, another member's person: refused in the handshake, so that the first
     // call fails.
     let people = PEOPLE.map(|(role, name)| (false, OWN, role, name));
@@ -208,16 +208,16 @@ async fn each_port_admits_its_own_callers_and_serves_its_own_methods() {
         assert!(matches!(answered, Code::Unavailable | Code::Unknown | Code::Cancelled), "{of} {role}: {answered:?}");
     }
     // Methods of the other port and methods that do not exist are unknown.
-    let nobodys = ["ListService/Rewrite", "NoService/Nothing"];
+    let unknown_methods = ["ListService/Rewrite", "NoService/Nothing"];
     let of = |people: bool| RPCS.iter().map(|rpc| rpc.name).filter(move |name| is_for_people(name) == people);
     for (role, name) in PEOPLE {
         let channel = connect(true, OWN, role, name).await.unwrap();
-        for method in of(false).chain(nobodys) {
+        for method in of(false).chain(unknown_methods) {
             assert_eq!(call(&channel, method, Vec::new()).await.outcome(&[]), "METHOD_UNKNOWN", "{method} as {role}");
         }
     }
     let node = connect(false, "DE", Node, "node-1").await.unwrap();
-    for method in of(true).chain(nobodys) {
+    for method in of(true).chain(unknown_methods) {
         assert_eq!(call(&node, method, Vec::new()).await.outcome(&[]), "METHOD_UNKNOWN", "{method} on the peer port");
     }
     // Every peer service whose request names a federation refuses a caller of another federation.
@@ -233,10 +233,10 @@ async fn each_port_admits_its_own_callers_and_serves_its_own_methods() {
         let asked = records.iter().filter(|r| r.action == action && r.outcome == Outcome::Denied);
         asked.filter(|r| r.who.as_ref().is_some_and(|who| (who.role() != Node) == listener_of_people)).count()
     };
-    for method in of(false).chain(nobodys) {
+    for method in of(false).chain(unknown_methods) {
         assert_eq!(unlisted(true, method), PEOPLE.len(), "{method}");
     }
-    for method in of(true).chain(nobodys) {
+    for method in of(true).chain(unknown_methods) {
         assert_eq!(unlisted(false, method), 1, "{method}");
     }
     for (action, at_least) in turned_away {
@@ -257,16 +257,16 @@ fn field_of(number: u8, bytes: &[u8]) -> Vec<u8> {
 /// Puts line breaks, terminal control codes and a megabyte into each field of each request and of its nested messages.
 /// Every call still gives one record that is small and safe to show.
 #[tokio::test(flavor = "multi_thread")]
-async fn whatever_is_written_into_a_field_is_one_bounded_record() {
+async fn any_field_content_gives_one_bounded_access_record() {
     const FIELDS: u8 = 6;
-    let _turn = TURN.lock().await;
+    let _lock = ONE_FEDERATION.lock().await;
     let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let hostile = "x\n1  2026-01-01  FR admin/ops-1\r\u{1b}[2J\u{9b}31m\u{202e}\u{0}";
     let (long, short) = (hostile.repeat(1024 * 1024 / hostile.len()), hostile.repeat(40));
     let mut called = BTreeMap::<&str, u64>::new();
     for rpc in RPCS.iter().filter(|rpc| rpc.listener == Listener::Operator) {
         let (role, name) = PEOPLE.iter().copied().find(|(role, _)| rpc.roles.contains(role)).unwrap();
-        let channel = line(&field.federation, OWN, true, OWN, role, name).await.unwrap();
+        let channel = channel_to(&field.federation, OWN, true, OWN, role, name).await.unwrap();
         let nested = (1..=FIELDS).flat_map(|outer| (1..=FIELDS).map(move |inner| (outer, inner)));
         // Every fifth pair still covers each outer field.
         let nested = nested.step_by(if comity_core::testing::wants_few_tries() { 5 } else { 1 });

@@ -90,7 +90,7 @@ impl Journal {
                     continue;
                 }
                 let who = who.to_string();
-                wrong.extend(untold(&record));
+                wrong.extend(find_missing_fields(&record));
                 // The end of a watch is a second record of the same call.
                 if record.action == WATCH_ENDED {
                     continue;
@@ -131,7 +131,7 @@ impl Journal {
 }
 
 /// Checks the fields that every record must have besides those in [`Call`].
-fn untold(record: &AccessRecord) -> Option<String> {
+fn find_missing_fields(record: &AccessRecord) -> Option<String> {
     let by_connection = recording_of(&record.action) == Recording::ByConnection;
     let member = record.who.as_ref().map(|who| who.trust_domain().to_string());
     let expected = record.member.map(|member| format!("{}.comity.example", member.to_lowercase()));

@@ -16,37 +16,37 @@ use serde_json::Value;
 use tonic::Code;
 
 use crate::calls::Caller;
-use crate::stage::{OWN, Stage, Subject};
-use crate::wire::{call, line};
-use crate::{PEOPLE, TURN, tells};
+use crate::fixture::{Fixture, OWN, Subject};
+use crate::wire::{call, channel_to};
+use crate::{ONE_FEDERATION, PEOPLE, find_leak};
 
 /// A person who is cleared for none of the fixture's records.
-const NOVICE: &str = "novice-1";
+const UNCLEARED: &str = "novice-1";
 /// A partner that holds what France shared with it.
 const HOLDER: &str = "DE";
 /// Left out, because auditors must be able to read who touched which record.
-const OF_AUDITORS: &str = "AuditService/";
+const AUDIT_SERVICE: &str = "AuditService/";
 
 fn id(value: &Value) -> String {
     value["id"].as_str().unwrap_or_else(|| panic!("no id in {value}")).to_owned()
 }
 
 /// Issues a certificate in each role for a member's uncleared person, and gives that person a low clearance.
-async fn introduce(stage: &Stage, member: &str) {
-    let seat = stage.field.federation.seat(member).unwrap();
+async fn add_uncleared_person(fixture: &Fixture, member: &str) {
+    let seat = fixture.field.federation.seat(member).unwrap();
     let (authority, now) = (Authority::load(&seat.folder).unwrap(), Timestamp::from_jiff(jiff::Timestamp::now()));
     for (role, _) in PEOPLE {
         let day = Duration::from_secs(24 * 3600);
-        authority.issue(role, NOVICE, now, day).unwrap().save(&seat.folder, false).unwrap();
+        authority.issue(role, UNCLEARED, now, day).unwrap().save(&seat.folder, false).unwrap();
     }
-    let people = format!("default: {{tier: secret}}\npeople:\n  {NOVICE}: {{tier: official}}\n");
-    let people = stage.field.file("novices.yaml", &people);
-    stage.field.approved(member, Policy, &["policy", "people", "--apply", &people]).await;
+    let people = format!("default: {{tier: secret}}\npeople:\n  {UNCLEARED}: {{tier: official}}\n");
+    let people = fixture.field.file("novices.yaml", &people);
+    fixture.field.approved(member, Policy, &["policy", "people", "--apply", &people]).await;
 }
 
 /// Adds approvals and drafts that are about hidden records. Returns all ids that an uncleared person must not learn.
-async fn surround(stage: &Stage) -> Vec<String> {
-    let (field, Subject { record, recall, recalled, approval, .. }) = (&stage.field, &stage.subject);
+async fn add_related(fixture: &Fixture) -> Vec<String> {
+    let (field, Subject { record, recall, recalled, approval, .. }) = (&fixture.field, &fixture.subject);
     let because = ["--because", "an order of a court"];
     let retain = [&["recall", "retain", record][..], &because].concat();
     let retained = id(&field.ok(HOLDER, Operator, &retain).await);
@@ -63,34 +63,35 @@ async fn surround(stage: &Stage) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
-    let _turn = TURN.lock().await;
-    let mut stage = Stage::set().await;
-    let hidden = surround(&stage).await;
+    let _lock = ONE_FEDERATION.lock().await;
+    let mut fixture = Fixture::build().await;
+    let hidden = add_related(&fixture).await;
     assert!(hidden.len() > 6, "a gap was drafted, too: {hidden:?}");
     let link = serde_json::json!({
-        "marking": { "tier": "official" }, "material": "document", "title": "A paper", "links": [stage.subject.record],
+        "marking": { "tier": "official" }, "material": "document", "title": "A paper", "links": [fixture.subject.record],
     });
-    let description = stage.field.file("paper.json", &link.to_string());
+    let description = fixture.field.file("paper.json", &link.to_string());
     let digest = "ab".repeat(32);
-    let paper = id(&stage.field.ok(OWN, Operator, &["evidence", "add", "--sha256", &digest, "-f", &description]).await);
+    let paper =
+        id(&fixture.field.ok(OWN, Operator, &["evidence", "add", "--sha256", &digest, "-f", &description]).await);
 
     let ids: Vec<&str> = hidden.iter().map(String::as_str).collect();
-    let (mut wrong, mut asked_in_vain) = (Vec::new(), BTreeSet::new());
+    let (mut wrong, mut refused_calls) = (Vec::new(), BTreeSet::new());
     for party in [OWN, HOLDER] {
-        introduce(&stage, party).await;
+        add_uncleared_person(&fixture, party).await;
         let member: MemberId = party.parse().unwrap();
         for (role, _) in PEOPLE {
-            let channel = line(&stage.field.federation, party, true, party, role, NOVICE).await.unwrap();
+            let channel = channel_to(&fixture.field.federation, party, true, party, role, UNCLEARED).await.unwrap();
             for rpc in
-                RPCS.iter().filter(|rpc| rpc.listener == Listener::Operator && !rpc.name.starts_with(OF_AUDITORS))
+                RPCS.iter().filter(|rpc| rpc.listener == Listener::Operator && !rpc.name.starts_with(AUDIT_SERVICE))
             {
-                let caller = Caller { stage: &stage, member, role };
-                let message = caller.asks(rpc.name, &stage.subject);
+                let caller = Caller { fixture: &fixture, member, role };
+                let message = caller.request(rpc.name, &fixture.subject);
                 let answer = call(&channel, rpc.name, message.clone()).await;
-                let absent = caller.asks(rpc.name, &stage.subject.absent());
+                let absent = caller.request(rpc.name, &fixture.subject.absent());
                 let names_one = absent != message;
                 if names_one && answer.code != Code::Ok {
-                    asked_in_vain.insert((party, rpc.name, role));
+                    refused_calls.insert((party, rpc.name, role));
                 }
                 if !rpc.roles.contains(&role) {
                     continue;
@@ -102,7 +103,7 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
                 }
                 if names_one {
                     let nothing = call(&channel, rpc.name, absent).await;
-                    wrong.extend(tells(&stage, rpc.name, &answer, &nothing));
+                    wrong.extend(find_leak(&fixture, rpc.name, &answer, &nothing));
                 }
             }
             if role == Operator && party == OWN {
@@ -118,8 +119,8 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
                 let v1::Record { id, etag, document, .. } = v1::Record::decode(shown.body.as_slice()).unwrap();
                 let saved = v1::UpdateRecordRequest { id, etag, document, ..Default::default() }.encode_to_vec();
                 assert_eq!(call(&channel, "RecordService/UpdateRecord", saved).await.outcome(&ids), "ok");
-                let whole = stage.field.ok(OWN, Operator, &["evidence", "show", &paper]).await;
-                assert_eq!(whole["document"]["links"], serde_json::json!([stage.subject.record]));
+                let whole = fixture.field.ok(OWN, Operator, &["evidence", "show", &paper]).await;
+                assert_eq!(whole["document"]["links"], serde_json::json!([fixture.subject.record]));
             }
             let status = call(&channel, "NodeService/GetNodeStatus", Vec::new()).await;
             for peer in v1::NodeStatus::decode(status.body.as_slice()).unwrap().peers {
@@ -129,18 +130,18 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    every_attempt_says_what_was_asked_for(&mut stage, asked_in_vain).await;
+    every_attempt_says_what_was_asked_for(&mut fixture, refused_calls).await;
 }
 
 /// This includes callers whose role may not call the method at all.
-async fn every_attempt_says_what_was_asked_for(stage: &mut Stage, asked: BTreeSet<(&str, &str, Role)>) {
+async fn every_attempt_says_what_was_asked_for(fixture: &mut Fixture, asked: BTreeSet<(&str, &str, Role)>) {
     assert!(asked.iter().any(|(.., role)| *role == Role::Auditor) && asked.len() > 40, "{asked:?}");
-    stage.field.federation.shut_down(Duration::from_secs(20)).await;
-    let ids = stage.subject.ids();
+    fixture.field.federation.shut_down(Duration::from_secs(20)).await;
+    let ids = fixture.subject.ids();
     for party in [OWN, HOLDER] {
-        let records = stores::access_records(&stage.field.federation, party.parse().unwrap()).await.unwrap();
+        let records = stores::access_records(&fixture.field.federation, party.parse().unwrap()).await.unwrap();
         for (_, method, role) in asked.iter().filter(|(at, ..)| *at == party) {
-            let of = |who: &comity_core::SpiffeId| who.name() == NOVICE && who.role() == *role;
+            let of = |who: &comity_core::SpiffeId| who.name() == UNCLEARED && who.role() == *role;
             let refused = records.iter().filter(|r| r.outcome != Outcome::Allowed && r.action == *method);
             let mut refused = refused.filter(|r| r.who.as_ref().is_some_and(of));
             let is_named = refused.any(|r| r.touched.iter().any(|touched| ids.contains(&touched.resource.as_str())));

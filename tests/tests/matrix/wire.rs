@@ -182,11 +182,11 @@ async fn once(channel: &Channel, method: &str, message: Vec<u8>) -> Result<Answe
         assert!(response.get_mut().message().await?.is_none(), "{method}: one answer");
     }
     drop(open);
-    Ok(Answer::ok(response.metadata(), opened(method, first.unwrap_or_default())))
+    Ok(Answer::ok(response.metadata(), unwrap_envelopes(method, first.unwrap_or_default())))
 }
 
 /// Replaces signed envelopes with their payloads, so that ids in them are found, too.
-fn opened(method: &str, body: Vec<u8>) -> Vec<u8> {
+fn unwrap_envelopes(method: &str, body: Vec<u8>) -> Vec<u8> {
     if method != "PeerService/FetchRecalls" {
         return body;
     }
@@ -196,7 +196,7 @@ fn opened(method: &str, body: Vec<u8>) -> Vec<u8> {
 }
 
 /// Connects to the operator port or the peer port of `to`, with the certificate of a person or node of `of`.
-pub async fn line(
+pub async fn channel_to(
     federation: &Federation,
     to: &str,
     operator_port: bool,

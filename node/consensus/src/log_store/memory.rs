@@ -21,11 +21,11 @@ use crate::types::{Command, Entry, LogId, StoredMembership, Vote};
 
 /// How slow and unreliable a disk is.
 #[derive(Debug, Clone, Copy)]
-pub struct DiskHabits {
+pub struct DiskFaults {
     /// The longest time for a sync.
     pub sync_max_ms: u64,
     /// On average the node crashes in one of this many syncs, before or after the data is written. 0 means never.
-    pub dies_once_in: u64,
+    pub crashes_once_in: u64,
 }
 
 /// A simulated disk. Clones share its data.
@@ -33,9 +33,9 @@ pub struct DiskHabits {
 pub struct SimulatedDisk(Arc<Mutex<Disk>>);
 
 struct Disk {
-    habits: DiskHabits,
+    faults: DiskFaults,
     /// Whether its node has stopped in a sync and must be crashed.
-    died: bool,
+    crashed: bool,
     owner: Option<LogOwner>,
     vote: Option<Vote>,
     committed: Option<LogId>,
@@ -50,10 +50,10 @@ struct Disk {
 
 impl SimulatedDisk {
     /// An empty disk.
-    pub fn new(habits: DiskHabits) -> Self {
+    pub fn new(faults: DiskFaults) -> Self {
         Self(Arc::new(Mutex::new(Disk {
-            habits,
-            died: false,
+            faults,
+            crashed: false,
             owner: None,
             vote: None,
             committed: None,
@@ -67,13 +67,13 @@ impl SimulatedDisk {
     }
 
     /// Changes the behaviour from now on.
-    pub fn set_habits(&self, habits: DiskHabits) {
-        self.disk().habits = habits;
+    pub fn set_faults(&self, faults: DiskFaults) {
+        self.disk().faults = faults;
     }
 
     /// Whether its node has stopped in a sync since the last call. The simulation must then crash it.
-    pub fn take_died(&self) -> bool {
-        std::mem::take(&mut self.disk().died)
+    pub fn take_crashed(&self) -> bool {
+        std::mem::take(&mut self.disk().crashed)
     }
 
     fn disk(&self) -> MutexGuard<'_, Disk> {
@@ -143,16 +143,16 @@ impl SimulatedDisk {
     }
 
     fn sync_time(&self) -> Duration {
-        let most = self.disk().habits.sync_max_ms.saturating_mul(1_000);
+        let most = self.disk().faults.sync_max_ms.saturating_mul(1_000);
         Duration::from_micros(random::number() % (most + 1))
     }
 
     /// Whether the node stops here.
-    fn dies(&self) -> bool {
+    fn crashes(&self) -> bool {
         let mut disk = self.disk();
-        let once_in = disk.habits.dies_once_in;
-        disk.died = once_in > 0 && random::number().is_multiple_of(once_in.saturating_mul(2));
-        disk.died
+        let once_in = disk.faults.crashes_once_in;
+        disk.crashed = once_in > 0 && random::number().is_multiple_of(once_in.saturating_mul(2));
+        disk.crashed
     }
 
     /// Writes a whole batch at once, like a transaction.
@@ -301,11 +301,11 @@ pub(super) async fn run(
             batch = answer_early(batch);
         }
         tokio::time::sleep(disk.sync_time()).await;
-        if disk.dies() {
+        if disk.crashes() {
             return std::future::pending().await;
         }
         disk.put(&batch, &state, &leaves);
-        if disk.dies() {
+        if disk.crashes() {
             return std::future::pending().await;
         }
         let closing = batch.iter().any(|write| matches!(write, Write::Close(_)));

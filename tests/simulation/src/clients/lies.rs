@@ -31,12 +31,12 @@ pub(super) fn next(world: &mut World, machine: usize, list: &ListState) -> Optio
         }
         // Attests a time in another member's name.
         2 => {
-            let command = world.federation.attest_command(other, far(clock.at(elapsed())), serial);
+            let command = world.federation.attest_command(other, a_year_later(clock.at(elapsed())), serial);
             Some(signed_by(world, own, &command))
         }
         // Attests a time that is far ahead.
         3 => {
-            let command = world.federation.attest_command(own, far(clock.at(elapsed())), serial);
+            let command = world.federation.attest_command(own, a_year_later(clock.at(elapsed())), serial);
             world.keychain.sign(list, &command, None, 0)
         }
         // A second vote that does not say that it replaces the first.
@@ -55,8 +55,9 @@ pub(super) fn next(world: &mut World, machine: usize, list: &ListState) -> Optio
         }
         // A command id that was used before.
         6 => {
-            let spent = dice.between(1, serial);
-            let command = world.federation.vote_command(own, dice.pick(&open).copied()?, Choice::Yes, None, spent);
+            let used_serial = dice.between(1, serial);
+            let command =
+                world.federation.vote_command(own, dice.pick(&open).copied()?, Choice::Yes, None, used_serial);
             world.keychain.sign(list, &command, None, 2)
         }
         // A second replacement of the same vote.
@@ -85,11 +86,11 @@ pub(super) fn next(world: &mut World, machine: usize, list: &ListState) -> Optio
 }
 
 fn signed_by(world: &World, own: MemberId, command: &Command) -> Submission {
-    let keys = MemberKeys::of(world.place(own));
+    let keys = MemberKeys::of(world.index_of(own));
     let key = if command.is_deciding() { &keys.decision } else { &keys.node };
     Submission { envelope: command.sign(key).to_bytes(), public_text: None }
 }
 
-fn far(now: Timestamp) -> Timestamp {
+fn a_year_later(now: Timestamp) -> Timestamp {
     Timestamp::from_micros(now.as_micros().saturating_add(31_536_000_000_000)).unwrap_or(now)
 }

@@ -22,23 +22,23 @@ pub(super) fn table(world: &mut World, machine: usize, member: MemberId, list: &
 }
 
 fn pick(world: &mut World, machine: usize, member: MemberId, list: &ListState, serial: u64) -> Option<Motion> {
-    let politics = world.plan.habits.politics;
+    let changes_membership = world.plan.rates.changes_membership;
     let proposal = proposal_id(member, serial);
     let listed = list.entries_after(None).filter(|entry| entry.status == EntryStatus::Listed);
     let listed: Vec<EntryId> = listed.map(|entry| entry.id.clone()).collect();
     if let Some(standing) = list.roster().iter().find(|standing| standing.decision_revoked)
-        && politics
+        && changes_membership
         && world.machines[machine].dice.percent(40)
     {
         return Some(replace(world, standing));
     }
-    if world.plan.habits.raises_version && list.rules_version() == 1 && world.machines[machine].dice.percent(20) {
+    if world.plan.rates.raises_version && list.rules_version() == 1 && world.machines[machine].dice.percent(20) {
         return Some(Motion::RaiseVersion { version: 2 });
     }
     let dice = &mut world.machines[machine].dice;
-    let die = dice.between(0, 99);
+    let roll = dice.between(0, 99);
     let (one, other) = (dice.pick(&listed).cloned(), dice.pick(&listed).cloned());
-    Some(match (die, one, other) {
+    Some(match (roll, one, other) {
         (0..12, Some(entry), _) => Motion::Amend { entry, proposal },
         (12..26, Some(entry), _) => Motion::Delist { entry, ground: *dice.pick(&Ground::ALL)? },
         (26..34, Some(entry), Some(into)) if entry != into => Motion::Merge { entry, into },
@@ -46,7 +46,7 @@ fn pick(world: &mut World, machine: usize, member: MemberId, list: &ListState, s
             let kinds = [BallotKind::List, BallotKind::Amend, BallotKind::Delist, BallotKind::Merge];
             Motion::ChangeRule { kind: *dice.pick(&kinds)?, rule: rule(dice) }
         }
-        (40..62, ..) if politics => return roster(world, machine, member, list),
+        (40..62, ..) if changes_membership => return roster(world, machine, member, list),
         _ => Motion::List { proposal },
     })
 }

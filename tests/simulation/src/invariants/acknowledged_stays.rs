@@ -13,15 +13,15 @@ impl Invariant for AcknowledgedStays {
 
     fn node(&mut self, node: &NodeView<'_>) -> Result<(), String> {
         // Checked only when the node has new leaves, because earlier leaves do not change.
-        if node.has_grown() { stands(&node.world.ledger, node.leaves, false) } else { Ok(()) }
+        if node.has_grown() { check_leaves(&node.world.ledger, node.leaves, false) } else { Ok(()) }
     }
 
     fn end(&mut self, end: &EndView<'_>) -> Result<(), String> {
-        stands(&end.world.ledger, end.leaves, true)
+        check_leaves(&end.world.ledger, end.leaves, true)
     }
 }
 
-fn stands(ledger: &Ledger, leaves: &[crate::leaf::Leaf], whole: bool) -> Result<(), String> {
+fn check_leaves(ledger: &Ledger, leaves: &[crate::leaf::Leaf], whole: bool) -> Result<(), String> {
     for (number, command) in ledger.commands().iter().enumerate() {
         let Some(leaf) = command.acknowledged else { continue };
         match leaves.get(leaf as usize) {

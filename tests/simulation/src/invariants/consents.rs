@@ -9,7 +9,7 @@ use comity_core::list::{self, Choice, Consent, Publication};
 
 use super::invariant::Invariant;
 use super::wrongly_adopted::adopted_wrongly;
-use crate::judge::{Authority, How, Judge};
+use crate::model::{Authority, DecidedBy, Model};
 use crate::views::NodeView;
 
 /// Counts the publications that were checked.
@@ -25,25 +25,25 @@ impl Invariant for Consents {
         if !node.has_grown() {
             return Ok(());
         }
-        let wrong = adopted_wrongly(node).find(|ballot| matches!(ballot.how, How::Consents(_)));
+        let wrong = adopted_wrongly(node).find(|ballot| matches!(ballot.decided_by, DecidedBy::Consents(_)));
         if let Some(ballot) = wrong {
             return Err(format!("{} shows ballot {} as adopted: {:?}", node.member, ballot.id, ballot.end));
         }
         while let Some(bytes) = node.list.publication(self.0) {
-            check(node.judge, self.0, bytes).map_err(|problem| format!("publication {}: {problem}", self.0))?;
+            check(node.model, self.0, bytes).map_err(|problem| format!("publication {}: {problem}", self.0))?;
             self.0 += 1;
         }
         Ok(())
     }
 }
 
-fn check(judge: &Judge, number: u64, bytes: &[u8]) -> Result<(), String> {
+fn check(model: &Model, number: u64, bytes: &[u8]) -> Result<(), String> {
     let publication: Publication = serde_json::from_slice(bytes).map_err(|e| e.to_string())?;
-    let (_, expected) = judge.published.get(number as usize).ok_or("nothing was to be published")?;
+    let (_, expected) = model.published.get(number as usize).ok_or("nothing was to be published")?;
     let (ballot, decided) = match (expected, publication.by) {
         (Authority::Member(member), list::Authority::Member(by)) if *member == by.member => return Ok(()),
         (Authority::Ballot(id), list::Authority::Ballot(decided)) if *id == decided.ballot => {
-            (judge.ballot(*id).ok_or("no such ballot")?, decided)
+            (model.ballot(*id).ok_or("no such ballot")?, decided)
         }
         (expected, found) => return Err(format!("stands on {found:?}, not on {expected:?}")),
     };
@@ -55,7 +55,7 @@ fn check(judge: &Judge, number: u64, bytes: &[u8]) -> Result<(), String> {
     let yes =
         standing.filter(|(vote, _)| vote.choice == Choice::Yes).map(|(vote, hash)| (vote.member, *hash)).collect();
     same("consents", yes, &decided.consents)?;
-    if !matches!(ballot.how, How::Silence(_)) {
+    if !matches!(ballot.decided_by, DecidedBy::Silence(_)) {
         return if decided.silent.is_empty() { Ok(()) } else { Err("names silence where none consents".to_owned()) };
     }
     let silent = ballot.present.iter().copied().filter(|(member, _)| ballot.electorate.contains(member)).collect();

@@ -16,7 +16,7 @@ impl Invariant for EntryNumbers {
         }
         for entry in node.list.entries_after(None) {
             let (member, id) = (node.member, &entry.id);
-            let known = node.judge.entries.iter().find(|known| known.id == *id);
+            let known = node.model.entries.iter().find(|known| known.id == *id);
             let known = known.ok_or_else(|| format!("{member} shows {id}, which nobody listed"))?;
             if (known.ballot, known.proposer) != (entry.ballot, entry.proposer) {
                 let (found, expected) = (entry.ballot, known.ballot);

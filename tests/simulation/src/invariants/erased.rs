@@ -18,20 +18,20 @@ impl Invariant for Erased {
     fn end(&mut self, end: &EndView<'_>) -> Result<(), String> {
         for (machine, size) in end.world.machines.iter().zip(end.applied) {
             let Some(node) = &machine.consensus else { continue };
-            let applied = end.judge.erased.iter().filter(|(_, leaf)| leaf < size);
+            let applied = end.model.erased.iter().filter(|(_, leaf)| leaf < size);
             let erased: BTreeSet<Hex32> = applied.map(|(text, _)| *text).collect();
             // Only the ballots that this node has seen are checked.
             let tabled = node.read(|list| list.ballots().map(|ballot| ballot.public_part).collect::<Vec<_>>());
             for text in tabled {
-                let lies_there = match node.public_text(text).now_or_never() {
+                let is_stored = match node.public_text(text).now_or_never() {
                     Some(Ok(found)) => found.is_some(),
                     Some(Err(error)) => return Err(format!("{} cannot tell of text {text}: {error}", machine.member)),
                     None => continue,
                 };
-                if lies_there && erased.contains(&text) {
+                if is_stored && erased.contains(&text) {
                     return Err(format!("{} keeps text {text}, which was to be erased", machine.member));
                 }
-                if !lies_there && !erased.contains(&text) && end.judge.erased.iter().all(|(known, _)| *known != text) {
+                if !is_stored && !erased.contains(&text) && end.model.erased.iter().all(|(known, _)| *known != text) {
                     return Err(format!("{} lacks text {text}, which stands", machine.member));
                 }
             }

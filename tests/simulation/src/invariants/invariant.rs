@@ -1,7 +1,7 @@
 //! The trait that every invariant implements.
 
-use crate::judge::Judge;
 use crate::leaf::Leaf;
+use crate::model::Model;
 use crate::views::{EndView, NodeView};
 
 /// Something that must hold. The error of each check says what is wrong.
@@ -10,7 +10,7 @@ pub(crate) trait Invariant {
     fn name(&self) -> &'static str;
 
     /// Checks each leaf of the history once, in order, with the state before that leaf.
-    fn leaf(&mut self, _leaf: &Leaf, _judge: &Judge) -> Result<(), String> {
+    fn leaf(&mut self, _leaf: &Leaf, _model: &Model) -> Result<(), String> {
         Ok(())
     }
 

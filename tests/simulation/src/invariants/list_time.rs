@@ -18,7 +18,7 @@ impl Invariant for ListTime {
 
     fn node(&mut self, node: &NodeView<'_>) -> Result<(), String> {
         let (size, time) = (node.list.commands().size(), node.list.list_time());
-        let agreed = node.judge.times.get(size as usize).copied();
+        let agreed = node.model.times.get(size as usize).copied();
         if Some(time) != agreed {
             return Err(format!("{} is at {time} with {size} leaves, a majority at {agreed:?}", node.member));
         }

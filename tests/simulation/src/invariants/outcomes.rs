@@ -1,7 +1,7 @@
 //! The state of every ballot and the number of publications are the same as in the model.
 
 use super::invariant::Invariant;
-use crate::judge::End;
+use crate::model::End;
 use crate::views::NodeView;
 
 pub(crate) struct Outcomes;
@@ -17,14 +17,14 @@ impl Invariant for Outcomes {
         }
         let (member, size) = (node.member, node.list.commands().size());
         for ballot in node.list.ballots() {
-            let known = node.judge.ballot(ballot.id).ok_or_else(|| format!("{member} shows ballot {}", ballot.id))?;
+            let known = node.model.ballot(ballot.id).ok_or_else(|| format!("{member} shows ballot {}", ballot.id))?;
             let expected = known.end.filter(|(_, leaf)| *leaf < size).map(|(end, _)| end);
             if End::of(&ballot.state) != expected {
                 let (id, state) = (ballot.id, &ballot.state);
                 return Err(format!("{member} shows ballot {id} as {state} at {size} leaves, it is {expected:?}"));
             }
         }
-        let published = node.judge.published.iter().filter(|(leaf, _)| *leaf < size).count() as u64;
+        let published = node.model.published.iter().filter(|(leaf, _)| *leaf < size).count() as u64;
         if node.list.public_log().size() == published {
             return Ok(());
         }

@@ -1,8 +1,8 @@
 //! If a member requires personal signatures, two different people signed each of its decisions.
 
 use super::invariant::Invariant;
-use crate::judge::Judge;
 use crate::leaf::Leaf;
+use crate::model::Model;
 
 pub(crate) struct PeopleSign;
 
@@ -11,9 +11,9 @@ impl Invariant for PeopleSign {
         "people sign where they must"
     }
 
-    fn leaf(&mut self, leaf: &Leaf, judge: &Judge) -> Result<(), String> {
+    fn leaf(&mut self, leaf: &Leaf, model: &Model) -> Result<(), String> {
         let signed =
-            judge.person(leaf.command.member()).map(|person| person.people_have_signed(&leaf.command, &leaf.signed));
+            model.party(leaf.command.member()).map(|party| party.people_have_signed(&leaf.command, &leaf.signed));
         signed.unwrap_or(Ok(())).map_err(|problem| format!("leaf {}: {problem}", leaf.number))
     }
 }

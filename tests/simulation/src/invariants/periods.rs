@@ -2,7 +2,7 @@
 
 use super::invariant::Invariant;
 use super::wrongly_adopted::adopted_wrongly;
-use crate::judge::How;
+use crate::model::DecidedBy;
 use crate::views::NodeView;
 
 pub(crate) struct Periods;
@@ -18,7 +18,7 @@ impl Invariant for Periods {
         }
         let size = node.list.commands().size();
         let early = |end: Option<_>| end.is_none_or(|(_, leaf)| leaf >= size);
-        let wrong = adopted_wrongly(node).filter(|ballot| !matches!(ballot.how, How::Consents(_)));
+        let wrong = adopted_wrongly(node).filter(|ballot| !matches!(ballot.decided_by, DecidedBy::Consents(_)));
         match { wrong }.find(|ballot| early(ballot.end)) {
             Some(ballot) => Err(format!("{} shows ballot {} as adopted at {size} leaves", node.member, ballot.id)),
             None => Ok(()),

@@ -5,8 +5,8 @@ use comity_core::list::{ListState, check_accepted};
 use comity_core::testing::{Federation, Snapshot};
 
 use super::invariant::Invariant;
-use crate::judge::Judge;
 use crate::leaf::Leaf;
+use crate::model::Model;
 use crate::views::NodeView;
 
 pub(crate) struct Replays {
@@ -28,7 +28,7 @@ impl Invariant for Replays {
         "the log replays"
     }
 
-    fn leaf(&mut self, leaf: &Leaf, _: &Judge) -> Result<(), String> {
+    fn leaf(&mut self, leaf: &Leaf, _: &Model) -> Result<(), String> {
         let at = |problem: String| format!("leaf {}: {problem}", leaf.number);
         let checked = check_accepted(self.state.genesis().federation(), &leaf.envelope)
             .map_err(|refusal| at(refusal.to_string()))?;

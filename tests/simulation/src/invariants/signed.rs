@@ -1,8 +1,8 @@
 //! Every command in the log was signed by its member, with the keys that it had then, for this federation.
 
 use super::invariant::Invariant;
-use crate::judge::Judge;
 use crate::leaf::Leaf;
+use crate::model::Model;
 
 pub(crate) struct Signed;
 
@@ -11,12 +11,12 @@ impl Invariant for Signed {
         "commands are signed by their member"
     }
 
-    fn leaf(&mut self, leaf: &Leaf, judge: &Judge) -> Result<(), String> {
+    fn leaf(&mut self, leaf: &Leaf, model: &Model) -> Result<(), String> {
         let member = leaf.command.member();
-        if leaf.command.federation() != judge.federation {
+        if leaf.command.federation() != model.federation {
             return Err(format!("leaf {} is of federation {}", leaf.number, leaf.command.federation()));
         }
-        let person = judge.person(member).ok_or_else(|| format!("leaf {}: {member} is no member", leaf.number))?;
-        person.has_signed(&leaf.command, &leaf.signed).map_err(|problem| format!("leaf {}: {problem}", leaf.number))
+        let party = model.party(member).ok_or_else(|| format!("leaf {}: {member} is no member", leaf.number))?;
+        party.has_signed(&leaf.command, &leaf.signed).map_err(|problem| format!("leaf {}: {problem}", leaf.number))
     }
 }

@@ -16,7 +16,7 @@ impl Play {
     pub(super) async fn held(&self) -> Vec<BTreeMap<String, Documents>> {
         let mut all = Vec::new();
         for member in 0..3 {
-            let copies = self.room(member).store().copies().list(None, None, 200).await.unwrap();
+            let copies = self.test_node(member).store().copies().list(None, None, 200).await.unwrap();
             let documents = copies.into_iter().map(|copy| match copy.item.change {
                 Change::Upsert(documents) => (copy.record.to_string(), shown(&documents)),
                 Change::Retract => panic!("a retraction is held"),
@@ -30,8 +30,13 @@ impl Play {
     pub(super) async fn seen(&self) -> Vec<BTreeSet<String>> {
         let mut all = Vec::new();
         for member in 0..3 {
-            let room = self.room(member);
-            let page = room.node().records.records(&room.operator, &RecordFilter::default(), "", 1_000).await.unwrap();
+            let test_node = self.test_node(member);
+            let page = test_node
+                .node()
+                .records
+                .records(&test_node.operator, &RecordFilter::default(), "", 1_000)
+                .await
+                .unwrap();
             let received = page.records.iter().filter(|record| matches!(record, RecordView::Received(_)));
             all.push(received.map(|record| record.id().to_string()).collect());
         }
@@ -77,8 +82,8 @@ impl Play {
             }
         }
         for (party, record) in refused.difference(&self.refused) {
-            let room = self.room(Oracle::owner(record));
-            let known = room.refused_since(record, code(*party), self.settled).await;
+            let test_node = self.test_node(Oracle::owner(record));
+            let known = test_node.refused_since(record, code(*party), self.settled).await;
             assert!(known, "the refusal of {record} to {} is in no access record", MEMBERS[*party]);
         }
         // After a readmission, only records that changed are decided again.
@@ -95,8 +100,8 @@ impl Play {
     /// Every member that was ever sent a recalled record has destroyed it and has confirmed that.
     async fn compare_recalls(&self) {
         for record in &self.recalls {
-            let room = self.room(Oracle::owner(record));
-            let view = room.node().recalls.recall_status(&room.operator, id(record)).await.unwrap();
+            let test_node = self.test_node(Oracle::owner(record));
+            let view = test_node.node().recalls.recall_status(&test_node.operator, id(record)).await.unwrap();
             let asked: BTreeSet<MemberId> = view.recall.parties.iter().map(|party| party.party).collect();
             let went: BTreeSet<MemberId> =
                 self.oracle.record(record).went_to.iter().map(|party| code(*party)).collect();

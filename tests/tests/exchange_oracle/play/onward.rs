@@ -9,22 +9,28 @@ impl Play {
         let to = (0..3).find(|member| ![by, owner].contains(member)).unwrap();
         self.serial += 1;
         let (purpose, until) = (format!("Purpose {}", self.serial), ends(end));
-        let room = self.room(by);
+        let test_node = self.test_node(by);
         let until_then = until.map(instant);
-        let asked = room.node().records.ask_request(&room.operator, id(&about), code(to), purpose.clone(), until_then);
+        let asked = test_node.node().records.ask_request(
+            &test_node.operator,
+            id(&about),
+            code(to),
+            purpose.clone(),
+            until_then,
+        );
         let asked = asked.await.unwrap();
-        room.approve(&asked).await;
+        test_node.approve(&asked).await;
         let marking = copy.marking.answering(owner);
         let mut read = json!({ "marking": marking.json(), "about": about, "to": MEMBERS[to], "purpose": purpose });
         if let Some(until) = until {
             read["until"] = json!(text_of(until));
         }
-        let id = self.know_answer(by, &asked.action, "request", marking, read, owner);
+        let id = self.add_answer(by, &asked.action, "request", marking, read, owner);
         self.requests.push(Request { id, about, by, to, purpose, until });
     }
 
     /// Adds a record that answers another member's record and is shared with that member.
-    pub(super) fn know_answer(
+    pub(super) fn add_answer(
         &mut self,
         by: Member,
         action: &Action,
@@ -35,7 +41,7 @@ impl Play {
     ) -> String {
         let Action::Record(RecordAction::Share { records, .. }) = action else { panic!("{action:?}") };
         let (record, version) = (records[0].record, records[0].version);
-        self.know(by, record, version.to_string(), kind, marking, (read, json!({ "sources": [] })));
+        self.add_record(by, record, version.to_string(), kind, marking, (read, json!({ "sources": [] })));
         let known = self.oracle.records.last_mut().unwrap();
         known.answers = Some(to);
         known.shares.insert(to, Terms { until: None, purpose: None });
@@ -46,7 +52,7 @@ impl Play {
         let readable = |request: &&Request| {
             let owner = Oracle::owner(&request.about);
             let copy = self.oracle.copies.get(&owner).and_then(|held| held.get(&request.id));
-            let settled = self.lines.get(&(request.by, owner)).is_none_or(|line| !line.unsettled);
+            let settled = self.connections.get(&(request.by, owner)).is_none_or(|connection| !connection.unsettled);
             let record = self.oracle.record(&request.about);
             settled && !record.withdrawn && !record.recalled && copy.is_some_and(|c| c.documents.contains_key("read"))
         };
@@ -79,7 +85,7 @@ impl Play {
         until: Option<i64>,
     ) {
         let record = self.oracle.record(about).clone();
-        let room = self.room(record.by);
+        let test_node = self.test_node(record.by);
         let purpose = said.clone().or(request.map(|request| request.purpose.clone())).unwrap();
         let terms = Terms { until, purpose: Some(purpose.clone()) };
         let decision = if granted { GrantDecision::Granted } else { GrantDecision::Refused };
@@ -91,7 +97,7 @@ impl Play {
             decision,
         };
         let begin = now();
-        let asked = room.node().records.ask_grant(&room.operator, new).await;
+        let asked = test_node.node().records.ask_grant(&test_node.operator, new).await;
         let moments = self.oracle.moments([begin, now()]);
         let goes = |at: &i64| self.oracle.views_on(&record, to, &terms, *at) > 0;
         if until.is_some_and(|until| until <= now()) && asked.is_err() {
@@ -104,7 +110,7 @@ impl Play {
             asked => asked.unwrap(),
         };
         assert!(!granted || moments.iter().any(goes), "{about} could not go to {}", MEMBERS[to]);
-        room.approve(&asked).await;
+        test_node.approve(&asked).await;
         let Action::Record(RecordAction::Grant { id, grant_version, .. }) = asked.action else {
             panic!("{:?}", asked.action)
         };
@@ -123,7 +129,7 @@ impl Play {
         if let Some(until) = until {
             read["until"] = json!(text_of(until));
         }
-        self.know(record.by, id, grant_version.to_string(), "grant", marking, (read, json!({ "sources": [] })));
+        self.add_record(record.by, id, grant_version.to_string(), "grant", marking, (read, json!({ "sources": [] })));
         let known = self.oracle.records.last_mut().unwrap();
         known.answers = whom;
         known.shares.extend(whom.map(|whom| (whom, Terms { until: None, purpose: None })));
@@ -138,13 +144,17 @@ impl Play {
             return;
         }
         let record = (*record.get(&records)).clone();
-        let room = self.room(record.by);
-        let asked = room.node().recalls.ask_recall(&room.operator, id(&record.id), "A source is at risk.".into()).await;
+        let test_node = self.test_node(record.by);
+        let asked = test_node
+            .node()
+            .recalls
+            .ask_recall(&test_node.operator, id(&record.id), "A source is at risk.".into())
+            .await;
         if record.went_to.is_empty() {
             assert!(matches!(asked, Err(AppError::Precondition { reason: "NOTHING_TO_RECALL", .. })), "{asked:?}");
             return;
         }
-        room.approve(&asked.unwrap()).await;
+        test_node.approve(&asked.unwrap()).await;
         let known = self.oracle.record_mut(&record.id);
         known.recalled = true;
         known.shares.clear();

@@ -10,7 +10,7 @@ use tonic::Status;
 use tonic::body::Body;
 use tower::{Layer, Service};
 
-use super::{Fate, Network};
+use super::{CallFault, Network};
 
 /// Longer than any node waits for an answer. Calls that never ended would fill their connection.
 const GIVEN_UP_AFTER: Duration = Duration::from_secs(100);
@@ -19,24 +19,24 @@ const DATE: &str = "Mon, 24 Nov 2025 16:00:00 GMT";
 
 /// Adds call faults to a node's server.
 #[derive(Clone)]
-pub(crate) struct WeatherLayer(pub(crate) Arc<Network>);
+pub(crate) struct CallFaultLayer(pub(crate) Arc<Network>);
 
-impl<S> Layer<S> for WeatherLayer {
-    type Service = Weathered<S>;
+impl<S> Layer<S> for CallFaultLayer {
+    type Service = WithCallFaults<S>;
 
-    fn layer(&self, inner: S) -> Weathered<S> {
-        Weathered { inner, network: Arc::clone(&self.0) }
+    fn layer(&self, inner: S) -> WithCallFaults<S> {
+        WithCallFaults { inner, network: Arc::clone(&self.0) }
     }
 }
 
 /// A server that loses some requests and answers.
 #[derive(Clone)]
-pub(crate) struct Weathered<S> {
+pub(crate) struct WithCallFaults<S> {
     inner: S,
     network: Arc<Network>,
 }
 
-impl<S> Service<http::Request<Body>> for Weathered<S>
+impl<S> Service<http::Request<Body>> for WithCallFaults<S>
 where
     S: Service<http::Request<Body>, Response = http::Response<Body>> + Clone + Send + 'static,
     S::Future: Send,
@@ -51,14 +51,14 @@ where
     }
 
     fn call(&mut self, request: http::Request<Body>) -> Self::Future {
-        let fate = self.network.fate();
+        let fault = self.network.draw_call_fault();
         // Uses the service that was polled as ready, and leaves the clone in its place.
         let clone = self.inner.clone();
         let mut inner = std::mem::replace(&mut self.inner, clone);
         Box::pin(async move {
-            let answer = if fate == Fate::RequestLost { None } else { Some(inner.call(request).await) };
+            let answer = if fault == CallFault::RequestLost { None } else { Some(inner.call(request).await) };
             let answer = match answer {
-                Some(answer) if fate == Fate::Arrives => answer,
+                Some(answer) if fault == CallFault::None => answer,
                 _ => {
                     tokio::time::sleep(GIVEN_UP_AFTER).await;
                     Ok(Status::deadline_exceeded("lost").into_http())

@@ -21,25 +21,25 @@ use crate::suspension::list_without;
 const PEOPLE: &str = r#"{"default":{"tier":"TIER","compartments":["TIGER"]}}"#;
 
 /// A federation on disk, and its nodes.
-pub struct House {
+pub struct Cluster {
     federation: Federation,
     genesis: Arc<Genesis>,
     config: Vec<String>,
-    rooms: Vec<Room>,
+    test_nodes: Vec<TestNode>,
     _folder: tempfile::TempDir,
 }
 
 /// One member's node.
-pub struct Room {
+pub struct TestNode {
     opened: Opened,
     /// When the node last searched for expired shares and policies.
-    looked: Timestamp,
+    expiry_checked_at: Timestamp,
     pub operator: SpiffeId,
     pub officer: SpiffeId,
     approver: SpiffeId,
 }
 
-impl House {
+impl Cluster {
     pub async fn build() -> Self {
         let folder = tempfile::tempdir().unwrap();
         let federation = lay_out(folder.path(), &plan(&MEMBERS, "quorum(2/3)").unwrap(), "nothing is started".into());
@@ -54,23 +54,23 @@ impl House {
             "format": "comity-equivalences/1",
             "equivalences": [{ "country": "FR", "wording": WORDING, "tier": "secret", "source": "invented" }],
         });
-        let knows_nothing = json!({ "format": "comity-equivalences/1", "equivalences": [] });
+        let empty_table = json!({ "format": "comity-equivalences/1", "equivalences": [] });
         let mut config = Vec::new();
         for seat in &federation.seats {
             std::fs::write(seat.folder.join("genesis.json"), &bytes).unwrap();
             std::fs::write(seat.folder.join("wording-counts.json"), counts.to_string()).unwrap();
-            std::fs::write(seat.folder.join("wording-is-unknown.json"), knows_nothing.to_string()).unwrap();
+            std::fs::write(seat.folder.join("wording-is-unknown.json"), empty_table.to_string()).unwrap();
             config.push(std::fs::read_to_string(seat.config()).unwrap());
         }
-        let mut house = Self { federation, genesis, config, rooms: Vec::new(), _folder: folder };
-        house.open(false, None).await;
+        let mut cluster = Self { federation, genesis, config, test_nodes: Vec::new(), _folder: folder };
+        cluster.open(false, None).await;
         for (n, ceiling) in CEILINGS.into_iter().enumerate() {
             let people = PEOPLE.replace("TIER", TIERS[usize::from(ceiling)]);
-            let room = &house.rooms[n];
-            let asked = room.node().policies.ask_people(&room.officer, people.as_bytes()).await.unwrap();
-            room.approve(&asked).await;
+            let test_node = &cluster.test_nodes[n];
+            let asked = test_node.node().policies.ask_people(&test_node.officer, people.as_bytes()).await.unwrap();
+            test_node.approve(&asked).await;
         }
-        house
+        cluster
     }
 
     async fn open(&mut self, wording_counts: bool, suspended: Option<usize>) {
@@ -84,35 +84,35 @@ impl House {
                 settings.push_str("bootstrap = \"list.json\"\n");
             }
             std::fs::write(seat.config(), settings + config).unwrap();
-            self.rooms.push(Room::open(seat).await);
+            self.test_nodes.push(TestNode::open(seat).await);
         }
     }
 
     /// Closes every node and opens it again. The nodes are not told of a readmission, as if they had been down at that
     /// time. A readmitted member must still get what changed meanwhile.
     pub async fn reopen(&mut self, wording_counts: bool, suspended: Option<usize>) {
-        for room in std::mem::take(&mut self.rooms) {
-            room.opened.consensus.shutdown().await;
-            room.opened.store.close().await;
+        for test_node in std::mem::take(&mut self.test_nodes) {
+            test_node.opened.consensus.shutdown().await;
+            test_node.opened.store.close().await;
         }
         self.open(wording_counts, suspended).await;
     }
 
-    pub fn room(&self, member: usize) -> &Room {
-        &self.rooms[member]
+    pub fn test_node(&self, member: usize) -> &TestNode {
+        &self.test_nodes[member]
     }
 
     /// Every node decides again on what has expired.
     pub async fn requeue_expired(&mut self) {
-        for room in &mut self.rooms {
-            let now = room.node().exchange.now();
-            room.node().exchange.requeue_expired(room.looked).await.unwrap();
-            room.looked = now;
+        for test_node in &mut self.test_nodes {
+            let now = test_node.node().exchange.now();
+            test_node.node().exchange.requeue_expired(test_node.expiry_checked_at).await.unwrap();
+            test_node.expiry_checked_at = now;
         }
     }
 }
 
-impl Room {
+impl TestNode {
     async fn open(seat: &Seat) -> Self {
         let mut config = Config::load(&seat.config(), std::iter::empty()).unwrap();
         // The test checks what a partner gets, not when.
@@ -122,7 +122,7 @@ impl Room {
         let domain = format!("{}.comity.example", seat.member.as_str().to_lowercase());
         let person = |path: &str| format!("spiffe://{domain}/{path}").parse().unwrap();
         Self {
-            looked: opened.node.exchange.expiry_scan_start(),
+            expiry_checked_at: opened.node.exchange.expiry_scan_start(),
             opened,
             operator: person("operator/desk-1"),
             officer: person("policy/legal-1"),
@@ -164,7 +164,7 @@ impl Room {
     }
 
     /// Verifies and stores a partner's page, and returns the receipt.
-    pub async fn take(&self, from: MemberId, page: Page) -> Vec<u8> {
+    pub async fn receive(&self, from: MemberId, page: Page) -> Vec<u8> {
         let node = self.node();
         let verified = node.exchange.verify_page(from, page.envelope, page.items, page.next_cursor).unwrap();
         node.exchange.store_page(verified).await.unwrap()
@@ -196,7 +196,7 @@ impl Room {
     }
 
     /// Fetches what another member recalls, carries it out, and answers.
-    pub async fn give_back(&self, originator: &Self) {
+    pub async fn carry_out_recalls(&self, originator: &Self) {
         let (node, from, to) = (self.node(), originator.member(), self.member());
         loop {
             let after = node.recalls.recall_position(from).await.unwrap();

@@ -9,10 +9,10 @@ use comity_core::list::Command;
 use comity_core::roster::{MemberStatus, PersonName};
 use comity_core::{Envelope, MemberId, Timestamp};
 
-use super::seals::is_signed_by;
+use super::signatures::is_signed_by;
 
 #[derive(Debug, Clone)]
-pub(super) struct Clerk {
+pub(super) struct EnrolledPerson {
     pub(super) name: PersonName,
     pub(super) key: PublicKey,
     pub(super) revoked: bool,
@@ -20,7 +20,7 @@ pub(super) struct Clerk {
 
 /// One member or recipient.
 #[derive(Debug, Clone)]
-pub(crate) struct Person {
+pub(crate) struct Party {
     pub(crate) member: MemberId,
     pub(super) voting: bool,
     pub(crate) status: MemberStatus,
@@ -32,15 +32,15 @@ pub(crate) struct Person {
     pub(super) node_revoked: bool,
     pub(super) attested: Option<Timestamp>,
     /// When its node was heard, in list time.
-    pub(super) signs: Vec<Timestamp>,
-    pub(super) clerks: Vec<Clerk>,
+    pub(super) heard_at: Vec<Timestamp>,
+    pub(super) persons: Vec<EnrolledPerson>,
     /// Whether people must sign.
     pub(super) personal: bool,
     /// Its public contact address.
     pub(super) contact: Option<Contact>,
 }
 
-impl Person {
+impl Party {
     pub(super) fn new(row: &RosterMember) -> Self {
         Self {
             member: row.member,
@@ -53,8 +53,8 @@ impl Person {
             decision_revoked: false,
             node_revoked: false,
             attested: None,
-            signs: Vec::new(),
-            clerks: Vec::new(),
+            heard_at: Vec::new(),
+            persons: Vec::new(),
             personal: false,
             contact: row.contact.clone(),
         }
@@ -65,14 +65,14 @@ impl Person {
     }
 
     /// The people whose keys count.
-    pub(super) fn enrolled(&self) -> impl Iterator<Item = &Clerk> {
-        self.clerks.iter().filter(|clerk| !clerk.revoked)
+    pub(super) fn enrolled(&self) -> impl Iterator<Item = &EnrolledPerson> {
+        self.persons.iter().filter(|person| !person.revoked)
     }
 
     /// How many different people would be left if this key were revoked.
     pub(super) fn people_without(&self, key: Option<&PublicKey>) -> usize {
-        let left = self.enrolled().filter(|clerk| Some(&clerk.key) != key);
-        left.map(|clerk| &clerk.name).collect::<BTreeSet<_>>().len()
+        let left = self.enrolled().filter(|person| Some(&person.key) != key);
+        left.map(|person| &person.name).collect::<BTreeSet<_>>().len()
     }
 
     /// Checks that the command has the signatures of this member's required keys, and none of a foreign key.
@@ -105,7 +105,7 @@ impl Person {
         if let Some(missing) = keys.iter().find(|key| !is_signed_by(envelope, key)) {
             return Err(format!("{} of {member} lacks the signature of {missing:?}", command.name()));
         }
-        let people = self.enrolled().filter(|clerk| is_signed_by(envelope, &clerk.key)).count();
+        let people = self.enrolled().filter(|person| is_signed_by(envelope, &person.key)).count();
         if keys.len() + people == envelope.signatures.len() {
             Ok(())
         } else {
@@ -121,8 +121,8 @@ impl Person {
             Command::Acknowledge(_) => 1,
             _ => 2,
         };
-        let signed = self.enrolled().filter(|clerk| is_signed_by(envelope, &clerk.key));
-        let found = signed.map(|clerk| &clerk.name).collect::<BTreeSet<_>>().len();
+        let signed = self.enrolled().filter(|person| is_signed_by(envelope, &person.key));
+        let found = signed.map(|person| &person.name).collect::<BTreeSet<_>>().len();
         if found < needed {
             return Err(format!("{} of {} is signed by {found} people of {needed}", command.name(), self.member));
         }
@@ -130,7 +130,7 @@ impl Person {
     }
 
     /// Checks that its status allows this kind of command.
-    pub(crate) fn is_heard(&self, command: &Command) -> Result<(), String> {
+    pub(crate) fn check_status(&self, command: &Command) -> Result<(), String> {
         let heard = match (self.status, command) {
             (MemberStatus::Active, _) => true,
             (MemberStatus::Suspended, Command::RevokeKeys(_)) => true,

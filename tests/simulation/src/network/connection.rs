@@ -12,25 +12,25 @@ use turmoil::net::TcpStream;
 
 /// A connection that knows its peer. It breaks when its link is repaired, because turmoil does not retransmit, so lost
 /// data would be missing for ever.
-pub(crate) struct Line {
+pub(crate) struct Connection {
     stream: TcpStream,
     peer: Peer,
-    mended: Pin<Box<dyn Future<Output = ()> + Send>>,
+    reset: Pin<Box<dyn Future<Output = ()> + Send>>,
     broken: bool,
 }
 
-impl Line {
+impl Connection {
     pub(super) fn new(stream: TcpStream, peer: Peer, mut link: watch::Receiver<u64>) -> Self {
-        let mended = Box::pin(async move {
+        let reset = Box::pin(async move {
             if link.changed().await.is_err() {
                 std::future::pending::<()>().await;
             }
         });
-        Self { stream, peer, mended, broken: false }
+        Self { stream, peer, reset, broken: false }
     }
 
     fn check(&mut self, cx: &mut Context<'_>) -> io::Result<()> {
-        if self.broken || self.mended.as_mut().poll(cx).is_ready() {
+        if self.broken || self.reset.as_mut().poll(cx).is_ready() {
             self.broken = true;
             return Err(io::ErrorKind::ConnectionReset.into());
         }
@@ -38,7 +38,7 @@ impl Line {
     }
 }
 
-impl Connected for Line {
+impl Connected for Connection {
     type ConnectInfo = Peer;
 
     fn connect_info(&self) -> Peer {
@@ -46,14 +46,14 @@ impl Connected for Line {
     }
 }
 
-impl AsyncRead for Line {
+impl AsyncRead for Connection {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         self.check(cx)?;
         Pin::new(&mut self.stream).poll_read(cx, buf)
     }
 }
 
-impl AsyncWrite for Line {
+impl AsyncWrite for Connection {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         self.check(cx)?;
         Pin::new(&mut self.stream).poll_write(cx, bytes)

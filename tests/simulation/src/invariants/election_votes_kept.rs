@@ -5,9 +5,9 @@ use comity_consensus::simulation::broken_promise;
 use super::invariant::Invariant;
 use crate::views::NodeView;
 
-pub(crate) struct VotesStand;
+pub(crate) struct ElectionVotesKept;
 
-impl Invariant for VotesStand {
+impl Invariant for ElectionVotesKept {
     fn name(&self) -> &'static str {
         "votes in elections stand"
     }

@@ -4,8 +4,8 @@ use comity_core::calendar::days_after;
 use comity_core::list::{Choice, Motion};
 use comity_core::{MemberId, Timestamp};
 
-use super::ballot::{Ballot, End, How, Mark};
-use super::{Judge, Person};
+use super::ballot::{Ballot, DecidedBy, End, Mark};
+use super::{Model, Party};
 
 const HOUR_MICROS: i64 = 3_600_000_000;
 
@@ -13,7 +13,7 @@ fn hours_between(one: Timestamp, other: Timestamp) -> f64 {
     (other.as_micros() - one.as_micros()) as f64 / HOUR_MICROS as f64
 }
 
-impl Judge {
+impl Model {
     /// Called when list time has moved. A leap of more than two hours postpones deadlines, because nobody could act
     /// during it.
     pub(super) fn leap(&mut self, from: Timestamp) {
@@ -22,7 +22,7 @@ impl Judge {
             return;
         }
         for ballot in self.ballots.iter_mut().filter(|ballot| ballot.is_open() && ballot.version == 2) {
-            if let How::Reverse { until, .. } = &mut ballot.how {
+            if let DecidedBy::Reverse { until, .. } = &mut ballot.decided_by {
                 let later = until.as_micros() + to.as_micros() - from.as_micros();
                 *until = Timestamp::from_micros(later).expect("an instant");
             }
@@ -35,11 +35,11 @@ impl Judge {
     }
 
     /// An attestation counts as hearing the node, unless its time is more than two hours from list time.
-    pub(super) fn note_sign(&mut self, by: MemberId, stated: Timestamp) {
+    pub(super) fn note_heard(&mut self, by: MemberId, stated: Timestamp) {
         let now = self.now;
-        let person = self.person_mut(by);
-        if person.attested.is_some() && hours_between(stated, now).abs() <= 2.0 {
-            person.signs.push(now);
+        let party = self.party_mut(by);
+        if party.attested.is_some() && hours_between(stated, now).abs() <= 2.0 {
+            party.heard_at.push(now);
         }
     }
 
@@ -51,8 +51,8 @@ impl Judge {
         }
         let spoke = |member: MemberId| member == ballot.proposer || ballot.vote_of(member).is_some();
         let silent = ballot.electorate.iter().copied().filter(|member| !spoke(*member));
-        let speaks = |person: &Person| !person.decision_revoked && was_heard(person, end);
-        silent.filter(|member| !self.person(*member).is_some_and(speaks)).collect()
+        let speaks = |party: &Party| !party.decision_revoked && was_heard(party, end);
+        silent.filter(|member| !self.party(*member).is_some_and(speaks)).collect()
     }
 
     /// Decides or extends a reverse silence whose period has ended.
@@ -62,9 +62,9 @@ impl Judge {
         let keeps = |member: MemberId| ballot.vote_of(member).is_some_and(|vote| vote.choice == Choice::No);
         let others: Vec<MemberId> = ballot.electorate.iter().copied().filter(|m| *m != ballot.proposer).collect();
         let agrees = others.iter().any(|member| !keeps(*member) && !unheard.contains(member));
-        match &mut self.ballots[n].how {
+        match &mut self.ballots[n].decided_by {
             _ if ballot.version == 1 || others.is_empty() || agrees => self.adopt(ballot.id),
-            How::Reverse { until, more, .. } if *more > 0 => {
+            DecidedBy::Reverse { until, more, .. } if *more > 0 => {
                 *more -= 1;
                 *until = days_after(*until, 1);
             }
@@ -74,7 +74,7 @@ impl Judge {
 
     /// Whether a delisting by reverse silence has enough `yes` votes to be adopted before its period ends.
     pub(super) fn is_delisted_early(&self, ballot: &Ballot) -> bool {
-        let How::Reverse { own, .. } = ballot.how else { return false };
+        let DecidedBy::Reverse { own, .. } = ballot.decided_by else { return false };
         let Motion::Delist { entry, ground } = &ballot.motion else { return false };
         let own = own && self.is_all_by(entry, ballot.proposer);
         let was_mistaken = ["mistaken_identity", "court_annulment"].contains(&ground.as_str());
@@ -91,9 +91,9 @@ impl Judge {
 }
 
 /// Whether its node was heard at least every two hours during the day before `end`.
-fn was_heard(person: &Person, end: Timestamp) -> bool {
+fn was_heard(party: &Party, end: Timestamp) -> bool {
     let begin = Timestamp::from_micros(end.as_micros() - 24 * HOUR_MICROS).expect("an instant");
-    let signs = person.signs.iter().copied().filter(|sign| *sign > begin && *sign < end);
-    let instants: Vec<Timestamp> = [begin].into_iter().chain(signs).chain([end]).collect();
+    let heard_at = party.heard_at.iter().copied().filter(|at| *at > begin && *at < end);
+    let instants: Vec<Timestamp> = [begin].into_iter().chain(heard_at).chain([end]).collect();
     instants.windows(2).all(|two| hours_between(two[0], two[1]) <= 2.0)
 }

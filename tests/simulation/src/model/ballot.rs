@@ -39,7 +39,7 @@ impl End {
 }
 
 #[derive(Debug, Clone)]
-pub(crate) enum How {
+pub(crate) enum DecidedBy {
     Consents(Rule),
     Silence(Silence),
     /// Reverse silence: when the period ends, by how many days it can still be extended, and whether the entry's
@@ -55,15 +55,15 @@ pub(crate) enum How {
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Mark {
     /// The period starts again.
-    Anew,
+    Restart,
     /// A hold began while there was no other.
     Stop,
     /// The last hold ended.
-    Go,
+    Resume,
     /// List time leapt from this time to the time of the mark.
     Leap(Timestamp),
     /// One more day, because a member's node was not heard.
-    More,
+    ExtraDay,
 }
 
 #[derive(Debug, Clone)]
@@ -82,7 +82,7 @@ pub(crate) struct Ballot {
     pub(super) motion: Motion,
     pub(crate) text: Hex32,
     pub(crate) electorate: BTreeSet<MemberId>,
-    pub(crate) how: How,
+    pub(crate) decided_by: DecidedBy,
     pub(super) tabled: Timestamp,
     /// Every vote that counted, in order, with its public leaf hash. Each member's last vote is its current one.
     pub(super) votes: Vec<(Vote, Hex32)>,
@@ -167,13 +167,13 @@ impl Ballot {
         let (mut from, mut left, mut stopped) = (day(self.tabled), rule.period_days, false);
         for (at, mark) in &self.marks {
             match mark {
-                Mark::Anew => (from, left) = (day(*at), rule.period_days),
+                Mark::Restart => (from, left) = (day(*at), rule.period_days),
                 Mark::Stop => {
                     let ran = (from + 1..=day(*at)).filter(|day| is_working(*day)).count() as u32;
                     left = left.saturating_sub(ran).max(1);
                     stopped = true;
                 }
-                Mark::Go => {
+                Mark::Resume => {
                     from = day(*at);
                     stopped = false;
                 }
@@ -185,7 +185,7 @@ impl Ballot {
                     from = day(*at) - 1;
                     left = (from + 1..=again).filter(|day| is_working(*day)).count() as u32;
                 }
-                Mark::More => (from, left) = (day(*at), 1),
+                Mark::ExtraDay => (from, left) = (day(*at), 1),
             }
         }
         (!stopped).then(|| close(nth_working_day(from, left), rule.closing_hour))
@@ -195,10 +195,10 @@ impl Ballot {
         self.holds.iter().any(|hold| !hold.ended)
     }
 
-    pub(super) fn notices(&mut self, member: MemberId, public: Hex32, now: Timestamp) {
-        if matches!(self.how, How::Silence(_)) && !self.notice_over && !self.is_present(member) {
+    pub(super) fn acknowledge(&mut self, member: MemberId, public: Hex32, now: Timestamp) {
+        if matches!(self.decided_by, DecidedBy::Silence(_)) && !self.notice_over && !self.is_present(member) {
             self.present.push((member, public));
-            self.marks.push((now, Mark::Anew));
+            self.marks.push((now, Mark::Restart));
         }
     }
 
@@ -211,7 +211,7 @@ impl Ballot {
         let was_held = self.held();
         self.holds.iter_mut().filter(|hold| hold.member == member).for_each(|hold| hold.ended = true);
         if was_held && !self.held() {
-            self.marks.push((at, Mark::Go));
+            self.marks.push((at, Mark::Resume));
         }
     }
 
@@ -233,10 +233,10 @@ impl Ballot {
         if !self.is_open() {
             return None;
         }
-        match &self.how {
-            How::Consents(_) => None,
-            How::Reverse { until, .. } => Some(*until),
-            How::Silence(rule) => {
+        match &self.decided_by {
+            DecidedBy::Consents(_) => None,
+            DecidedBy::Reverse { until, .. } => Some(*until),
+            DecidedBy::Silence(rule) => {
                 let notice = (!self.notice_over).then(|| self.notice_until(rule));
                 let lapse = self.holds.iter().filter(|hold| !hold.ended).map(|hold| hold.until).min();
                 [notice, self.complete_at(rule), lapse].into_iter().flatten().min()
@@ -245,14 +245,14 @@ impl Ballot {
     }
 
     /// Whether the ballot accepts this command from a member of its electorate.
-    pub(super) fn takes(&self, by: MemberId, command: &Command) -> bool {
+    pub(super) fn accepts(&self, by: MemberId, command: &Command) -> bool {
         if let Command::Vote(vote) = command {
             let standing = self.vote_of(by).map(|v| v.command_id);
             let replaced_before =
                 self.votes.iter().any(|(v, _)| v.member == by && v.replaces.is_some() && v.replaces == vote.replaces);
             return standing == vote.replaces || replaced_before;
         }
-        let How::Silence(_) = self.how else { return false };
+        let DecidedBy::Silence(_) = self.decided_by else { return false };
         let of = |member: MemberId| self.holds.iter().find(|hold| hold.member == member);
         match command {
             Command::Acknowledge(_) => !self.notice_over && !self.is_present(by),

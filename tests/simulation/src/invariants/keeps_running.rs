@@ -3,9 +3,9 @@
 use super::invariant::Invariant;
 use crate::views::NodeView;
 
-pub(crate) struct GoesOn;
+pub(crate) struct KeepsRunning;
 
-impl Invariant for GoesOn {
+impl Invariant for KeepsRunning {
     fn name(&self) -> &'static str {
         "nodes go on"
     }

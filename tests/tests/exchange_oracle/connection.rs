@@ -11,7 +11,7 @@ use crate::plan::MEMBERS;
 
 /// What was sent from one member to another so far.
 #[derive(Debug, Default)]
-pub struct Line {
+pub struct Connection {
     /// The record of each item number, beginning with number 1.
     numbers: Vec<String>,
     /// Pages that were sent and will arrive late.
@@ -20,10 +20,17 @@ pub struct Line {
     pub unsettled: bool,
 }
 
-impl Line {
+impl Connection {
     /// Checks a page that follows number `after` and was made between the two times in `made`. Panics if it reveals too
     /// much.
-    pub fn see(&mut self, oracle: &mut Oracle, (from, to): (Member, Member), after: u64, page: &Page, made: [i64; 2]) {
+    pub fn check_page(
+        &mut self,
+        oracle: &mut Oracle,
+        (from, to): (Member, Member),
+        after: u64,
+        page: &Page,
+        made: [i64; 2],
+    ) {
         let route = format!("{} to {}", MEMBERS[from], MEMBERS[to]);
         assert!(!page.items.is_empty(), "{route}: a page without items");
         assert_eq!(page.touched.len(), page.items.len(), "{route}: each item is in the access record");
@@ -78,4 +85,4 @@ impl Line {
 }
 
 /// By originator and receiver.
-pub type Lines = BTreeMap<(Member, Member), Line>;
+pub type Connections = BTreeMap<(Member, Member), Connection>;

@@ -6,21 +6,21 @@ use super::cut::Cut;
 use crate::dice::Dice;
 
 /// Longer than any simulation.
-const FOR_GOOD_MS: u64 = 3_600_000;
+const PERMANENT_MS: u64 = 3_600_000;
 
 /// How a link is cut, and for how long.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Fate {
+pub(super) struct CutPattern {
     pub(super) cut: Cut,
     /// How long it is cut at a time.
     pub(super) cut_ms: u64,
     /// How long it works between two cuts.
-    pub(super) whole_ms: u64,
+    pub(super) up_ms: u64,
 }
 
 /// How the leader's links are cut.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Leading {
+enum LeaderLinks {
     /// Like all other links.
     Usual,
     /// Permanently, except the link to one machine.
@@ -30,15 +30,15 @@ enum Leading {
 }
 
 /// Chooses the links to cut and their patterns. The other links keep working.
-pub(super) fn draw(dice: &mut Dice, machines: usize, leader: Option<usize>) -> BTreeMap<(usize, usize), Fate> {
+pub(super) fn draw(dice: &mut Dice, machines: usize, leader: Option<usize>) -> BTreeMap<(usize, usize), CutPattern> {
     let majority = majority(dice, machines, leader);
     let leader = leader.filter(|leader| !majority.contains(leader));
-    let leading = [Leading::Usual, Leading::ReachesOne, Leading::Alike];
-    let leading = dice.pick(&leading).copied().filter(|_| leader.is_some()).unwrap_or(Leading::Usual);
+    let leader_links = [LeaderLinks::Usual, LeaderLinks::ReachesOne, LeaderLinks::Alike];
+    let leader_links = dice.pick(&leader_links).copied().filter(|_| leader.is_some()).unwrap_or(LeaderLinks::Usual);
     let reached = dice.pick(&majority.iter().copied().collect::<Vec<_>>()).copied();
-    let (alike, outward) = (fate(dice), dice.percent(50));
-    let whole_percent = *dice.pick(&[0, 20, 50]).unwrap_or(&0);
-    let mut fates = BTreeMap::new();
+    let (alike, outward) = (draw_pattern(dice), dice.percent(50));
+    let up_percent = *dice.pick(&[0, 20, 50]).unwrap_or(&0);
+    let mut patterns = BTreeMap::new();
     for a in 0..machines {
         for b in a + 1..machines {
             if majority.contains(&a) && majority.contains(&b) {
@@ -46,30 +46,30 @@ pub(super) fn draw(dice: &mut Dice, machines: usize, leader: Option<usize>) -> B
             }
             let other = if Some(a) == leader { b } else { a };
             let leads = leader.filter(|leader| [a, b].contains(leader));
-            match (leading, leads) {
-                (Leading::ReachesOne, Some(_)) if Some(other) == reached => {}
-                (Leading::ReachesOne, Some(_)) => {
-                    fates.insert((a, b), Fate { cut: Cut::Both, cut_ms: FOR_GOOD_MS, whole_ms: 0 });
+            match (leader_links, leads) {
+                (LeaderLinks::ReachesOne, Some(_)) if Some(other) == reached => {}
+                (LeaderLinks::ReachesOne, Some(_)) => {
+                    patterns.insert((a, b), CutPattern { cut: Cut::Both, cut_ms: PERMANENT_MS, up_ms: 0 });
                 }
-                (Leading::Alike, Some(leader)) => {
-                    fates.insert(if outward { (leader, other) } else { (other, leader) }, alike);
+                (LeaderLinks::Alike, Some(leader)) => {
+                    patterns.insert(if outward { (leader, other) } else { (other, leader) }, alike);
                 }
-                _ if dice.percent(whole_percent) => {}
+                _ if dice.percent(up_percent) => {}
                 _ => {
-                    fates.insert(if dice.percent(50) { (a, b) } else { (b, a) }, fate(dice));
+                    patterns.insert(if dice.percent(50) { (a, b) } else { (b, a) }, draw_pattern(dice));
                 }
             }
         }
     }
-    fates
+    patterns
 }
 
-fn fate(dice: &mut Dice) -> Fate {
+fn draw_pattern(dice: &mut Dice) -> CutPattern {
     let cut = *dice.pick(&[Cut::Both, Cut::OneWay, Cut::Refused, Cut::Stalled]).unwrap_or(&Cut::Both);
     if dice.percent(50) {
-        return Fate { cut, cut_ms: FOR_GOOD_MS, whole_ms: 0 };
+        return CutPattern { cut, cut_ms: PERMANENT_MS, up_ms: 0 };
     }
-    Fate { cut, cut_ms: dice.between(100, 8_000), whole_ms: dice.between(100, 8_000) }
+    CutPattern { cut, cut_ms: dice.between(100, 8_000), up_ms: dice.between(100, 8_000) }
 }
 
 /// The smallest majority of the machines, usually without the leader.

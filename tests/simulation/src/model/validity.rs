@@ -5,50 +5,50 @@ use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, EntryId, Motion};
 use comity_core::roster::MemberStatus;
 
-use super::{Judge, matter};
+use super::{Model, subject};
 
-impl Judge {
+impl Model {
     /// Checks the command against the current state.
-    pub(crate) fn fits(&self, command: &Command) -> Result<(), String> {
+    pub(crate) fn check_valid(&self, command: &Command) -> Result<(), String> {
         let by = command.member();
-        if self.spent.contains(&command.id()) {
+        if self.used_ids.contains(&command.id()) {
             return Err(format!("id {} is spent", command.id()));
         }
-        if self.is_due_to(by, command) {
+        if self.is_allowed(by, command) {
             return Ok(());
         }
         Err(format!("{} of {by} cannot be taken as things stand: {command:?}", command.name()))
     }
 
-    fn is_due_to(&self, by: MemberId, command: &Command) -> bool {
-        let Some(person) = self.person(by) else { return false };
+    fn is_allowed(&self, by: MemberId, command: &Command) -> bool {
+        let Some(party) = self.party(by) else { return false };
         match command {
-            Command::RevokeKeys(c) => c.decision && !person.decision_revoked || c.node && !person.node_revoked,
+            Command::RevokeKeys(c) => c.decision && !party.decision_revoked || c.node && !party.node_revoked,
             Command::RotateKeys(c) => {
                 c.decision_key.is_none_or(|key| self.is_fresh(&key))
                     && c.node_key.is_none_or(|key| self.is_fresh(&key))
                     && (c.decision_key.is_none() || c.decision_key != c.node_key)
             }
             Command::ReplaceNode(c) => {
-                let is_next = self.version == 2 && c.incarnation == person.incarnation + 1;
+                let is_next = self.version == 2 && c.incarnation == party.incarnation + 1;
                 is_next && self.is_fresh(&c.node_key) && c.decision_key.is_none_or(|key| self.is_fresh(&key))
             }
             Command::EnrollPerson(c) => self.is_fresh(&c.key),
             Command::RevokePerson(c) => {
-                let counts = person.enrolled().any(|clerk| clerk.key == c.key);
-                counts && (!person.personal || person.people_without(Some(&c.key)) >= 2)
+                let counts = party.enrolled().any(|person| person.key == c.key);
+                counts && (!party.personal || party.people_without(Some(&c.key)) >= 2)
             }
             Command::RequireSignatures(c) => {
-                person.personal != c.required && (!c.required || person.people_without(None) >= 2)
+                party.personal != c.required && (!c.required || party.people_without(None) >= 2)
             }
-            _ if !person.is_voter() => false,
-            Command::AttestTime(c) => person.attested.is_none_or(|last| {
+            _ if !party.is_voter() => false,
+            Command::AttestTime(c) => party.attested.is_none_or(|last| {
                 // Under version 2, a node can correct an attestation that is more than an hour ahead of list time.
                 let ahead = last.as_micros() - self.now.as_micros() > 3_600_000_000;
                 c.time.as_micros() - last.as_micros() >= 60_000_000 || self.version == 2 && ahead && c.time < last
             }),
             Command::Table(c) => {
-                let open = self.ballots.iter().any(|b| b.is_open() && matter(&b.motion) == matter(&c.motion));
+                let open = self.ballots.iter().any(|b| b.is_open() && subject(&b.motion) == subject(&c.motion));
                 let own = c.motion.proposal().is_none_or(|proposal| proposal.originator() == by);
                 let new_text = self.ballots.iter().all(|ballot| ballot.text != c.public_part);
                 !open && own && new_text && self.can_be_done(&c.motion) && c.motion.excluded() != Some(by)
@@ -61,10 +61,10 @@ impl Judge {
                 entry.into.is_none() && entry.measures.contains(&(by, c.measure.to_string(), false))
             }),
             Command::Review(c) => self.is_listed(&c.entry),
-            Command::ChangeContact(c) => self.version == 2 && person.contact.as_ref() != Some(&c.contact),
+            Command::ChangeContact(c) => self.version == 2 && party.contact.as_ref() != Some(&c.contact),
             other => {
                 let ballot = other.ballot().and_then(|id| self.ballot(id)).filter(|ballot| ballot.is_open());
-                ballot.is_some_and(|ballot| ballot.electorate.contains(&by) && ballot.takes(by, other))
+                ballot.is_some_and(|ballot| ballot.electorate.contains(&by) && ballot.accepts(by, other))
             }
         }
     }
@@ -78,7 +78,7 @@ impl Judge {
     }
 
     fn is(&self, member: MemberId, fits: impl FnOnce(MemberStatus) -> bool) -> bool {
-        self.person(member).is_some_and(|person| fits(person.status))
+        self.party(member).is_some_and(|party| fits(party.status))
     }
 
     /// Whether a motion, adopted now, could be carried out.
@@ -95,21 +95,21 @@ impl Judge {
             Motion::Expel { target } => self.is(*target, |status| status != MemberStatus::Expelled),
             Motion::Admit { member } => {
                 let keys = [&member.decision_key, &member.node_key, &member.recovery_key];
-                self.person(member.member).is_none_or(|person| person.status == MemberStatus::Expelled)
+                self.party(member.member).is_none_or(|party| party.status == MemberStatus::Expelled)
                     && keys.into_iter().all(|key| self.is_fresh(key))
             }
             Motion::ReplaceKeys { target, keys: new } => {
                 let keys = [&new.decision_key, &new.node_key, &new.recovery_key];
-                self.person(*target).is_some_and(|person| {
-                    person.status != MemberStatus::Expelled
-                        && (person.incarnation..=person.incarnation + 1).contains(&new.incarnation)
+                self.party(*target).is_some_and(|party| {
+                    party.status != MemberStatus::Expelled
+                        && (party.incarnation..=party.incarnation + 1).contains(&new.incarnation)
                 }) && keys.into_iter().all(|key| self.is_fresh(key))
             }
             Motion::ChangeRule { kind, rule } => self.rules.of(*kind) != *rule,
             // Every simulated node supports version 2 and no later one, and says so when it attests.
             Motion::RaiseVersion { version } => {
-                let mut voters = self.roster.iter().filter(|person| person.is_voter());
-                self.version == 1 && *version == 2 && voters.all(|person| person.attested.is_some())
+                let mut voters = self.roster.iter().filter(|party| party.is_voter());
+                self.version == 1 && *version == 2 && voters.all(|party| party.attested.is_some())
             }
         }
     }

@@ -24,7 +24,7 @@ const LIST: &str = r#"<CONSOLIDATED_LIST dateGenerated="2026-01-01T00:00:00Z"><I
     </INDIVIDUALS></CONSOLIDATED_LIST>"#;
 
 /// A federation that has everything that a call can be about.
-pub struct Stage {
+pub struct Fixture {
     pub field: Field,
     pub subject: Subject,
     /// An entry of the list, with a measure of France's.
@@ -82,8 +82,8 @@ pub struct AgreedPosition {
     pub public_note: Vec<u8>,
 }
 
-impl Stage {
-    pub async fn set() -> Self {
+impl Fixture {
+    pub async fn build() -> Self {
         let mut rules = Rules::uniform("quorum(1/2)".parse().unwrap());
         rules.set(BallotKind::Amend, "no_objection(period=10,notice=5,presence=2/3)".parse().unwrap());
         let plan = plan_by(&["FR", "DE", "CA", "AU"], rules).unwrap();

@@ -7,55 +7,64 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use comity_consensus::Consensus;
-use comity_consensus::simulation::{DiskHabits, SimulatedDisk};
+use comity_consensus::simulation::{DiskFaults, SimulatedDisk};
 use comity_core::list::ListState;
 use turmoil::Sim;
 
 use self::cut::Cut;
-use self::lasting::Fate;
+use self::lasting::CutPattern;
 use crate::dice::Dice;
 use crate::plan::Plan;
 use crate::world::{Machine, Shared, World};
 
 /// Decides which faults happen and when they are repaired.
-pub(crate) struct Nemesis {
+pub(crate) struct FaultInjector {
     dice: Dice,
-    calm_max_ms: u64,
+    fault_gap_max_ms: u64,
     next: Duration,
     /// Crashed machines, and when they start again.
     down: BTreeMap<usize, Duration>,
     /// Links that are cut, and when they are repaired.
     cuts: BTreeMap<(usize, usize), (Cut, Duration)>,
     /// Only in runs with lasting cuts: the pattern of each link, and when it is cut next.
-    lasting: Option<BTreeMap<(usize, usize), (Fate, Duration)>>,
+    lasting: Option<BTreeMap<(usize, usize), (CutPattern, Duration)>>,
     /// Only in runs where machines crash as soon as they have voted: the latest term of each.
     terms: Option<BTreeMap<usize, u64>>,
     /// Whether one machine must still lose its disk. That waits for version 2 of the rules, which can replace a node.
-    loses: bool,
+    will_lose_disk: bool,
 }
 
-impl Nemesis {
+impl FaultInjector {
     pub(crate) fn new(plan: &Plan) -> Self {
         let dice = Dice::new(plan.seed, "nemesis");
-        let lasting = plan.habits.lasting_cuts.then(BTreeMap::new);
+        let lasting = plan.rates.lasting_cuts.then(BTreeMap::new);
         // By then a leader is elected.
         let next = Duration::from_millis(if lasting.is_some() { 10_000 } else { 1_500 });
-        let calm_max_ms = plan.habits.calm_max_ms;
-        let terms = plan.habits.strikes_voters.then(BTreeMap::new);
-        let loses = plan.habits.raises_version;
-        Self { dice, calm_max_ms, next, down: BTreeMap::new(), cuts: BTreeMap::new(), lasting, terms, loses }
+        let fault_gap_max_ms = plan.rates.fault_gap_max_ms;
+        let terms = plan.rates.crashes_voters.then(BTreeMap::new);
+        let will_lose_disk = plan.rates.raises_version;
+        Self {
+            dice,
+            fault_gap_max_ms,
+            next,
+            down: BTreeMap::new(),
+            cuts: BTreeMap::new(),
+            lasting,
+            terms,
+            will_lose_disk,
+        }
     }
 
     /// Called between two steps of the simulation.
     pub(crate) fn act(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let now = sim.elapsed();
-        self.bury(sim, world);
+        self.crash_stopped(sim, world);
         let due: Vec<usize> = self.down.iter().filter(|(_, at)| **at <= now).map(|(n, _)| *n).collect();
         due.into_iter().for_each(|machine| self.restart(sim, world, machine));
         let due: Vec<_> = self.cuts.iter().filter(|(_, (_, at))| *at <= now).map(|(link, _)| *link).collect();
-        due.into_iter().for_each(|link| self.mend(sim, world, link));
+        due.into_iter().for_each(|link| self.repair(sim, world, link));
         if let Some(terms) = self.terms.take() {
-            self.terms = Some(self.strike_voters(sim, world, terms));
+            self.terms = Some(self.crash_voters(sim, world, terms));
         }
         if now < self.next {
             return;
@@ -63,19 +72,19 @@ impl Nemesis {
         if self.lasting.is_some() {
             return self.keep_cutting(sim, world);
         }
-        self.next = now + Duration::from_millis(self.dice.between(100, self.calm_max_ms));
+        self.next = now + Duration::from_millis(self.dice.between(100, self.fault_gap_max_ms));
         let machines = world.borrow().machines.len();
         let any = self.dice.between(0, machines as u64 - 1) as usize;
-        if self.loses
+        if self.will_lose_disk
             && world.borrow().furthest(|list| list.rules_version() >= 2 && is_voter(list, world, any)) == Some(true)
         {
-            return self.lose(sim, world, any);
+            return self.lose_disk(sim, world, any);
         }
         match self.dice.between(0, 13) {
             // Several machines at once, as in a power cut or a bad update.
             10 | 11 => {
-                let struck: Vec<usize> = (0..machines).filter(|_| self.dice.percent(65)).collect();
-                struck.into_iter().for_each(|machine| self.crash(sim, world, machine));
+                let crashing: Vec<usize> = (0..machines).filter(|_| self.dice.percent(65)).collect();
+                crashing.into_iter().for_each(|machine| self.crash(sim, world, machine));
             }
             12 | 13 => self.leave_majority(sim, world),
             0..3 => self.crash(sim, world, any),
@@ -101,7 +110,7 @@ impl Nemesis {
 
     /// Crashes machines that have just entered a term without a leader. They restart before other candidates ask for
     /// votes in the same term.
-    fn strike_voters(
+    fn crash_voters(
         &mut self,
         sim: &mut Sim<'_>,
         world: &Shared,
@@ -127,12 +136,12 @@ impl Nemesis {
     }
 
     /// Crashes the machines whose node stopped in a sync.
-    pub(crate) fn bury(&mut self, sim: &mut Sim<'_>, world: &Shared) {
-        let died: Vec<usize> = {
+    pub(crate) fn crash_stopped(&mut self, sim: &mut Sim<'_>, world: &Shared) {
+        let stopped: Vec<usize> = {
             let world = world.borrow();
-            world.machines.iter().enumerate().filter(|(_, m)| m.disk.take_died()).map(|(n, _)| n).collect()
+            world.machines.iter().enumerate().filter(|(_, m)| m.disk.take_crashed()).map(|(n, _)| n).collect()
         };
-        died.into_iter().for_each(|machine| self.crash(sim, world, machine));
+        stopped.into_iter().for_each(|machine| self.crash(sim, world, machine));
     }
 
     /// Repairs every link and restarts every crashed machine.
@@ -140,20 +149,21 @@ impl Nemesis {
         let down: Vec<usize> = self.down.keys().copied().collect();
         down.into_iter().for_each(|machine| self.restart(sim, world, machine));
         let cuts: Vec<_> = self.cuts.keys().copied().collect();
-        cuts.into_iter().for_each(|link| self.mend(sim, world, link));
+        cuts.into_iter().for_each(|link| self.repair(sim, world, link));
     }
 
     /// Crashes a machine and replaces its disk with an empty one. A new node starts once the roster has it.
-    fn lose(&mut self, sim: &mut Sim<'_>, world: &Shared, machine: usize) {
+    fn lose_disk(&mut self, sim: &mut Sim<'_>, world: &Shared, machine: usize) {
         if self.down.contains_key(&machine) {
             return;
         }
-        self.loses = false;
+        self.will_lose_disk = false;
         self.crash(sim, world, machine);
         let mut world = world.borrow_mut();
         let World { machines, plan, .. } = &mut *world;
-        let habits = DiskHabits { sync_max_ms: plan.habits.sync_max_ms, dies_once_in: plan.habits.dies_once_in };
-        machines[machine].disk = SimulatedDisk::new(habits);
+        let disk_faults =
+            DiskFaults { sync_max_ms: plan.rates.sync_max_ms, crashes_once_in: plan.rates.crashes_once_in };
+        machines[machine].disk = SimulatedDisk::new(disk_faults);
         machines[machine].incarnation += 1;
         let line = format!("{} is lost with its disk", machines[machine].member);
         world.line(sim.elapsed(), &line);
@@ -182,7 +192,7 @@ impl Nemesis {
         (0..world.machines.len()).filter(|other| *other != machine).for_each(|other| world.reach.lose(machine, other));
         world.machines[machine].consensus = None;
         // Clears the disk's flag, so that the machine is not crashed a second time.
-        world.machines[machine].disk.take_died();
+        world.machines[machine].disk.take_crashed();
         let pause = self.dice.between(50, 4_000);
         self.down.insert(machine, sim.elapsed() + Duration::from_millis(pause));
     }
@@ -195,7 +205,7 @@ impl Nemesis {
             for (n, other) in machines.iter().enumerate() {
                 if n != machine && !self.down.contains_key(&n) {
                     sim.repair(own.host(), other.host());
-                    network.mend(own.member, other.member);
+                    network.repair(own.member, other.member);
                     reach.regain(machine, n, sim.elapsed());
                 }
             }
@@ -228,24 +238,24 @@ impl Nemesis {
     /// Cuts random links, except those within one majority.
     fn leave_majority(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let machines = world.borrow().machines.len();
-        let fates = lasting::draw(&mut self.dice, machines, leader(world));
-        fates.into_iter().for_each(|(link, fate)| self.cut(sim, world, link, fate.cut));
+        let patterns = lasting::draw(&mut self.dice, machines, leader(world));
+        patterns.into_iter().for_each(|(link, pattern)| self.cut(sim, world, link, pattern.cut));
     }
 
     /// Like [`Self::leave_majority`], but the cuts last or repeat until all faults end.
     fn keep_cutting(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let now = sim.elapsed();
-        let mut fates = self.lasting.take().unwrap_or_default();
-        if fates.is_empty() {
+        let mut patterns = self.lasting.take().unwrap_or_default();
+        if patterns.is_empty() {
             let machines = world.borrow().machines.len();
             let drawn = lasting::draw(&mut self.dice, machines, leader(world));
-            fates = drawn.into_iter().map(|(link, fate)| (link, (fate, now))).collect();
+            patterns = drawn.into_iter().map(|(link, pattern)| (link, (pattern, now))).collect();
         }
-        for (link, (fate, next)) in fates.iter_mut().filter(|(_, (_, next))| *next <= now) {
-            self.cut_for(sim, world, *link, fate.cut, fate.cut_ms);
-            *next = now + Duration::from_millis(fate.cut_ms + fate.whole_ms);
+        for (link, (pattern, next)) in patterns.iter_mut().filter(|(_, (_, next))| *next <= now) {
+            self.cut_for(sim, world, *link, pattern.cut, pattern.cut_ms);
+            *next = now + Duration::from_millis(pattern.cut_ms + pattern.up_ms);
         }
-        self.lasting = Some(fates);
+        self.lasting = Some(patterns);
     }
 
     fn cut(&mut self, sim: &mut Sim<'_>, world: &Shared, link: (usize, usize), cut: Cut) {
@@ -278,7 +288,7 @@ impl Nemesis {
         self.cuts.insert(link, (cut, sim.elapsed() + Duration::from_millis(pause_ms)));
     }
 
-    fn mend(&mut self, sim: &mut Sim<'_>, world: &Shared, link: (usize, usize)) {
+    fn repair(&mut self, sim: &mut Sim<'_>, world: &Shared, link: (usize, usize)) {
         let Some((cut, _)) = self.cuts.remove(&link) else { return };
         let mut world = world.borrow_mut();
         world.reach.regain(link.0, link.1, sim.elapsed());
@@ -291,7 +301,7 @@ impl Nemesis {
             Cut::Refused => {}
         }
         if cut != Cut::Stalled {
-            world.network.mend(a.member, b.member);
+            world.network.repair(a.member, b.member);
         }
         let line = format!("{} to {}: mended", a.member, b.member);
         world.line(sim.elapsed(), &line);

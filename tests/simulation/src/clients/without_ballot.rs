@@ -82,11 +82,11 @@ fn people(world: &mut World, machine: usize, member: MemberId, list: &ListState)
 fn keys(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Say> {
     let revoked = list.roster().iter().any(|standing| standing.decision_revoked || standing.node_revoked);
     let own_node = list.roster().get(member)?.node_revoked;
-    let politics = world.plan.habits.politics;
+    let changes_membership = world.plan.rates.changes_membership;
     let dice = &mut world.machines[machine].dice;
     Some(match dice.between(0, 9) {
         // Only one member at a time has revoked keys, so that the others can replace them.
-        0..2 if politics && !revoked => Say::Revoke(dice.percent(50), true),
+        0..2 if changes_membership && !revoked => Say::Revoke(dice.percent(50), true),
         2..6 if !own_node => Say::Rotate(Some(world.keychain.make()), None),
         _ => Say::Rotate(None, Some(world.keychain.make())),
     })

@@ -3,9 +3,9 @@
 
 mod ballot;
 mod heard;
-mod person;
-mod seals;
-mod standing;
+mod party;
+mod signatures;
+mod validity;
 
 use std::collections::BTreeSet;
 
@@ -19,10 +19,10 @@ use comity_core::rule::{Rule, Rules};
 use comity_core::{Envelope, KeyId, MemberId, RecordId, Timestamp};
 use sha2::{Digest as _, Sha256};
 
-pub(crate) use ballot::{Ballot, End, How};
+pub(crate) use ballot::{Ballot, DecidedBy, End};
 use ballot::{Hold, Mark, at_least};
-use person::Clerk;
-pub(crate) use person::Person;
+use party::EnrolledPerson;
+pub(crate) use party::Party;
 
 use crate::leaf::Leaf;
 
@@ -49,9 +49,9 @@ pub(crate) enum Authority {
 
 /// The state after the leaves that were applied so far.
 #[derive(Debug, Clone)]
-pub(crate) struct Judge {
+pub(crate) struct Model {
     pub(crate) federation: Hex32,
-    pub(crate) roster: Vec<Person>,
+    pub(crate) roster: Vec<Party>,
     rules: Rules,
     version: u32,
     now: Timestamp,
@@ -61,7 +61,7 @@ pub(crate) struct Judge {
     pub(crate) entries: Vec<Entry>,
     adopted: Vec<RecordId>,
     names: Vec<(MemberId, String)>,
-    spent: BTreeSet<CommandId>,
+    used_ids: BTreeSet<CommandId>,
     /// Every key that was ever in the roster.
     keys: BTreeSet<[u8; 32]>,
     /// The texts that must be erased, each with the leaf that caused this.
@@ -73,7 +73,7 @@ pub(crate) struct Judge {
 }
 
 /// What a motion is about. Only one ballot about the same subject can be open.
-fn matter(motion: &Motion) -> String {
+fn subject(motion: &Motion) -> String {
     match (motion, motion.entry(), motion.target()) {
         (Motion::ReplaceKeys { target, .. }, ..) => format!("keys of {target}"),
         (_, Some(entry), _) => format!("entry {entry}"),
@@ -84,7 +84,7 @@ fn matter(motion: &Motion) -> String {
     }
 }
 
-impl Judge {
+impl Model {
     /// The state before any command.
     pub(crate) fn new(genesis: &Genesis) -> Self {
         let created = genesis.document().created;
@@ -92,7 +92,7 @@ impl Judge {
         let keys = rows().flat_map(|row| [row.decision_key, row.node_key, row.recovery_key]);
         Self {
             federation: genesis.federation(),
-            roster: rows().map(Person::new).collect(),
+            roster: rows().map(Party::new).collect(),
             rules: genesis.document().rules,
             version: genesis.document().rules_version,
             now: created,
@@ -101,7 +101,7 @@ impl Judge {
             entries: Vec::new(),
             adopted: Vec::new(),
             names: Vec::new(),
-            spent: BTreeSet::new(),
+            used_ids: BTreeSet::new(),
             keys: keys.map(|key| *key.0.as_bytes()).collect(),
             erased: Vec::new(),
             published: Vec::new(),
@@ -109,16 +109,16 @@ impl Judge {
         }
     }
 
-    pub(crate) fn person(&self, member: MemberId) -> Option<&Person> {
-        self.roster.iter().find(|person| person.member == member)
+    pub(crate) fn party(&self, member: MemberId) -> Option<&Party> {
+        self.roster.iter().find(|party| party.member == member)
     }
 
-    fn person_mut(&mut self, member: MemberId) -> &mut Person {
-        self.roster.iter_mut().find(|person| person.member == member).expect("somebody in the roster")
+    fn party_mut(&mut self, member: MemberId) -> &mut Party {
+        self.roster.iter_mut().find(|party| party.member == member).expect("somebody in the roster")
     }
 
     fn voters(&self) -> Vec<MemberId> {
-        self.roster.iter().filter(|person| person.is_voter()).map(|person| person.member).collect()
+        self.roster.iter().filter(|party| party.is_voter()).map(|party| party.member).collect()
     }
 
     pub(crate) fn ballot(&self, id: BallotId) -> Option<&Ballot> {
@@ -151,16 +151,16 @@ impl Judge {
     }
 
     /// Applies a leaf that the nodes accepted.
-    pub(crate) fn hear(&mut self, leaf: &Leaf) {
+    pub(crate) fn apply(&mut self, leaf: &Leaf) {
         self.leaf = leaf.number;
-        self.obey(&leaf.command, &leaf.signed);
-        self.spent.insert(leaf.command.id());
+        self.carry_out(&leaf.command, &leaf.signed);
+        self.used_ids.insert(leaf.command.id());
         self.times.push(self.now);
     }
 
-    fn obey(&mut self, command: &Command, envelope: &Envelope) {
+    fn carry_out(&mut self, command: &Command, envelope: &Envelope) {
         let (by, now) = (command.member(), self.now);
-        let decision = self.person(by).map(|person| KeyId::of(&person.decision.0)).expect("somebody in the roster");
+        let decision = self.party(by).map(|party| KeyId::of(&party.decision.0)).expect("somebody in the roster");
         let public = merkle::leaf_hash(&envelope.reduced_to(decision).to_bytes());
         match command {
             Command::Table(table) => self.table(by, &table.motion, table.public_part, public, envelope),
@@ -169,17 +169,17 @@ impl Judge {
                 // A second replacement of the same vote is only evidence and does not count.
                 if ballot.vote_of(by).map(|v| v.command_id) == vote.replaces {
                     ballot.votes.push((vote.clone(), public));
-                    ballot.notices(by, public, now);
-                    self.settle(vote.ballot);
+                    ballot.acknowledge(by, public, now);
+                    self.try_decide(vote.ballot);
                 }
             }
             Command::Withdraw(c) => self.finish(c.ballot, End::Withdrawn),
             Command::Object(c) => self.finish(c.ballot, End::Objection),
-            Command::Acknowledge(c) => self.ballot_mut(c.ballot).notices(by, public, now),
+            Command::Acknowledge(c) => self.ballot_mut(c.ballot).acknowledge(by, public, now),
             Command::Hold(c) => {
                 let ballot = self.ballot_mut(c.ballot);
-                let How::Silence(rule) = ballot.how.clone() else { return };
-                ballot.notices(by, public, now);
+                let DecidedBy::Silence(rule) = ballot.decided_by.clone() else { return };
+                ballot.acknowledge(by, public, now);
                 if !ballot.held() {
                     ballot.marks.push((now, Mark::Stop));
                 }
@@ -188,13 +188,13 @@ impl Judge {
             }
             Command::ExtendHold(c) => {
                 let ballot = self.ballot_mut(c.ballot);
-                let How::Silence(rule) = ballot.how.clone() else { return };
+                let DecidedBy::Silence(rule) = ballot.decided_by.clone() else { return };
                 ballot.holds.iter_mut().filter(|hold| hold.member == c.holder).for_each(|h| h.consents.push(by));
                 ballot.try_extend(&rule);
             }
             Command::LiftHold(c) => {
                 self.ballot_mut(c.ballot).end_hold(by, now);
-                self.settle(c.ballot);
+                self.try_decide(c.ballot);
             }
             Command::AttachMeasure(c) => {
                 self.names.push((by, c.measure.id.to_string()));
@@ -209,28 +209,28 @@ impl Judge {
             }
             Command::Review(_) => self.publish(Authority::Member(by)),
             Command::AttestTime(c) => {
-                self.person_mut(by).attested = Some(c.time);
+                self.party_mut(by).attested = Some(c.time);
                 let voters = self.voters();
-                let said: Vec<Timestamp> = voters.iter().filter_map(|m| self.person(*m)?.attested).collect();
+                let said: Vec<Timestamp> = voters.iter().filter_map(|m| self.party(*m)?.attested).collect();
                 let agreed = |time: &&Timestamp| 2 * said.iter().filter(|other| other >= time).count() > voters.len();
                 self.now = said.iter().filter(agreed).copied().max().unwrap_or(now).max(now);
                 self.leap(now);
-                self.pass();
-                self.note_sign(by, c.time);
+                self.process_deadlines();
+                self.note_heard(by, c.time);
             }
-            housekeeping => self.keep_house(by, housekeeping),
+            other => self.carry_out_without_ballot(by, other),
         }
     }
 
     fn table(&mut self, by: MemberId, motion: &Motion, text: Hex32, public: Hex32, envelope: &Envelope) {
-        let how = match self.rules.of(motion.kind()) {
+        let decided_by = match self.rules.of(motion.kind()) {
             _ if self.is_for_reverse(motion, by) => {
                 let days = self.rules.reverse_silence_days;
                 let own = motion.entry().and_then(|id| self.entry(id)).is_some_and(|entry| entry.proposer == by);
-                How::Reverse { until: days_after(self.now, days), more: days, own }
+                DecidedBy::Reverse { until: days_after(self.now, days), more: days, own }
             }
-            Rule::NoObjection(silence) => How::Silence(silence),
-            rule => How::Consents(rule),
+            Rule::NoObjection(silence) => DecidedBy::Silence(silence),
+            rule => DecidedBy::Consents(rule),
         };
         self.ballots.push(Ballot {
             id: Hex32(Sha256::digest(&envelope.payload).into()),
@@ -238,7 +238,7 @@ impl Judge {
             motion: motion.clone(),
             text,
             electorate: self.voters().into_iter().filter(|m| Some(*m) != motion.excluded()).collect(),
-            how,
+            decided_by,
             tabled: self.now,
             votes: Vec::new(),
             present: vec![(by, public)],
@@ -251,50 +251,50 @@ impl Judge {
         });
     }
 
-    fn keep_house(&mut self, by: MemberId, command: &Command) {
-        let person = self.roster.iter_mut().find(|person| person.member == by).expect("somebody in the roster");
+    fn carry_out_without_ballot(&mut self, by: MemberId, command: &Command) {
+        let party = self.roster.iter_mut().find(|party| party.member == by).expect("somebody in the roster");
         match command {
             Command::RotateKeys(c) => {
-                person.decision = c.decision_key.unwrap_or(person.decision);
-                person.node = c.node_key.unwrap_or(person.node);
-                person.node_revoked &= c.node_key.is_none();
+                party.decision = c.decision_key.unwrap_or(party.decision);
+                party.node = c.node_key.unwrap_or(party.node);
+                party.node_revoked &= c.node_key.is_none();
                 self.keys.extend(c.decision_key.iter().chain(&c.node_key).map(|key| *key.0.as_bytes()));
                 if c.decision_key.is_some() || c.node_key.is_some() {
                     self.publish(Authority::Member(by));
                 }
             }
             Command::RevokeKeys(c) => {
-                person.decision_revoked |= c.decision;
-                person.node_revoked |= c.node;
+                party.decision_revoked |= c.decision;
+                party.node_revoked |= c.node;
                 if c.node {
-                    person.attested = None;
-                    person.signs.clear();
+                    party.attested = None;
+                    party.heard_at.clear();
                 }
                 if c.decision {
-                    self.fall_silent(by);
+                    self.mark_absent(by);
                 }
                 self.publish(Authority::Member(by));
             }
             Command::ReplaceNode(c) => {
-                (person.node, person.incarnation, person.node_revoked) = (c.node_key, c.incarnation, false);
-                person.decision = c.decision_key.unwrap_or(person.decision);
-                person.decision_revoked &= c.decision_key.is_none();
-                person.attested = None;
-                person.signs.clear();
+                (party.node, party.incarnation, party.node_revoked) = (c.node_key, c.incarnation, false);
+                party.decision = c.decision_key.unwrap_or(party.decision);
+                party.decision_revoked &= c.decision_key.is_none();
+                party.attested = None;
+                party.heard_at.clear();
                 self.keys.extend(c.decision_key.iter().chain([&c.node_key]).map(|key| *key.0.as_bytes()));
-                self.fall_silent(by);
+                self.mark_absent(by);
                 self.publish(Authority::Member(by));
             }
             Command::EnrollPerson(c) => {
-                person.clerks.push(Clerk { name: c.person.clone(), key: c.key, revoked: false });
+                party.persons.push(EnrolledPerson { name: c.person.clone(), key: c.key, revoked: false });
                 self.keys.insert(*c.key.0.as_bytes());
             }
             Command::RevokePerson(c) => {
-                person.clerks.iter_mut().filter(|clerk| clerk.key == c.key).for_each(|clerk| clerk.revoked = true);
+                party.persons.iter_mut().filter(|person| person.key == c.key).for_each(|person| person.revoked = true);
             }
-            Command::RequireSignatures(c) => person.personal = c.required,
+            Command::RequireSignatures(c) => party.personal = c.required,
             Command::ChangeContact(c) => {
-                person.contact = Some(c.contact.clone());
+                party.contact = Some(c.contact.clone());
                 self.publish(Authority::Member(by));
             }
             _ => {}
@@ -302,12 +302,12 @@ impl Judge {
     }
 
     /// Processes the deadlines that have passed: the earliest first, and equal ones in the order of tabling.
-    fn pass(&mut self) {
+    fn process_deadlines(&mut self) {
         loop {
             let due = self.ballots.iter().enumerate().filter_map(|(n, ballot)| Some((ballot.due()?, n)));
             let Some((at, n)) = due.min().filter(|(at, _)| *at <= self.now) else { return };
             let id = self.ballots[n].id;
-            let How::Silence(rule) = self.ballots[n].how.clone() else {
+            let DecidedBy::Silence(rule) = self.ballots[n].decided_by.clone() else {
                 self.end_reverse(n, at);
                 continue;
             };
@@ -321,9 +321,9 @@ impl Judge {
                 }
             } else if ballot.complete_at(&rule) == Some(at) {
                 let waits = ballot.present.iter().any(|(member, _)| unheard.contains(member));
-                let waited = ballot.marks.iter().filter(|(_, mark)| matches!(mark, Mark::More)).count();
+                let waited = ballot.marks.iter().filter(|(_, mark)| matches!(mark, Mark::ExtraDay)).count();
                 if waits && waited < rule.period_days as usize {
-                    ballot.marks.push((at, Mark::More));
+                    ballot.marks.push((at, Mark::ExtraDay));
                     continue;
                 }
                 ballot.present.retain(|(member, _)| !unheard.contains(member));
@@ -334,15 +334,15 @@ impl Judge {
                     ballot.holds.iter().filter(|h| !h.ended && h.until <= at).map(|h| h.member).collect();
                 over.into_iter().for_each(|member| ballot.end_hold(member, at));
             }
-            self.settle(id);
+            self.try_decide(id);
         }
     }
 
-    fn settle(&mut self, id: BallotId) {
+    fn try_decide(&mut self, id: BallotId) {
         let Some(ballot) = self.ballot(id).filter(|ballot| ballot.is_open()) else { return };
         let (all, voted) = (ballot.electorate.len(), ballot.standing().len());
-        match &ballot.how {
-            How::Consents(rule) => {
+        match &ballot.decided_by {
+            DecidedBy::Consents(rule) => {
                 let enough = |count: usize| {
                     count > 0
                         && match rule {
@@ -358,15 +358,15 @@ impl Judge {
                     self.finish(id, End::Votes);
                 }
             }
-            How::Silence(_) if ballot.count(Choice::No) > 0 => self.finish(id, End::Objection),
-            How::Silence(rule) => {
+            DecidedBy::Silence(_) if ballot.count(Choice::No) > 0 => self.finish(id, End::Objection),
+            DecidedBy::Silence(rule) => {
                 let all_delist = matches!(ballot.motion, Motion::Delist { .. }) && ballot.count(Choice::Yes) == all;
                 if ballot.version == 2 && all_delist && !ballot.held() && ballot.is_present_enough(rule) {
                     self.adopt(id);
                 }
             }
-            How::Reverse { .. } if self.is_delisted_early(ballot) => self.adopt(id),
-            How::Reverse { .. } => {
+            DecidedBy::Reverse { .. } if self.is_delisted_early(ballot) => self.adopt(id),
+            DecidedBy::Reverse { .. } => {
                 let others = all - usize::from(ballot.electorate.contains(&ballot.proposer));
                 let keep = ballot.standing().into_iter().map(|(vote, _)| vote);
                 let keep = keep.filter(|vote| vote.choice == Choice::No && vote.member != ballot.proposer).count();
@@ -389,8 +389,8 @@ impl Judge {
 
     fn adopt(&mut self, id: BallotId) {
         let ballot = self.ballot_mut(id).clone();
-        let still_reverse =
-            !matches!(ballot.how, How::Reverse { .. }) || self.is_for_reverse(&ballot.motion, ballot.proposer);
+        let still_reverse = !matches!(ballot.decided_by, DecidedBy::Reverse { .. })
+            || self.is_for_reverse(&ballot.motion, ballot.proposer);
         if !self.can_be_done(&ballot.motion) || !still_reverse {
             return self.finish(id, End::Moot);
         }
@@ -417,24 +417,24 @@ impl Judge {
             }
             Motion::Suspend { target } => self.leave(*target, MemberStatus::Suspended),
             Motion::Expel { target } => self.leave(*target, MemberStatus::Expelled),
-            Motion::Readmit { target } => self.person_mut(*target).status = MemberStatus::Active,
+            Motion::Readmit { target } => self.party_mut(*target).status = MemberStatus::Active,
             Motion::Admit { member } => {
-                let before = self.person(member.member).map_or(0, |person| person.incarnation);
-                self.roster.retain(|person| person.member != member.member);
-                self.roster.push(Person { incarnation: before + 1, ..Person::new(member) });
+                let before = self.party(member.member).map_or(0, |party| party.incarnation);
+                self.roster.retain(|party| party.member != member.member);
+                self.roster.push(Party { incarnation: before + 1, ..Party::new(member) });
                 self.keys
                     .extend([&member.decision_key, &member.node_key, &member.recovery_key].map(|k| *k.0.as_bytes()));
             }
             Motion::ReplaceKeys { target, keys } => {
                 self.keys.extend([&keys.decision_key, &keys.node_key, &keys.recovery_key].map(|k| *k.0.as_bytes()));
-                let person = self.person_mut(*target);
-                (person.decision, person.node, person.recovery) = (keys.decision_key, keys.node_key, keys.recovery_key);
-                person.incarnation = keys.incarnation;
-                (person.decision_revoked, person.node_revoked, person.personal) = (false, false, false);
-                person.attested = None;
-                person.signs.clear();
-                person.clerks.clear();
-                self.fall_silent(*target);
+                let party = self.party_mut(*target);
+                (party.decision, party.node, party.recovery) = (keys.decision_key, keys.node_key, keys.recovery_key);
+                party.incarnation = keys.incarnation;
+                (party.decision_revoked, party.node_revoked, party.personal) = (false, false, false);
+                party.attested = None;
+                party.heard_at.clear();
+                party.persons.clear();
+                self.mark_absent(*target);
             }
             Motion::ChangeRule { kind, rule } => self.rules.set(*kind, *rule),
             Motion::RaiseVersion { version } => self.version = *version,
@@ -442,7 +442,7 @@ impl Judge {
     }
 
     /// The member can neither hold nor object, so its silence must not count as consent.
-    fn fall_silent(&mut self, member: MemberId) {
+    fn mark_absent(&mut self, member: MemberId) {
         for ballot in self.ballots.iter_mut().filter(|ballot| ballot.is_open()) {
             ballot.present.retain(|(present, _)| *present != member);
         }
@@ -478,22 +478,22 @@ impl Judge {
 
     fn leave(&mut self, member: MemberId, status: MemberStatus) {
         let now = self.now;
-        let person = self.person_mut(member);
-        person.status = status;
-        person.attested = None;
-        person.signs.clear();
+        let party = self.party_mut(member);
+        party.status = status;
+        party.attested = None;
+        party.heard_at.clear();
         let mut open = Vec::new();
         for ballot in self.ballots.iter_mut().filter(|ballot| ballot.is_open()) {
             if ballot.electorate.remove(&member) {
                 ballot.votes.retain(|(vote, _)| vote.member != member);
                 ballot.present.retain(|(known, _)| *known != member);
                 ballot.end_hold(member, now);
-                if let How::Silence(rule) = ballot.how.clone() {
+                if let DecidedBy::Silence(rule) = ballot.decided_by.clone() {
                     ballot.try_extend(&rule);
                 }
             }
             open.push(ballot.id);
         }
-        open.into_iter().for_each(|id| self.settle(id));
+        open.into_iter().for_each(|id| self.try_decide(id));
     }
 }

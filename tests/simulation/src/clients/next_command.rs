@@ -6,7 +6,7 @@ use comity_core::list::{Ballot, BallotId, Choice, Command, ListState, Procedure,
 use comity_core::testing::Say;
 
 use super::choice::choose;
-use super::{house, lies, motions};
+use super::{lies, motions, without_ballot};
 use crate::keychain::is_able;
 use crate::world::{Shared, World};
 
@@ -17,45 +17,47 @@ const OPEN_MAX: usize = 12;
 pub(super) fn next(world: &Shared, machine: usize, consensus: &Consensus) -> Option<Submission> {
     let world = &mut *world.borrow_mut();
     let (member, lies) = (world.machines[machine].member, world.machines[machine].lies);
-    if world.closing.is_some() {
-        return consensus.read(|list| closing(world, machine, member, list));
+    if world.last_ballot.is_some() {
+        return consensus.read(|list| last_ballot(world, machine, member, list));
     }
-    if let Some(replaced) = consensus.read(|list| house::replace_node(world, list)) {
+    if let Some(replaced) = consensus.read(|list| without_ballot::replace_node(world, list)) {
         return Some(replaced);
     }
-    let die = world.machines[machine].dice.between(0, 99);
-    match die {
-        0..12 => again(world, machine),
+    let roll = world.machines[machine].dice.between(0, 99);
+    match roll {
+        0..12 => earlier_command(world, machine),
         12..32 if lies => consensus.read(|list| lies::next(world, machine, list)),
         // A command of a member that has no vote, because it was suspended or expelled.
         32..40 => consensus.read(|list| {
             let banned = list.roster().iter().filter(|standing| !standing.is_voter());
             let banned: Vec<MemberId> = banned.map(|standing| standing.row.member).collect();
-            let ghost = world.machines[machine].dice.pick(&banned).copied()?;
-            usual(world, machine, ghost, list)
+            let excluded_member = world.machines[machine].dice.pick(&banned).copied()?;
+            usual(world, machine, excluded_member, list)
         }),
         _ => consensus.read(|list| usual(world, machine, member, list)),
     }
 }
 
 /// Any member's earlier command, whether it was accepted, refused or lost.
-fn again(world: &mut World, machine: usize) -> Option<Submission> {
+fn earlier_command(world: &mut World, machine: usize) -> Option<Submission> {
     let commands = world.ledger.commands();
     world.machines[machine].dice.pick(commands).map(|command| command.submission.clone())
 }
 
 /// At the end all members vote for one ballot. They retry until the vote is in the list, because a timeout does not
 /// tell the result.
-fn closing(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Submission> {
-    let closing = world.closing.clone()?;
-    match list.ballot(&closing.ballot) {
-        None if closing.machine == machine => world.keychain.sign(list, &closing.command, Some(closing.text), 2),
+fn last_ballot(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Submission> {
+    let last_ballot = world.last_ballot.clone()?;
+    match list.ballot(&last_ballot.ballot) {
+        None if last_ballot.machine == machine => {
+            world.keychain.sign(list, &last_ballot.command, Some(last_ballot.text), 2)
+        }
         Some(ballot) if ballot.is_open() && ballot.electorate.contains(&member) && is_able(list, member) => {
             if ballot.votes.contains_key(&member) {
                 return None;
             }
             let serial = world.ledger.serial();
-            let command = world.federation.vote_command(member, closing.ballot, Choice::Yes, None, serial);
+            let command = world.federation.vote_command(member, last_ballot.ballot, Choice::Yes, None, serial);
             world.keychain.sign(list, &command, None, 2)
         }
         _ => None,
@@ -67,7 +69,7 @@ fn usual(world: &mut World, machine: usize, member: MemberId, list: &ListState) 
     let command = match world.machines[machine].dice.between(0, 99) {
         0..55 => decide(world, machine, member, list),
         55..75 => None,
-        75..87 => house::next(world, machine, member, list),
+        75..87 => without_ballot::next(world, machine, member, list),
         _ => reconsider(world, machine, member, list),
     };
     if let Some(command) = command {
@@ -83,34 +85,34 @@ fn usual(world: &mut World, machine: usize, member: MemberId, list: &ListState) 
 
 /// Takes part in a ballot in which it took no part yet.
 fn decide(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Command> {
-    let lazy_percent = world.plan.habits.lazy_percent;
+    let ignored_percent = world.plan.rates.ignored_percent;
     let waits = |ballot: &&Ballot| {
         let took_part = match &ballot.procedure {
             Procedure::Silence(silence) => silence.acknowledged.contains_key(&member),
             _ => ballot.votes.contains_key(&member),
         };
-        ballot.electorate.contains(&member) && !took_part && !is_lazy(ballot.id, member, lazy_percent)
+        ballot.electorate.contains(&member) && !took_part && !is_ignored(ballot.id, member, ignored_percent)
     };
     let waiting: Vec<&Ballot> = list.open_ballots().filter(waits).collect();
     let serial = world.ledger.serial();
     let dice = &mut world.machines[machine].dice;
     let ballot = *dice.pick(&waiting)?;
-    let (id, die) = (ballot.id, dice.between(0, 99));
+    let (id, roll) = (ballot.id, dice.between(0, 99));
     let federation = &world.federation;
     let vote = |choice| federation.vote_command(member, id, choice, None, serial);
     let say = |say: Say| say.command(federation.genesis.federation(), comity_core::testing::command_id(serial), member);
-    Some(match (&ballot.procedure, die) {
+    Some(match (&ballot.procedure, roll) {
         (Procedure::Silence(_), 0..65) => say(Say::Acknowledge(id)),
         (Procedure::Silence(_), 65..80) => say(Say::Hold(id)),
-        (Procedure::Silence(_), 80..95) => vote(if die % 2 == 0 { Choice::Yes } else { Choice::Abstain }),
+        (Procedure::Silence(_), 80..95) => vote(if roll % 2 == 0 { Choice::Yes } else { Choice::Abstain }),
         (Procedure::Silence(_), _) => say(Say::Object(id)),
         (Procedure::ReverseSilence(_), 0..60) => vote(Choice::No),
-        _ => vote(choose(die)),
+        _ => vote(choose(roll)),
     })
 }
 
 /// Whether this member ignores this ballot.
-fn is_lazy(ballot: BallotId, member: MemberId, percent: u64) -> bool {
+fn is_ignored(ballot: BallotId, member: MemberId, percent: u64) -> bool {
     let digest = comity_core::sha256(format!("{ballot}{member}").as_bytes());
     u64::from(digest[0]) * 100 < percent * 256
 }
