@@ -1,4 +1,4 @@
-//! The command line: which seeds are run, and what is said of them.
+//! The command line: runs seeds and prints their results.
 
 use std::ffi::OsString;
 use std::io::Write as _;
@@ -11,14 +11,14 @@ use crate::plan::Plan;
 use crate::run::{Failure, Report};
 use crate::seeds::run_seeds;
 
-/// Runs federations whose network, disks, clocks and members go wrong as a seed says
+/// Runs federations with faults of network, disks, clocks and members that a seed chooses
 #[derive(Debug, Clone, Parser)]
 #[command(name = "simulate")]
 struct Options {
     /// How many seeds are run
     #[arg(long, value_name = "N", default_value_t = 50)]
     seeds: u64,
-    /// The first of them
+    /// The first seed
     #[arg(long, value_name = "SEED", default_value_t = 1)]
     from: u64,
     /// Run this seed alone
@@ -27,7 +27,7 @@ struct Options {
     /// Voting members
     #[arg(long, value_name = "N", default_value_t = 4, value_parser = clap::value_parser!(u64).range(1..=64))]
     voters: u64,
-    /// Let nothing go wrong but lines, and those between most members never
+    /// Only cut links, and never those within one majority of the members
     #[arg(long)]
     cuts: bool,
     /// Let machines crash as soon as they have voted
@@ -62,50 +62,50 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
     }
     let (first, count) = options.seed.map_or((options.from, options.seeds), |seed| (seed, 1));
     let failed = run_all(&options, first, count);
-    let is_as_it_must_be = match options.fault {
+    let is_expected = match options.fault {
         None => failed.is_empty(),
         Some(fault) => is_found(fault, &failed),
     };
-    if is_as_it_must_be { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    if is_expected { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }
 
-/// Whether an invariant showed the fault. A simulation that panicked, ended or did not heal has found something else.
+/// Whether an invariant detected the fault. A panic, a node that ended or a failure to heal does not count.
 fn is_found(fault: Fault, failed: &[(u64, Failure)]) -> bool {
     let shown = failed.iter().find_map(|(seed, failure)| match failure {
         Failure::Broken { broken, .. } => Some((seed, broken.invariant)),
         _ => None,
     });
-    say(&match shown {
+    print_line(&match shown {
         Some((seed, invariant)) => format!("{fault} was found by seed {seed}: {invariant}"),
         None => format!("{fault} WAS NOT FOUND: no invariant broke"),
     });
     shown.is_some()
 }
 
-/// Runs seeds, says how each went, and answers those that failed.
+/// Runs seeds, prints each result, and returns the failures.
 fn run_all(options: &Options, first: u64, count: u64) -> Vec<(u64, Failure)> {
     let plan = |seed| {
         let plan = Plan::new(seed, options.voters as usize);
         let plan = match (options.cuts, options.crashes) {
             (true, _) => plan.with_lasting_cuts(),
-            (_, true) => plan.among_crashes(),
+            (_, true) => plan.with_frequent_crashes(),
             _ if options.versions => plan.across_versions(),
             _ => plan,
         };
         plan.with_fault(options.fault).shown(options.trace)
     };
-    let ended = |seed, result: &Result<Report, Failure>, seconds| say(&describe(options, seed, result, seconds));
-    // A fault that was found is found.
+    let ended = |seed, result: &Result<Report, Failure>, seconds| print_line(&describe(options, seed, result, seconds));
+    // With a deliberate fault, the first seed that finds it is enough.
     run_seeds(first..first + count, plan, options.fault.is_some(), ended)
 }
 
 fn describe(options: &Options, seed: u64, result: &Result<Report, Failure>, seconds: f64) -> String {
     match result {
         Ok(report) => {
-            let Report { trace, leaves, entries, handed_in, acknowledged, waited, .. } = report;
+            let Report { trace, leaves, entries, submitted, acknowledged, waited, .. } = report;
             let trace = trace.get(..16).unwrap_or(trace);
             format!(
-                "seed {seed}: holds; {leaves} leaves, {entries} entries, {acknowledged} of {handed_in} acknowledged, \
+                "seed {seed}: holds; {leaves} leaves, {entries} entries, {acknowledged} of {submitted} acknowledged, \
                  a majority waited {:.1} s, one of it {:.1} s; trace {trace}; {seconds:.1} s",
                 waited.majority.as_secs_f64(),
                 waited.member.as_secs_f64()
@@ -125,7 +125,7 @@ fn describe(options: &Options, seed: u64, result: &Result<Report, Failure>, seco
     }
 }
 
-fn say(line: &str) {
+fn print_line(line: &str) {
     // A closed stdout is no reason to stop.
     let _ = writeln!(std::io::stdout(), "{line}");
 }

@@ -1,4 +1,5 @@
-//! The one history that all honest nodes must have: gathered from them leaf by leaf, and shown to every invariant.
+//! The command log that all honest nodes must have. It is collected from them leaf by leaf and checked with every
+//! invariant.
 
 use std::time::Duration;
 
@@ -9,32 +10,32 @@ use comity_core::merkle;
 use futures::FutureExt as _;
 
 use crate::invariants::{Broken, Invariant, all};
-use crate::judge::Judge;
 use crate::leaf::Leaf;
+use crate::model::Model;
 use crate::views::{EndView, NodeView};
 use crate::world::{Machine, Shared, World};
 
 /// How many leaves are fetched at a time.
 const FETCH: usize = 256;
 
-/// What was seen of the history, and what must hold of it.
+/// The leaves that were collected, and the invariants that check them.
 pub(crate) struct History {
     leaves: Vec<Leaf>,
-    judge: Judge,
-    /// How far each machine's node was looked at, since it started.
-    looked: Vec<u64>,
-    /// How far each had applied a while before the end.
+    model: Model,
+    /// How many leaves of each machine's node were checked since it started.
+    checked: Vec<u64>,
+    /// How many leaves each node had applied shortly before the end.
     applied: Vec<u64>,
     invariants: Vec<Box<dyn Invariant>>,
 }
 
 impl History {
     pub(crate) fn new(world: &World) -> Self {
-        let judge = Judge::new(&world.federation.genesis);
+        let model = Model::new(&world.federation.genesis);
         Self {
             leaves: Vec::new(),
-            judge,
-            looked: vec![0; world.machines.len()],
+            model,
+            checked: vec![0; world.machines.len()],
             applied: vec![0; world.machines.len()],
             invariants: all(world),
         }
@@ -44,22 +45,22 @@ impl History {
         self.leaves.len() as u64
     }
 
-    /// A machine was crashed: its node is looked at anew.
+    /// After a crash, the machine's node is checked again from the first leaf.
     pub(crate) fn forget(&mut self, machine: usize) {
-        self.looked[machine] = 0;
+        self.checked[machine] = 0;
     }
 
-    /// Looks at every node that runs. What is looked for must not be in what looks: there are no faults here.
-    pub(crate) fn look(&mut self, world: &Shared, now: Duration) -> Result<(), Broken> {
+    /// Checks every running node. Deliberate faults are switched off meanwhile, so that they do not affect the checks.
+    pub(crate) fn check(&mut self, world: &Shared, now: Duration) -> Result<(), Broken> {
         fault::without(|| {
             let lines = {
                 let world = world.borrow();
                 let mut lines = Vec::new();
-                if let Some(complaint) = &world.complaint {
-                    return Err(Broken { invariant: "answers are true", what: complaint.clone() });
+                if let Some(wrong_answer) = &world.wrong_answer {
+                    return Err(Broken { invariant: "answers are true", what: wrong_answer.clone() });
                 }
                 for machine in 0..world.machines.len() {
-                    lines.extend(self.look_at(&world, machine, now)?);
+                    lines.extend(self.check_node(&world, machine, now)?);
                 }
                 lines
             };
@@ -69,12 +70,12 @@ impl History {
         })
     }
 
-    fn look_at(&mut self, world: &World, machine: usize, now: Duration) -> Result<Option<String>, Broken> {
+    fn check_node(&mut self, world: &World, machine: usize, now: Duration) -> Result<Option<String>, Broken> {
         let Some(consensus) = &world.machines[machine].consensus else { return Ok(None) };
         let member = world.machines[machine].member;
         let size = consensus.read(|list| list.commands().size());
         while self.len() < size {
-            // A node whose log is being cut off is looked at later.
+            // A node whose log is being truncated is checked later.
             let Some(Ok(envelopes)) = consensus.envelopes(self.len(), FETCH).now_or_never() else { return Ok(None) };
             if envelopes.is_empty() {
                 return Ok(None);
@@ -85,38 +86,38 @@ impl History {
                 let (number, hash) = (self.len(), merkle::leaf_hash(&envelope));
                 let leaf = Leaf { number, hash, envelope, command, signed, shown_by: member };
                 for invariant in &mut self.invariants {
-                    let held = invariant.leaf(&leaf, &self.judge);
+                    let held = invariant.leaf(&leaf, &self.model);
                     held.map_err(|what| Broken { invariant: invariant.name(), what })?;
                 }
-                self.judge.hear(&leaf);
+                self.model.apply(&leaf);
                 self.leaves.push(leaf);
             }
         }
         let status = consensus.status();
-        let from = self.looked[machine];
-        let (leaves, judge, invariants) = (&self.leaves, &self.judge, &mut self.invariants);
+        let from = self.checked[machine];
+        let (leaves, model, invariants) = (&self.leaves, &self.model, &mut self.invariants);
         let (size, root) = consensus.read(|list| {
-            let view = NodeView { member, list, status: &status, from, leaves, judge, world, now };
+            let view = NodeView { member, list, status: &status, from, leaves, model, world, now };
             for invariant in invariants {
                 invariant.node(&view).map_err(|what| Broken { invariant: invariant.name(), what })?;
             }
             Ok((list.commands().size(), list.commands().root()))
         })?;
-        self.looked[machine] = size;
+        self.checked[machine] = size;
         let grown = size > from;
         let leader = status.leader.map_or("nobody".to_owned(), |leader| leader.to_string());
         Ok(grown.then(|| format!("{member} has {size} leaves, root {root}; {leader} leads term {}", status.term)))
     }
 
-    /// From here on it is given time to put down what it has applied.
+    /// Records how many leaves each node has applied. The nodes then get time to write these to disk.
     pub(crate) fn note_applied(&mut self, world: &World) {
         let size = |machine: &Machine| machine.consensus.as_ref().map_or(0, |node| node.read(|l| l.commands().size()));
         self.applied = world.machines.iter().map(size).collect();
     }
 
-    /// Looks at everything once it has healed.
+    /// The last check, after the federation has healed.
     pub(crate) fn end(&mut self, world: &World) -> Result<(), Broken> {
-        let view = EndView { leaves: &self.leaves, judge: &self.judge, world, applied: &self.applied };
+        let view = EndView { leaves: &self.leaves, model: &self.model, world, applied: &self.applied };
         fault::without(|| {
             for invariant in &mut self.invariants {
                 invariant.end(&view).map_err(|what| Broken { invariant: invariant.name(), what })?;
@@ -126,7 +127,7 @@ impl History {
     }
 }
 
-/// What an envelope says, whoever signed it.
+/// Parses an envelope without verifying its signatures.
 fn read(bytes: &[u8]) -> Result<(Command, Envelope), String> {
     let envelope = Envelope::from_bytes(bytes).map_err(|e| e.to_string())?;
     let command = Command::from_payload(&envelope.payload_type, &envelope.payload);

@@ -1,14 +1,15 @@
-//! What must hold at any time, whatever goes wrong: one to a file.
+//! The invariants that must hold under all faults, one in each file.
 
 mod absent;
 mod acknowledged_stays;
-mod banned_are_mute;
-mod commands_fit;
+mod commands_valid;
 mod consents;
+mod election_votes_kept;
 mod entry_numbers;
 mod erased;
-mod goes_on;
+mod excluded_are_refused;
 mod invariant;
+mod keeps_running;
 mod list_time;
 mod logs_agree;
 mod majority_decides;
@@ -17,7 +18,6 @@ mod people_sign;
 mod periods;
 mod replays;
 mod signed;
-mod votes_stand;
 mod wrongly_adopted;
 
 pub(crate) use self::invariant::Invariant;
@@ -27,21 +27,21 @@ use crate::world::World;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{invariant}: {what}")]
 pub struct Broken {
-    /// Which.
+    /// Its name.
     pub invariant: &'static str,
-    /// How it shows.
+    /// What is wrong.
     pub what: String,
 }
 
-/// All of them. The first that fails is named, so those that say most precisely what is wrong come first.
+/// Only the first invariant that fails is reported, so those with the most precise messages come first.
 pub(crate) fn all(world: &World) -> Vec<Box<dyn Invariant>> {
     vec![
         Box::new(logs_agree::LogsAgree),
-        Box::new(votes_stand::VotesStand),
+        Box::new(election_votes_kept::ElectionVotesKept),
         Box::new(signed::Signed),
-        Box::new(banned_are_mute::BannedAreMute),
+        Box::new(excluded_are_refused::ExcludedAreRefused),
         Box::new(people_sign::PeopleSign),
-        Box::new(commands_fit::CommandsFit),
+        Box::new(commands_valid::CommandsValid),
         Box::new(list_time::ListTime::default()),
         Box::new(consents::Consents::default()),
         Box::new(absent::Absent),
@@ -51,7 +51,7 @@ pub(crate) fn all(world: &World) -> Vec<Box<dyn Invariant>> {
         Box::new(acknowledged_stays::AcknowledgedStays),
         Box::new(replays::Replays::new(&world.federation)),
         Box::new(erased::Erased),
-        Box::new(goes_on::GoesOn),
+        Box::new(keeps_running::KeepsRunning),
         Box::new(majority_decides::MajorityDecides),
     ]
 }

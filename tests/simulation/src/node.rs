@@ -1,4 +1,4 @@
-//! What runs on a member's machine: its node, and its people who hand things in.
+//! What runs on a member's machine: its node, and its people who submit commands.
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -11,12 +11,12 @@ use comity_core::roster::Standing;
 use tonic::transport::Server;
 
 use crate::clients;
-use crate::network::weather::WeatherLayer;
+use crate::network::call_faults::CallFaultLayer;
 use crate::world::{Machine, Shared, elapsed};
 
 /// Runs until the machine is crashed.
 pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
-    let bootstrap = seat(&world, machine).await;
+    let bootstrap = bootstrap_list(&world, machine).await;
     let (config, network) = {
         let mut world = world.borrow_mut();
         let member = world.machines[machine].member;
@@ -29,7 +29,8 @@ pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
             bootstrap,
             dialler: world.network.dialler(member),
             timing: Timing::default(),
-            // Nodes that were away find the log purged, and what is omitted comes back soon.
+            // Small values, so that a node that was away finds the log purged, and omitted commands are soon submitted
+            // again.
             tuning: Tuning { snapshot_every_entries: 40, keep_entries: 5, resubmit_ms: 1_000 },
         };
         (config, world.network.clone())
@@ -38,7 +39,7 @@ pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
     let consensus = Consensus::open_simulated(config).await?;
     let incoming = network.listen(member).await?;
     let service = consensus.service().ok_or("every node that is simulated takes part")?.into_server();
-    let server = Server::builder().layer(WeatherLayer(network)).add_service(service);
+    let server = Server::builder().layer(CallFaultLayer(network)).add_service(service);
     tokio::spawn(server.serve_with_incoming(incoming));
     consensus.start().await?;
     world.borrow_mut().machines[machine].consensus = Some(consensus.clone());
@@ -46,9 +47,9 @@ pub(crate) async fn run(world: Shared, machine: usize) -> turmoil::Result {
     Ok(())
 }
 
-/// Waits until the members have admitted whoever was not there from the beginning, or know the node that follows a lost one; it then starts with
-/// their list.
-async fn seat(world: &Shared, machine: usize) -> Option<Arc<ListState>> {
+/// The list with which a node starts: none for the first node of a founding member. A new member's node, or the
+/// successor of a lost one, waits until the roster has it.
+async fn bootstrap_list(world: &Shared, machine: usize) -> Option<Arc<ListState>> {
     loop {
         {
             let world = world.borrow();

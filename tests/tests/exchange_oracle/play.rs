@@ -1,4 +1,5 @@
-//! A case, played: members do what the plan says, the nodes exchange what they have, and what everybody holds is compared.
+//! Plays a case: the members carry out its steps, the nodes exchange records, and their copies are compared with the
+//! oracle.
 
 mod compare;
 mod onward;
@@ -13,19 +14,19 @@ use comity_core::{MemberId, RecordId, Timestamp};
 use proptest::sample::Index;
 use serde_json::{Value, json};
 
+use crate::cluster::{Cluster, TestNode};
+use crate::connection::Connections;
 use crate::documents::written;
-use crate::house::{House, Room};
-use crate::line::Lines;
 use crate::oracle::{Copy, Marking, Member, Oracle, Record, Terms, text_of};
 use crate::plan::{CEILINGS, Case, End, KINDS, MEMBERS, Rule, Step};
 
-/// When `Soon` is, in microseconds.
+/// The time until `Soon`, in microseconds.
 const SOON: i64 = 300_000;
-/// When `Later` is.
+/// The time until `Later`.
 const LATER: i64 = 1_000_000;
-/// When `Far` is.
+/// The time until `Far`.
 const FAR: i64 = 3_600_000_000;
-/// What ends within this long may end while somebody acts on it.
+/// A share or policy that ends within this time may end during a step.
 const MARGIN: i64 = FAR / 2;
 /// More pages than any case has under way.
 const PAGES: usize = 20;
@@ -34,9 +35,9 @@ const PAIRS: [(Member, Member); 6] = [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2
 
 pub async fn play(case: &Case) {
     let mut play = Play {
-        house: House::build().await,
+        cluster: Cluster::build().await,
         oracle: Oracle::default(),
-        lines: Lines::default(),
+        connections: Connections::default(),
         requests: Vec::new(),
         recalls: BTreeSet::new(),
         refused: BTreeSet::new(),
@@ -66,12 +67,12 @@ struct Request {
 }
 
 struct Play {
-    house: House,
+    cluster: Cluster,
     oracle: Oracle,
-    lines: Lines,
+    connections: Connections,
     requests: Vec<Request>,
     recalls: BTreeSet<String>,
-    /// Who was not given which record that somebody decided to share with it, when that was last looked at.
+    /// The shared records that were refused to a party, at the last comparison.
     refused: BTreeSet<(Member, String)>,
     /// When the last exchange that was compared began.
     settled: i64,
@@ -103,14 +104,14 @@ fn id(text: &str) -> RecordId {
     text.parse().unwrap()
 }
 
-/// What was asked for while its end was still to come, and was slower than that.
+/// Whether a request was refused because its end time passed while it was being made.
 fn too_late<T>(asked: &Result<T, AppError>, until: Option<i64>) -> bool {
     matches!(asked, Err(AppError::Invalid(_))) && until.is_some_and(|until| until <= now())
 }
 
 impl Play {
-    fn room(&self, member: Member) -> &Room {
-        self.house.room(member)
+    fn test_node(&self, member: Member) -> &TestNode {
+        self.cluster.test_node(member)
     }
 
     /// One of the records that people draft and share.
@@ -120,13 +121,13 @@ impl Play {
         (!records.is_empty()).then(|| (*index.get(&records)).clone())
     }
 
-    /// A copy of a record that people at its holder's node see, and go on seeing for a while.
+    /// Picks a copy that its holder's people can see and that does not expire soon.
     fn copy(&self, index: &Index, kinds: &[&str]) -> Option<(Member, String, Copy)> {
         let mut copies = Vec::new();
         for (holder, held) in &self.oracle.copies {
             for (record, copy) in held {
                 let owner = Oracle::owner(record);
-                let settled = self.lines.get(&(owner, *holder)).is_none_or(|line| !line.unsettled);
+                let settled = self.connections.get(&(owner, *holder)).is_none_or(|connection| !connection.unsettled);
                 let lasts = copy.until.is_none_or(|until| until > now() + MARGIN);
                 let seen = self.oracle.tier(owner, &copy.marking) <= CEILINGS[*holder];
                 let of_kind = kinds.contains(&self.oracle.record(record).kind.as_str());
@@ -145,8 +146,9 @@ impl Play {
             Step::Revise { record, marking, links } => self.revise(record, marking, links).await,
             Step::Withdraw { record } => {
                 let Some(record) = self.chosen(record) else { return };
-                let room = self.room(record.by);
-                let done = room.node().records.withdraw_record(&room.operator, id(&record.id), None).await.unwrap();
+                let test_node = self.test_node(record.by);
+                let done =
+                    test_node.node().records.withdraw_record(&test_node.operator, id(&record.id), None).await.unwrap();
                 assert!(matches!(done, Withdrawal::Done(_)));
                 self.oracle.record_mut(&record.id).withdrawn = true;
             }
@@ -168,17 +170,18 @@ impl Play {
                 tokio::time::sleep(Duration::from_micros(left + 1)).await;
             }
             Step::Restart { wording_counts, suspended } => {
-                // Whoever is suspended keeps what it has: that is known after an exchange.
+                // A suspended member keeps its copies. Exchange first, so that the oracle knows them.
                 self.settle(true).await;
-                self.house.reopen(*wording_counts, *suspended).await;
+                self.cluster.reopen(*wording_counts, *suspended).await;
                 self.oracle.wording_counts = *wording_counts;
                 self.oracle.suspended = *suspended;
             }
         }
     }
 
-    /// A marking that its author may give: within its node's accreditation, and no wording that means more than its tier.
-    fn lawful(&self, by: Member, marking: &Marking) -> Marking {
+    /// Changes a marking so that its author may use it: within its node's accreditation, and without a wording that
+    /// means a higher tier.
+    fn allowed_marking(&self, by: Member, marking: &Marking) -> Marking {
         let tier = marking.tier.min(CEILINGS[by]);
         let plain = Marking { tier, wording: false, ..marking.clone() };
         let worded = Marking { wording: marking.wording && by == 0, ..plain.clone() };
@@ -196,18 +199,19 @@ impl Play {
 
     async fn draft(&mut self, by: Member, kind: &str, marking: &Marking, links: &[Index]) {
         self.serial += 1;
-        let (marking, links) = (self.lawful(by, marking), self.links(kind, links));
+        let (marking, links) = (self.allowed_marking(by, marking), self.links(kind, links));
         let document = written(kind, self.serial, &marking, &links);
-        let room = self.room(by);
+        let test_node = self.test_node(by);
         let bytes = document.whole.to_string();
-        let made = room.node().records.create_record(&room.operator, kind.parse().unwrap(), bytes.as_bytes(), None);
+        let made =
+            test_node.node().records.create_record(&test_node.operator, kind.parse().unwrap(), bytes.as_bytes(), None);
         let row = made.await.unwrap().row;
-        self.know(by, row.id, row.version.to_string(), kind, marking, (document.read, document.sources));
+        self.add_record(by, row.id, row.version.to_string(), kind, marking, (document.read, document.sources));
         self.oracle.record_mut(&row.id.to_string()).links = links;
     }
 
-    /// A record that is new to the oracle, shown to nobody.
-    fn know(
+    /// Adds a record without shares to the oracle.
+    fn add_record(
         &mut self,
         by: Member,
         id: RecordId,
@@ -236,19 +240,19 @@ impl Play {
     async fn revise(&mut self, record: &Index, marking: &Marking, links: &[Index]) {
         let Some(record) = self.chosen(record) else { return };
         self.serial += 1;
-        let (marking, links) = (self.lawful(record.by, marking), self.links(&record.kind, links));
+        let (marking, links) = (self.allowed_marking(record.by, marking), self.links(&record.kind, links));
         let document = written(&record.kind, self.serial, &marking, &links);
-        let room = self.room(record.by);
+        let test_node = self.test_node(record.by);
         let (before, bytes) = (record.version.parse().unwrap(), document.whole.to_string());
-        let row = room
+        let row = test_node
             .node()
             .records
-            .update_record(&room.operator, id(&record.id), before, bytes.as_bytes())
+            .update_record(&test_node.operator, id(&record.id), before, bytes.as_bytes())
             .await
             .unwrap()
             .row;
         let known = self.oracle.record_mut(&record.id);
-        // What two people decided to show was the version that they looked at.
+        // The shares were approved for the earlier version only.
         known.shares.clear();
         (known.version, known.marking, known.links) = (row.version.to_string(), marking, links);
         (known.read, known.sources) = (document.read, document.sources);
@@ -264,14 +268,14 @@ impl Play {
             return;
         }
         let until = ends(end);
-        let room = self.room(record.by);
+        let test_node = self.test_node(record.by);
         let codes = parties.iter().map(|party| code(*party)).collect();
         let wanted = vec![(id(&record.id), None)];
-        let asked = room.node().records.ask_share(&room.operator, wanted, codes, until.map(instant)).await;
+        let asked = test_node.node().records.ask_share(&test_node.operator, wanted, codes, until.map(instant)).await;
         if too_late(&asked, until) {
             return;
         }
-        room.approve(&asked.unwrap()).await;
+        test_node.approve(&asked.unwrap()).await;
         let terms = Terms { until, purpose: None };
         self.oracle.record_mut(&record.id).shares.extend(parties.into_iter().map(|party| (party, terms.clone())));
     }
@@ -280,39 +284,39 @@ impl Play {
         let records: Vec<String> = self.oracle.records.iter().map(|record| record.id.clone()).collect();
         let file: Vec<_> = rules.iter().map(|rule| rule.written(ends, &records)).collect();
         let text: String = file.iter().map(|written| written.cedar(written.until.map(text_of))).collect();
-        let room = self.room(by);
-        let asked = room.node().policies.ask_policy(&room.officer, code(party), text).await.unwrap();
-        room.approve(&asked).await;
+        let test_node = self.test_node(by);
+        let asked = test_node.node().policies.ask_policy(&test_node.officer, code(party), text).await.unwrap();
+        test_node.approve(&asked).await;
         self.oracle.policies.insert((by, party), file);
     }
 
     async fn opine(&mut self, copy: &Index) {
         let Some((by, about, copy)) = self.copy(copy, &["proposal"]) else { return };
-        let room = self.room(by);
+        let test_node = self.test_node(by);
         let text = "On what does it rest?";
-        let asked = room
+        let asked = test_node
             .node()
             .records
-            .ask_opinion(&room.operator, id(&about), Stance::Question, Some(text.into()))
+            .ask_opinion(&test_node.operator, id(&about), Stance::Question, Some(text.into()))
             .await
             .unwrap();
-        room.approve(&asked).await;
+        test_node.approve(&asked).await;
         let marking = copy.marking.answering(Oracle::owner(&about));
         let read = json!({ "marking": marking.json(), "about": about, "stance": "question", "text": text });
-        self.know_answer(by, &asked.action, "opinion", marking, read, Oracle::owner(&about));
+        self.add_answer(by, &asked.action, "opinion", marking, read, Oracle::owner(&about));
     }
 
     fn is_open(&self, (from, to): (Member, Member)) -> bool {
         self.oracle.suspended.is_none_or(|suspended| ![from, to].contains(&suspended))
     }
 
-    /// The sender makes all that it has; the first pages arrive at once, the others late; no receipt does.
+    /// The sender makes all its pages. The first `arrive` arrive at once and the others late. No receipt arrives.
     async fn cut(&mut self, pair: (Member, Member), arrive: usize) {
         if !self.is_open(pair) {
             return;
         }
-        let (from, to) = (self.house.room(pair.0), self.house.room(pair.1));
-        let line = self.lines.entry(pair).or_default();
+        let (from, to) = (self.cluster.test_node(pair.0), self.cluster.test_node(pair.1));
+        let connection = self.connections.entry(pair).or_default();
         let stored = to.node().exchange.progress_from(from.member()).await.unwrap();
         let mut sent =
             from.node().exchange.resume(to.member(), &stored.cursor, Some(stored.last_number)).await.unwrap();
@@ -320,20 +324,20 @@ impl Play {
         for n in 0..PAGES {
             let begin = now();
             let Some(page) = from.page(to.member(), sent).await.unwrap() else { break };
-            line.see(&mut self.oracle, pair, sent, &page, [begin, now()]);
-            line.unsettled = true;
+            connection.check_page(&mut self.oracle, pair, sent, &page, [begin, now()]);
+            connection.unsettled = true;
             sent = page.sent.last_number;
-            if n < arrive { drop(to.take(from.member(), page).await) } else { late.push(page) }
+            if n < arrive { drop(to.receive(from.member(), page).await) } else { late.push(page) }
         }
-        // What is sent twice arrives late once, as it was first sent.
-        if line.late.is_empty() {
-            line.late = late;
+        // A page that is sent twice arrives late only once, in its first form.
+        if connection.late.is_empty() {
+            connection.late = late;
         }
     }
 
-    /// Everything that one member has for another. Returns how many pages that took.
+    /// Sends everything that one member has for another. Returns the number of pages.
     async fn exchange(&mut self, pair: (Member, Member)) -> usize {
-        let (from, to) = (self.house.room(pair.0), self.house.room(pair.1));
+        let (from, to) = (self.cluster.test_node(pair.0), self.cluster.test_node(pair.1));
         if !self.is_open(pair) {
             if self.oracle.suspended == Some(pair.1) {
                 assert!(
@@ -350,11 +354,11 @@ impl Play {
             }
             return 0;
         }
-        let line = self.lines.entry(pair).or_default();
-        for page in std::mem::take(&mut line.late) {
-            to.take(from.member(), page).await;
+        let connection = self.connections.entry(pair).or_default();
+        for page in std::mem::take(&mut connection.late) {
+            to.receive(from.member(), page).await;
         }
-        line.unsettled = false;
+        connection.unsettled = false;
         for recalled in to.node().recalls.recalls_received(&to.operator, None, 200).await.unwrap() {
             let copy = to.store().copies().get(recalled.record).await.unwrap();
             assert!(copy.is_none(), "{} was destroyed, and came back", recalled.record);
@@ -366,9 +370,9 @@ impl Play {
                 from.node().exchange.resume(to.member(), &stored.cursor, Some(stored.last_number)).await.unwrap();
             let begin = now();
             let Some(page) = from.page(to.member(), sent).await.unwrap() else { return pages };
-            line.see(&mut self.oracle, pair, sent, &page, [begin, now()]);
+            connection.check_page(&mut self.oracle, pair, sent, &page, [begin, now()]);
             let (underway, touched) = (page.sent, page.touched.clone());
-            let receipt = to.take(from.member(), page).await;
+            let receipt = to.receive(from.member(), page).await;
             let received = to.last_record("receive page", Outcome::Allowed, from.member()).await.unwrap();
             let named = |touched: &[comity_core::access::Touched]| -> Vec<_> {
                 touched.iter().map(|t| (t.resource.clone(), t.version, t.view.clone())).collect()
@@ -380,25 +384,25 @@ impl Play {
         }
     }
 
-    async fn give_back_all(&self) {
+    async fn carry_out_all_recalls(&self) {
         for (from, to) in PAIRS {
-            self.room(to).give_back(self.room(from)).await;
+            self.test_node(to).carry_out_recalls(self.test_node(from)).await;
         }
     }
 
-    /// Exchanges everything and compares what everybody holds with what it may see. `recalls_first`: recalls are fetched before
-    /// pages, which may bring what was just destroyed.
+    /// Exchanges everything and compares each member's copies with the oracle. With `recalls_first`, recalls are
+    /// fetched before pages, so a page may bring a record that was just destroyed.
     async fn settle(&mut self, recalls_first: bool) {
         loop {
             let begin = now();
-            self.house.requeue_expired().await;
+            self.cluster.requeue_expired().await;
             if recalls_first {
-                self.give_back_all().await;
+                self.carry_out_all_recalls().await;
             }
             for pair in PAIRS {
                 self.exchange(pair).await;
             }
-            self.give_back_all().await;
+            self.carry_out_all_recalls().await;
             let mut again = 0;
             for pair in PAIRS {
                 again += self.exchange(pair).await;
@@ -407,7 +411,8 @@ impl Play {
             let seen = self.seen().await;
             let end = now();
             if self.oracle.ends().any(|at| begin < at && at <= end) {
-                // Something ended meanwhile: before and after are both right. Each end is met once.
+                // A share or policy ended meanwhile, so either state would be right. Try again: each end causes this
+                // only once.
                 continue;
             }
             assert_eq!(again, 0, "a second exchange moves something");

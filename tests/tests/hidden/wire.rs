@@ -1,4 +1,4 @@
-//! The peer port of France's node, as another member's node hears it.
+//! A client of the peer port of France's node, acting as another member's node.
 
 use std::time::{Duration, Instant};
 
@@ -23,25 +23,25 @@ use tonic::{Status, Streaming};
 
 use crate::support::{Field, PATIENCE};
 
-/// How long a node is listened to for what must not come.
+/// How long the test waits for messages that must not come.
 const SILENCE: Duration = Duration::from_millis(400);
-/// How often an idle stream says that it is.
-const BEAT_SECONDS: u64 = 10;
+/// The interval of an idle stream's heartbeats.
+const HEARTBEAT_SECONDS: u64 = 10;
 const FR: &str = "FR";
 
-/// Something that was heard, without what is random or of the clock:
+/// A reply without its random and time-dependent parts. Left out are:
 ///
-/// - an item's salt: 32 fresh random bytes, so that its hash tells nothing;
-/// - in a page's statement the root, which is over those salts, and the instant; in a recall's the recall's id, which is 80 fresh
-///   random bits, and the instant;
-/// - in a page's cursor what follows the number: it is keyed, and another where the number was given at another instant;
-/// - signatures, which are over these; and since an instant's text is as long as its fraction of a second happens to be, a signed
-///   envelope counts as long as what it states without them;
+/// - an item's salt: 32 new random bytes, so that its hash reveals nothing;
+/// - the root of a page's statement, which covers those salts; a recall's id, which is 80 new random bits; and the time
+///   in both;
+/// - the part of a page's cursor after the number: it is keyed, and depends on when the number was given;
+/// - signatures, which cover these parts. The text of a time varies in length with its fraction of a second, so an
+///   envelope counts with the length of its statement without these parts;
 /// - the values of an error's metadata, of which one is the date.
 ///
 /// Everything else is compared, and a message's length is that of the gRPC message.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Said {
+pub enum Reply {
     Page { length: usize, statement: Value, items: Vec<String>, cursor: Vec<u8> },
     Notice { length: usize, up_to_date: bool, recalls: bool },
     Recalls { length: usize, statements: Vec<Value>, position: u64 },
@@ -50,12 +50,12 @@ pub enum Said {
     Ended,
 }
 
-impl Said {
+impl Reply {
     pub fn is_page(&self) -> bool {
         matches!(self, Self::Page { .. })
     }
 
-    pub fn tells_recalls(&self) -> bool {
+    pub fn announces_recalls(&self) -> bool {
         matches!(self, Self::Notice { recalls: true, .. })
     }
 
@@ -63,7 +63,7 @@ impl Said {
         matches!(self, Self::Notice { up_to_date: true, .. })
     }
 
-    /// Of which kind, and how long.
+    /// Its kind and its length.
     pub fn size(&self) -> (&'static str, usize) {
         match self {
             Self::Page { length, .. } => ("page", *length),
@@ -109,7 +109,7 @@ impl Said {
     }
 }
 
-/// What an envelope states without some fields, and how many bytes of the envelope go beyond that.
+/// An envelope's statement without the `random` fields, and how many bytes longer the envelope is.
 fn statement(envelope: &[u8], random: &[&str]) -> (Value, usize) {
     let parsed = Envelope::from_bytes(envelope).unwrap();
     let mut statement: Value = canonical::from_slice(&parsed.payload).unwrap();
@@ -143,14 +143,14 @@ impl Peer {
             key: SigningKeyFile::load(&keys).unwrap().signing_key().clone(),
         };
         let begin = Instant::now();
-        while peer.client.clone().fetch_recalls(peer.asking(0)).await.is_err() {
+        while peer.client.clone().fetch_recalls(peer.recalls_request(0)).await.is_err() {
             assert!(begin.elapsed() < PATIENCE, "the node of France does not listen");
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
         peer
     }
 
-    fn asking(&self, after: u64) -> v1::FetchRecallsRequest {
+    fn recalls_request(&self, after: u64) -> v1::FetchRecallsRequest {
         v1::FetchRecallsRequest { federation: self.federation.0.to_vec(), after }
     }
 
@@ -179,7 +179,7 @@ impl Peer {
     async fn begin(&self, first: Ask) -> Result<Exchange, Status> {
         let (asks, outgoing) = mpsc::channel(8);
         asks.send(v1::ExchangeRequest { message: Some(first) }).await.unwrap();
-        // Before the node's clock for this stream begins: its first beats would come too early otherwise.
+        // Taken before the node starts its timer for this stream. Otherwise the first heartbeats would seem too early.
         let opened = Instant::now();
         let answers = self.client.clone().exchange(ReceiverStream::new(outgoing)).await?.into_inner();
         let (member, federation, key) = (self.member, self.federation, self.key.clone());
@@ -193,14 +193,14 @@ impl Peer {
             last: 0,
             opened,
             idle: false,
-            beats: 0,
+            heartbeats: 0,
         })
     }
 
-    pub async fn fetch_recalls(&self, after: u64) -> Said {
-        let told = match self.client.clone().fetch_recalls(self.asking(after)).await {
+    pub async fn fetch_recalls(&self, after: u64) -> Reply {
+        let told = match self.client.clone().fetch_recalls(self.recalls_request(after)).await {
             Ok(told) => told.into_inner(),
-            Err(status) => return Said::refused(Some(status)),
+            Err(status) => return Reply::refused(Some(status)),
         };
         let (length, position) = (told.encoded_len(), told.position);
         let (mut statements, mut beyond_all) = (Vec::new(), 0);
@@ -211,14 +211,14 @@ impl Peer {
             statements.push(statement);
             beyond_all += beyond;
         }
-        Said::Recalls { length: length - beyond_all, statements, position }
+        Reply::Recalls { length: length - beyond_all, statements, position }
     }
 
-    pub async fn answer_recall(&self, answer: Vec<u8>) -> Said {
+    pub async fn answer_recall(&self, answer: Vec<u8>) -> Reply {
         let request = v1::AnswerRecallRequest { federation: self.federation.0.to_vec(), answer };
         match self.client.clone().answer_recall(request).await {
-            Ok(_) => Said::Done,
-            Err(status) => Said::refused(Some(status)),
+            Ok(_) => Reply::Done,
+            Err(status) => Reply::refused(Some(status)),
         }
     }
 }
@@ -230,38 +230,41 @@ pub struct Exchange {
     member: MemberId,
     federation: Hex32,
     key: SigningKey,
-    /// Those that came, in order.
+    /// The cursors that were received, in order.
     pub cursors: Vec<Vec<u8>>,
-    /// The last number that came.
+    /// The last item number that was received.
     pub last: u64,
     opened: Instant,
-    /// Whether it was said that there is nothing more, and no page came since.
+    /// Whether the node said that the stream is up to date, and sent no page since.
     idle: bool,
-    /// How often that was said once more.
-    beats: u64,
+    /// How often it repeated that notice.
+    heartbeats: u64,
 }
 
 impl Exchange {
-    /// The next that comes. That there is still nothing more is said by the clock, so it is counted alone: no more often than the
-    /// time that has passed lets expect, whatever else happens at the node.
-    async fn next(&mut self) -> Said {
+    /// The next reply. Repeated "up to date" notices depend on the clock, so they are only counted. There must be no
+    /// more of them than the elapsed time explains, whatever else happens at the node.
+    async fn next(&mut self) -> Reply {
         loop {
-            let said = self.message().await;
-            if !(said.is_idle() && self.idle) {
-                self.idle = said.is_idle() || (self.idle && !said.is_page());
-                return said;
+            let reply = self.message().await;
+            if !(reply.is_idle() && self.idle) {
+                self.idle = reply.is_idle() || (self.idle && !reply.is_page());
+                return reply;
             }
-            self.beats += 1;
-            assert!(self.beats <= self.opened.elapsed().as_secs() / BEAT_SECONDS + 1, "something is told by a beat");
+            self.heartbeats += 1;
+            assert!(
+                self.heartbeats <= self.opened.elapsed().as_secs() / HEARTBEAT_SECONDS + 1,
+                "something is told by a beat"
+            );
         }
     }
 
-    async fn message(&mut self) -> Said {
+    async fn message(&mut self) -> Reply {
         let next = tokio::time::timeout(PATIENCE, self.answers.message()).await.unwrap();
         let response = match next {
             Ok(Some(response)) => response,
-            Ok(None) => return Said::Ended,
-            Err(status) => return Said::refused(Some(status)),
+            Ok(None) => return Reply::Ended,
+            Err(status) => return Reply::refused(Some(status)),
         };
         if let Some(Answer::Page(page)) = &response.message {
             let envelope = Envelope::from_bytes(&page.envelope).unwrap();
@@ -270,10 +273,10 @@ impl Exchange {
             self.last = statement.first_number + statement.count - 1;
             self.sign(self.last, statement.root).await;
         }
-        Said::of(response)
+        Reply::of(response)
     }
 
-    /// Signs for a number that may not have come.
+    /// Sends a receipt for a number that may not have been received.
     pub async fn sign_for(&self, number: u64) {
         self.sign(number, Hex32([0; 32])).await;
     }
@@ -291,34 +294,34 @@ impl Exchange {
         self.asks.send(v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)) }).await.unwrap();
     }
 
-    /// What comes until something does that is waited for.
-    pub async fn until(&mut self, wanted: impl Fn(&Said) -> bool) -> Vec<Said> {
-        let mut heard = Vec::new();
+    /// The replies up to and including the first wanted one.
+    pub async fn until(&mut self, wanted: impl Fn(&Reply) -> bool) -> Vec<Reply> {
+        let mut replies = Vec::new();
         loop {
-            heard.push(self.next().await);
-            let last = heard.last().unwrap();
+            replies.push(self.next().await);
+            let last = replies.last().unwrap();
             if wanted(last) {
-                return heard;
+                return replies;
             }
-            assert!(!matches!(last, Said::Refused { .. } | Said::Ended), "{last:?}");
+            assert!(!matches!(last, Reply::Refused { .. } | Reply::Ended), "{last:?}");
         }
     }
 
-    /// What comes until it is said that there is nothing more, and anything that comes soon after.
-    pub async fn all(&mut self) -> Vec<Said> {
-        let mut heard = self.until(Said::is_idle).await;
+    /// The replies until the stream is up to date, and any that follow soon after.
+    pub async fn all(&mut self) -> Vec<Reply> {
+        let mut replies = self.until(Reply::is_idle).await;
         while let Ok(more) = tokio::time::timeout(SILENCE, self.next()).await {
-            heard.push(more);
+            replies.push(more);
         }
-        heard
+        replies
     }
 
-    pub async fn all_to_the_end(&mut self) -> Vec<Said> {
-        let mut heard = Vec::new();
+    pub async fn all_to_the_end(&mut self) -> Vec<Reply> {
+        let mut replies = Vec::new();
         loop {
-            heard.push(self.next().await);
-            if matches!(heard.last().unwrap(), Said::Refused { .. } | Said::Ended) {
-                return heard;
+            replies.push(self.next().await);
+            if matches!(replies.last().unwrap(), Reply::Refused { .. } | Reply::Ended) {
+                return replies;
             }
         }
     }

@@ -1,4 +1,4 @@
-//! What was acknowledged stands where it was said to stand, for ever.
+//! An acknowledged command stays for ever at the leaf that the answer named.
 
 use super::invariant::Invariant;
 use crate::ledger::Ledger;
@@ -12,16 +12,16 @@ impl Invariant for AcknowledgedStays {
     }
 
     fn node(&mut self, node: &NodeView<'_>) -> Result<(), String> {
-        // Only when something is new: what was right stays right.
-        if node.has_grown() { stands(&node.world.ledger, node.leaves, false) } else { Ok(()) }
+        // Checked only when the node has new leaves, because earlier leaves do not change.
+        if node.has_grown() { check_leaves(&node.world.ledger, node.leaves, false) } else { Ok(()) }
     }
 
     fn end(&mut self, end: &EndView<'_>) -> Result<(), String> {
-        stands(&end.world.ledger, end.leaves, true)
+        check_leaves(&end.world.ledger, end.leaves, true)
     }
 }
 
-fn stands(ledger: &Ledger, leaves: &[crate::leaf::Leaf], whole: bool) -> Result<(), String> {
+fn check_leaves(ledger: &Ledger, leaves: &[crate::leaf::Leaf], whole: bool) -> Result<(), String> {
     for (number, command) in ledger.commands().iter().enumerate() {
         let Some(leaf) = command.acknowledged else { continue };
         match leaves.get(leaf as usize) {

@@ -1,4 +1,4 @@
-//! The text of what failed or was annulled lies on no node's disk; the text of what stands lies on each.
+//! Texts of failed ballots and annulled entries are on no node's disk. All other texts are on every node's disk.
 
 use std::collections::BTreeSet;
 
@@ -18,20 +18,20 @@ impl Invariant for Erased {
     fn end(&mut self, end: &EndView<'_>) -> Result<(), String> {
         for (machine, size) in end.world.machines.iter().zip(end.applied) {
             let Some(node) = &machine.consensus else { continue };
-            let applied = end.judge.erased.iter().filter(|(_, leaf)| leaf < size);
+            let applied = end.model.erased.iter().filter(|(_, leaf)| leaf < size);
             let erased: BTreeSet<Hex32> = applied.map(|(text, _)| *text).collect();
-            // What is tabled later this node has not seen yet.
+            // Only the ballots that this node has seen are checked.
             let tabled = node.read(|list| list.ballots().map(|ballot| ballot.public_part).collect::<Vec<_>>());
             for text in tabled {
-                let lies_there = match node.public_text(text).now_or_never() {
+                let is_stored = match node.public_text(text).now_or_never() {
                     Some(Ok(found)) => found.is_some(),
                     Some(Err(error)) => return Err(format!("{} cannot tell of text {text}: {error}", machine.member)),
                     None => continue,
                 };
-                if lies_there && erased.contains(&text) {
+                if is_stored && erased.contains(&text) {
                     return Err(format!("{} keeps text {text}, which was to be erased", machine.member));
                 }
-                if !lies_there && !erased.contains(&text) && end.judge.erased.iter().all(|(known, _)| *known != text) {
+                if !is_stored && !erased.contains(&text) && end.model.erased.iter().all(|(known, _)| *known != text) {
                     return Err(format!("{} lacks text {text}, which stands", machine.member));
                 }
             }

@@ -1,4 +1,4 @@
-//! List time never goes back, and is what a majority attested: never later than every honest clock.
+//! List time never goes back, is what a majority attested, and is never later than all honest clocks.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use comity_core::{MemberId, Timestamp};
 use super::invariant::Invariant;
 use crate::views::NodeView;
 
-/// What each node showed last.
+/// The last log size and list time of each node.
 #[derive(Default)]
 pub(crate) struct ListTime(BTreeMap<MemberId, (u64, Timestamp)>);
 
@@ -18,7 +18,7 @@ impl Invariant for ListTime {
 
     fn node(&mut self, node: &NodeView<'_>) -> Result<(), String> {
         let (size, time) = (node.list.commands().size(), node.list.list_time());
-        let agreed = node.judge.times.get(size as usize).copied();
+        let agreed = node.model.times.get(size as usize).copied();
         if Some(time) != agreed {
             return Err(format!("{} is at {time} with {size} leaves, a majority at {agreed:?}", node.member));
         }

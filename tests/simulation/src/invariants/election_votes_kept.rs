@@ -1,13 +1,13 @@
-//! Who voted for one candidate votes for none before it, whatever happened to the node in between.
+//! A node that voted for a candidate never votes for an earlier one, even after a crash.
 
 use comity_consensus::simulation::broken_promise;
 
 use super::invariant::Invariant;
 use crate::views::NodeView;
 
-pub(crate) struct VotesStand;
+pub(crate) struct ElectionVotesKept;
 
-impl Invariant for VotesStand {
+impl Invariant for ElectionVotesKept {
     fn name(&self) -> &'static str {
         "votes in elections stand"
     }

@@ -1,11 +1,11 @@
-//! No message, command or crash stops a node for good.
+//! No message, command or crash stops a node permanently.
 
 use super::invariant::Invariant;
 use crate::views::NodeView;
 
-pub(crate) struct GoesOn;
+pub(crate) struct KeepsRunning;
 
-impl Invariant for GoesOn {
+impl Invariant for KeepsRunning {
     fn name(&self) -> &'static str {
         "nodes go on"
     }
