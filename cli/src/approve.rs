@@ -27,9 +27,9 @@ const WAITING_MAX: usize = 100_000;
 /// The verbs of `comity approve`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum ApproveCommand {
-    /// List what waits for a second person, what ends first at the top; with --all the newest first
+    /// List the actions that wait for approval, sorted by expiry; with --all, newest first
     List {
-        /// Decided ones too
+        /// Also list those that were decided
         #[arg(long)]
         all: bool,
         /// Only those with this text in their description or id, or about a subject with this name
@@ -42,50 +42,50 @@ pub(crate) enum ApproveCommand {
         #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=100_000), value_name = "N")]
         limit: u32,
     },
-    /// Show all that an approver needs to see
+    /// Show everything that an approver needs in order to decide
     Show {
-        /// The approval, as A-7K3M9QXT
+        /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
     },
-    /// Approve, and carry it out
+    /// Approve an action and carry it out
     ///
-    /// Not by its author, whatever role they come in. Where the member requires personal signatures, what is to be signed is
-    /// shown, and the context's signing key signs it.
+    /// The author cannot approve their own action, in any role. If the member requires personal signatures, the command
+    /// to sign is shown, and then signed with the context's signing key.
     #[command(after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve yes A-7K3M9QXT")]
     Yes {
-        /// The approval, as A-7K3M9QXT
+        /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
         /// Do not ask before signing
         #[arg(long)]
         yes: bool,
     },
-    /// Add the author's own signature, where the member requires personal signatures
+    /// Add the author's own signature, if the member requires personal signatures
     ///
-    /// Whoever asks with a signing key in the context has signed already.
+    /// This is not needed if the author's context had a signing key when they requested the action.
     #[command(after_long_help = "Examples:\n  comity approve sign A-7K3M9QXT")]
     Sign {
-        /// The approval, as A-7K3M9QXT
+        /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
         /// Do not ask before signing
         #[arg(long)]
         yes: bool,
     },
-    /// Refuse
+    /// Refuse an action
     No {
-        /// The approval, as A-7K3M9QXT
+        /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
-        /// Why not: for the author and the access log
+        /// The reason, which the author sees and the access log records
         #[arg(long, value_name = "TEXT")]
         reason: String,
     },
-    /// Take back what you asked for, so that nobody decides it any more
+    /// Withdraw an action that you requested, so that nobody can approve it
     #[command(after_long_help = "Examples:\n  comity approve withdraw A-7K3M9QXT")]
     Withdraw {
-        /// The approval, as A-7K3M9QXT
+        /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
     },
@@ -286,9 +286,9 @@ pub(crate) enum StateFilter {
     Pending,
     /// Approved, and carried out
     Done,
-    /// Refused, or taken back by its author
+    /// Refused, or withdrawn by its author
     Refused,
-    /// Approved, and could not be carried out
+    /// Approved, but could not be carried out
     Failed,
     /// Nobody decided in time
     Expired,
@@ -302,7 +302,7 @@ struct Filter {
 }
 
 impl Filter {
-    /// Whether decided ones are looked at.
+    /// Whether decided approvals are included.
     fn is_all(&self) -> bool {
         self.all || self.stands.is_some_and(|state| state != StateFilter::Pending)
     }

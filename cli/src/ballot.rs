@@ -1,4 +1,4 @@
-//! `comity ballot`: the coalition's decisions, and what this member says to them.
+//! `comity ballot`: the coalition's decisions, and this member's votes, holds and objections.
 
 mod show;
 
@@ -18,7 +18,7 @@ use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, typed, when, wire};
 
-/// The most open ballots that are looked at.
+/// The most open ballots that are fetched.
 const OPEN_MAX: usize = 100_000;
 
 /// The verbs of `comity ballot`.
@@ -26,7 +26,7 @@ const OPEN_MAX: usize = 100_000;
 pub(crate) enum BallotCommand {
     /// List ballots, newest first
     List {
-        /// Only those that are open, what is due first at the top
+        /// Only open ballots, sorted by deadline
         #[arg(long)]
         open: bool,
         /// Only those about a subject with this name or a part of it, in any script and spelling
@@ -35,110 +35,111 @@ pub(crate) enum BallotCommand {
         /// Only those in this state
         #[arg(long, value_enum, value_name = "STATE", conflicts_with = "open")]
         stands: Option<StateFilter>,
-        /// Adopted by silence while this member was absent
+        /// Only those adopted by silence while this member was absent
         #[arg(long, conflicts_with = "open")]
         missed: bool,
         /// Show at most this many
         #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=100_000), value_name = "N")]
         limit: u32,
     },
-    /// Show a ballot: what was tabled, what stands where, and what happens next and when
+    /// Show a ballot: what was tabled, each member's vote, and what happens next and when
     #[command(
         after_long_help = "Examples:\n  comity ballot show 3f9a01\n  comity ballot show 3f9a01 -o json | jq .next"
     )]
     Show {
-        /// Its id, or the first digits of it
+        /// The ballot's id, or its first digits
         #[arg(value_parser = typed::ballot)]
         ballot: String,
     },
-    /// Ask that this member vote; another person approves
+    /// Cast this member's vote; another person must approve
     ///
-    /// Where silence decides, a no is an objection, which ends the ballot.
+    /// Under the silence procedure, a no is an objection and ends the ballot.
     #[command(
         after_long_help = "Examples:\n  comity ballot vote 3f9a01 yes\n  comity ballot vote 3f9a01 no --reason 'the second alias is another man'\n  comity ballot vote 3f9a01 yes --correct"
     )]
     Vote {
-        /// Its id, or the first digits of it
+        /// The ballot's id, or its first digits
         #[arg(value_parser = typed::ballot)]
         ballot: String,
-        /// How
+        /// The vote
         #[arg(value_enum)]
         choice: Choice,
-        /// Why: all members see it
+        /// The reason, which all members see
         #[arg(long, default_value = "", value_name = "TEXT")]
         reason: String,
-        /// Correct this member's standing vote
+        /// Replace this member's earlier vote
         #[arg(long)]
         correct: bool,
         /// Do not ask before a no that ends the ballot
         #[arg(long)]
         yes: bool,
     },
-    /// Say that a person of this member has taken notice of a ballot
+    /// Confirm that a person of this member has read a ballot
     ///
-    /// Done at once: it decides nothing. Where silence decides, a member that does not acknowledge in time is absent, and is not
-    /// counted.
+    /// This needs no approval, because it decides nothing. Under the silence procedure, a member that does not
+    /// acknowledge in time is absent and is not counted.
     #[command(after_long_help = "Examples:\n  comity ballot acknowledge 3f9a01")]
     Acknowledge {
-        /// Its id, or the first digits of it
+        /// The ballot's id, or its first digits
         #[arg(value_parser = typed::ballot)]
         ballot: String,
     },
-    /// Ask that this member stop silence for a time; another person approves
+    /// Pause the period of a silence procedure; another person must approve
     ///
-    /// A member places one hold on a ballot. It ends when it is lifted or lapses; an objection ends the ballot.
+    /// Each member can place one hold on a ballot. The hold ends when it is lifted or expires. An objection ends the
+    /// ballot.
     #[command(
         after_long_help = "Examples:\n  comity ballot hold 3f9a01 --reason 'the passport number is being checked'"
     )]
     Hold {
-        /// Its id, or the first digits of it
+        /// The ballot's id, or its first digits
         #[arg(value_parser = typed::ballot)]
         ballot: String,
-        /// Why: the other members see it
+        /// The reason, which the other members see
         #[arg(long, value_name = "TEXT")]
         reason: String,
     },
-    /// Ask that this member consent to the extension of another's hold; another person approves
+    /// Consent to extending another member's hold; another person must approve
     ///
     /// A hold is extended once, when more than half of the other members have consented.
     #[command(after_long_help = "Examples:\n  comity ballot extend-hold 3f9a01 --holder DE")]
     ExtendHold {
-        /// Its id, or the first digits of it
+        /// The ballot's id, or its first digits
         #[arg(value_parser = typed::ballot)]
         ballot: String,
-        /// Whose hold
+        /// The member that placed the hold
         #[arg(long, value_name = "CODE")]
         holder: MemberId,
     },
-    /// Ask that this member lift its hold; another person approves
+    /// Lift this member's hold; another person must approve
     #[command(after_long_help = "Examples:\n  comity ballot lift 3f9a01")]
     Lift {
-        /// Its id, or the first digits of it
+        /// The ballot's id, or its first digits
         #[arg(value_parser = typed::ballot)]
         ballot: String,
     },
-    /// Ask that this member object, which ends the ballot; another person approves
+    /// Object to a ballot, which ends it; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity ballot object 3f9a01 --reason 'the statement of case names the wrong unit'"
     )]
     Object {
-        /// Its id, or the first digits of it
+        /// The ballot's id, or its first digits
         #[arg(value_parser = typed::ballot)]
         ballot: String,
-        /// Why: the other members see it
+        /// The reason, which the other members see
         #[arg(long, value_name = "TEXT")]
         reason: String,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
-    /// Ask that this member take its motion back; another person approves
+    /// Withdraw this member's motion; another person must approve
     #[command(after_long_help = "Examples:\n  comity ballot withdraw 3f9a01")]
     Withdraw {
-        /// Its id, or the first digits of it
+        /// The ballot's id, or its first digits
         #[arg(value_parser = typed::ballot)]
         ballot: String,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
@@ -147,11 +148,11 @@ pub(crate) enum BallotCommand {
 /// How a member votes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Choice {
-    /// Consent
+    /// In favour
     Yes,
-    /// Dissent
+    /// Against
     No,
-    /// Neither
+    /// Neither in favour nor against
     Abstain,
 }
 
@@ -242,7 +243,7 @@ async fn acknowledge(session: &mut Session<'_>, ballot: &str) -> Result<(), Fail
     let (node, id, asked) = found(session, ballot).await?;
     let request = v1::AcknowledgeBallotRequest { ballot: id.clone(), ..Default::default() };
     let mut answer = node.ballots().acknowledge_ballot(request.clone()).await.map_err(|s| asked.refused(s));
-    // Only the node knows whether the member requires personal signatures; the same command is then handed in signed.
+    // Only the node knows whether the member requires personal signatures. If so, send the command again, signed.
     if let (Err(failure), Some(path)) = (&answer, node.signing_key())
         && failure.reason() == Some("SIGNATURE_MISSING")
     {
@@ -261,11 +262,11 @@ async fn acknowledge(session: &mut Session<'_>, ballot: &str) -> Result<(), Fail
 pub(crate) enum StateFilter {
     /// Not decided yet
     Open,
-    /// Carried out
+    /// Adopted and carried out
     Adopted,
-    /// Not carried out: by votes, an objection, absence, or since it has become moot
+    /// Rejected by votes, an objection or too many absent members, or because it can no longer be carried out
     Rejected,
-    /// Taken back by its proposer
+    /// Withdrawn by its proposer
     Withdrawn,
 }
 

@@ -17,10 +17,11 @@ use crate::{
     pki, policy, recall, records, release, typed,
 };
 
-/// The command of a sanctions coalition's operators, approvers, policy officers, auditors and administrators
+/// The command-line tool for a sanctions coalition's operators, approvers, policy officers, auditors and administrators
 ///
-/// A ministry drafts a proposal, shows it to the partners it chooses, tables it for decision, and sees it join a list that
-/// every member holds and anybody can verify offline. Whatever leaves or decides waits for a second person.
+/// A ministry drafts a proposal, shares it with the partners it chooses, and tables it for decision. If it is adopted,
+/// it becomes an entry on a list that every member holds and anybody can verify offline. Every action that releases a
+/// record or decides something needs a second person's approval.
 #[derive(Debug, Clone, Parser)]
 #[command(
     name = "comity",
@@ -29,7 +30,7 @@ use crate::{
     arg_required_else_help = true,
     subcommand_required = true,
     after_help = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or not to be seen, 4 not authenticated, 5 the role may not,\n6 conflict, 7 no quorum, 8 verification failed, 9 different",
-    after_long_help = "A first walk:\n  comity pki init --member FR --endpoint node.fr.example:7101\n  comity pki issue --member FR --role operator --name desk-7\n  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 --certificate pki/fr/operator-desk-7.pem \\\n      --key pki/fr/operator-desk-7.key --genesis genesis.json\n  comity context check\n  comity proposal draft --example > case.yaml\n  comity proposal draft -f case.yaml\n\nExit codes:\n  0 ok   1 error   2 usage   3 not found, or not to be seen   4 not authenticated   5 the role may not\n  6 conflict   7 no quorum   8 verification failed   9 different"
+    after_long_help = "First steps:\n  comity pki init --member FR --endpoint node.fr.example:7101\n  comity pki issue --member FR --role operator --name desk-7\n  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 --certificate pki/fr/operator-desk-7.pem \\\n      --key pki/fr/operator-desk-7.key --genesis genesis.json\n  comity context check\n  comity proposal draft --example > case.yaml\n  comity proposal draft -f case.yaml\n\nExit codes:\n  0 ok   1 error   2 usage   3 not found, or not to be seen   4 not authenticated   5 the role may not\n  6 conflict   7 no quorum   8 verification failed   9 different"
 )]
 pub(crate) struct CommandLine {
     #[command(flatten)]
@@ -50,36 +51,36 @@ impl CommandLine {
     }
 }
 
-/// The nouns.
+/// The top-level commands.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum Noun {
-    /// Cases for designating a subject: draft, show, share, table, withdraw
+    /// Proposals to designate a subject: draft, show, share, table, withdraw
     #[command(subcommand)]
     Proposal(records::proposal::ProposalCommand),
-    /// What is thought of a partner's proposal: support, co-sponsor, question, concern
+    /// Opinions on a partner's proposal: support, co-sponsor, question, concern
     #[command(subcommand)]
     Opinion(records::opinion::OpinionCommand),
     /// Attacks: when, where, with what, and who held whom responsible
     #[command(subcommand)]
     Incident(records::incident::IncidentCommand),
-    /// References to material that stays where it is: hash, custody, links
+    /// References to evidence that is kept outside the node: hash, custody, links
     #[command(subcommand)]
     Evidence(records::evidence::EvidenceCommand),
     /// Onward release: ask a record's originator, grant, refuse
     #[command(subcommand)]
     Release(release::ReleaseCommand),
-    /// Take a record back from everybody who ever received it
+    /// Ask everybody who ever received a record to delete it
     #[command(subcommand)]
     Recall(recall::RecallCommand),
-    /// Official lists: read them into the node, see what their authorities changed
+    /// Official lists: import them into the node, see what their authorities changed
     #[command(subcommand)]
     Import(importing::ImportCommand),
-    /// Which records of official lists are one subject
+    /// Decide which records of official lists are about the same subject
     #[command(subcommand)]
     Match(matching::MatchCommand),
     /// What official lists have and the agreed list lacks: report, draft, dismiss
     Gaps(gaps::GapsCommand),
-    /// The second pair of eyes: what waits, and deciding it
+    /// Approval by a second person: list waiting actions, approve, refuse
     #[command(subcommand)]
     Approve(approve::ApproveCommand),
     /// The coalition's decisions: vote, acknowledge, hold, object
@@ -88,36 +89,37 @@ pub(crate) enum Noun {
     /// The agreed list: show, follow, compare, export, verify offline
     #[command(subcommand)]
     List(list::ListCommand),
-    /// Requests that an entry leave the list: register, answer
+    /// Requests to remove an entry from the list: register, answer
     #[command(subcommand)]
     Delisting(delisting::DelistingCommand),
     /// This member's own national sanctions on entries
     #[command(subcommand)]
     Measure(measure::MeasureCommand),
-    /// What each partner may see
+    /// Policies that decide what each partner may see
     #[command(subcommand)]
     Policy(policy::PolicyCommand),
     /// The access log: read it, and prove that nobody changed it
     #[command(subcommand)]
     Audit(audit::AuditCommand),
-    /// Who belongs to the federation; founding and joining one; keys and people
+    /// The federation's members: founding, joining, keys and people
     #[command(subcommand)]
     Member(member::MemberCommand),
-    /// How this member's node is
+    /// The status and maintenance of this member's node
     #[command(subcommand)]
     Node(node_status::NodeCommand),
-    /// A member's authority, signing keys and certificates
+    /// A member's certificate authority, signing keys and certificates
     #[command(subcommand)]
     Pki(pki::PkiCommand),
-    /// Which nodes can be called, and as whom
+    /// Saved connections: which node to call, and as which person
     #[command(subcommand)]
     Context(context::ContextCommand),
-    /// Work in the browser: pages for what these commands do, served from this machine for you alone
+    /// Work in the browser instead of with these commands; the pages are served from this machine, only to you
     ///
-    /// The link reaches your browser through a file that only you can read. It works once, and within a minute.
+    /// The link to the pages is passed to your browser in a file that only you can read. It works once, within a
+    /// minute.
     #[command(after_long_help = "Examples:\n  comity console\n  comity console --no-open")]
     Console(console::ConsoleOptions),
-    /// A federation of four members on this machine, and the whole story of one designation
+    /// Run a demonstration on this machine: four members take one designation through all its steps
     #[command(after_long_help = "Examples:\n  comity demo\n  comity demo --once\n  comity demo --keep /tmp/federation")]
     Demo(DemoOptions),
     /// Print a completion script for a shell
@@ -136,7 +138,6 @@ pub(crate) enum Noun {
     },
 }
 
-/// Carries a command out.
 pub(crate) async fn run(
     command_line: CommandLine,
     output: &mut Output,
@@ -151,7 +152,7 @@ pub(crate) async fn run(
 }
 
 async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonstration) -> Result<(), Failure> {
-    // Boxed: the largest of these would otherwise make every command's future as large as itself.
+    // Boxed, because otherwise every command's future would be as large as the largest one.
     match noun {
         Noun::Proposal(command) => Box::pin(records::proposal::run(command, session)).await,
         Noun::Opinion(command) => Box::pin(records::opinion::run(command, session)).await,

@@ -274,7 +274,7 @@ async fn an_invalid_list_is_not_proven() {
     let (exit, said) = comity(&format!("list verify {at}/list.json --genesis {at}/genesis.json")).await;
     assert_eq!(exit, Exit::VerificationFailed, "{}", said.err());
     assert!(said.err().contains("NOT PROVEN"), "{}", said.err());
-    // Nor is it published.
+    // It is not published either.
     let publish = format!("list publish {at}/public --from {at}/list.json --genesis {at}/genesis.json");
     let (exit, said) = comity(&publish).await;
     assert_eq!(exit, Exit::VerificationFailed, "{}", said.err());

@@ -14,7 +14,7 @@ use crate::session::Session;
 /// The program that opens a file in the user's default application.
 const OPENER: &str = if cfg!(target_os = "macos") { "open" } else { "xdg-open" };
 
-/// What `comity console` takes.
+/// The options of `comity console`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ConsoleOptions {
     /// Open no browser: print the path of the file to open in one

@@ -1,4 +1,4 @@
-//! `comity context`: which nodes can be called, and as whom.
+//! `comity context`: saved connections, each with a node and the person who calls it.
 
 use std::path::{Path, PathBuf};
 
@@ -52,14 +52,14 @@ pub(crate) enum ContextCommand {
         /// The federation's genesis file
         #[arg(long, value_name = "FILE")]
         genesis: PathBuf,
-        /// The member's own row, where it joined after the genesis or its authority changed since
+        /// The member's own member.json, if it joined after the genesis or its certificate authority has changed since
         #[arg(long, value_name = "MEMBER.json")]
         member: Option<PathBuf>,
         /// The person's own signing key, mode 0600, from `comity pki person`
         #[arg(long, value_name = "FILE")]
         signing_key: Option<PathBuf>,
     },
-    /// Call the node of a context, and show who it thinks you are
+    /// Call the node of a context, and show as whom the node identifies you
     Check {
         /// Its name [default: the one in use]
         name: Option<String>,
@@ -104,13 +104,13 @@ fn choose(session: &Session<'_>, name: Option<String>) -> Result<(String, Contex
     }
 }
 
-/// What was typed is relative to where it was typed, not to the contexts file.
+/// A typed path is relative to the current folder, not to the contexts file.
 fn absolute(path: &Path) -> Result<PathBuf, Failure> {
     std::path::absolute(path).map_err(|e| Failure::error(format!("{}: {e}", path.display())))
 }
 
 fn add(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), Failure> {
-    // What would be refused at the first call is refused here, before anything is written.
+    // Check the files before anything is written, so that they do not fail at the first call.
     let credentials = comity_identity::Credentials::load(&context.certificate, &context.key).map_err(Failure::error)?;
     let genesis = comity_client::read_genesis(&context.genesis)?;
     comity_client::own_row(&genesis, context, credentials.id())?;

@@ -1,4 +1,5 @@
-//! `comity delisting`: requests that an entry leave the list, registered where they came in and answered by whoever proposed the entry.
+//! `comity delisting`: requests to remove an entry from the list. The member that receives one registers it, and the
+//! entry's proposer answers it.
 
 use clap::{Subcommand, ValueEnum};
 use comity_client::answer::{Approval, DelistingRequest};
@@ -19,39 +20,41 @@ use crate::session::Session;
 /// The verbs of `comity delisting`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum DelistingCommand {
-    /// Register a request that reached this member; where another member proposed the entry, another person approves that it is told
+    /// Register a request that this member received; if another member proposed the entry, another person must approve
+    /// telling that member
     ///
-    /// Who wrote stays on this member's node. The request waits with the member that proposed the entry until that tables the delisting or refuses.
+    /// The name of the sender stays on this member's node. The request is open until the member that proposed the entry
+    /// tables the delisting or refuses.
     #[command(
         after_long_help = "Examples:\n  comity delisting register CW-2026-0001 --received 2026-12-01 --due 2027-03-01 --from 'A lawyer in Geneva, by letter'"
     )]
     Register {
         /// The entry
         entry: EntryId,
-        /// On which day the request came
+        /// The day on which the request was received
         #[arg(long, value_name = "DAY")]
         received: PartialDate,
         /// The last day for an answer
         #[arg(long, value_name = "DAY")]
         due: PartialDate,
-        /// Who wrote, and how they can be reached: for this member's own people
+        /// Who sent the request, and how to reach them; only this member's own people see it
         #[arg(long, value_name = "TEXT", default_value = "")]
         from: String,
-        /// What the member that answers should know
+        /// A note for the member that has to answer
         #[arg(short = 'm', long, value_name = "TEXT", default_value = "")]
         note: String,
     },
-    /// Answer that the entry stays on the list; where another member registered the request, another person approves
+    /// Answer that the entry stays on the list; if another member registered the request, another person must approve
     ///
-    /// To have it leave the list, table that with `comity list delist`: this answers the request, too.
+    /// To remove the entry instead, table that with `comity list delist`. This also answers the request.
     Refuse {
         /// The request
         request: RecordId,
-        /// Why, for whoever asked
+        /// The reason, for the sender of the request
         #[arg(long, value_name = "TEXT")]
         because: String,
     },
-    /// List requests that this member registered or has to answer, the one that is due first at the top
+    /// List the requests that this member registered or has to answer, sorted by due date
     List {
         /// Only those in this state
         #[arg(long, value_enum, value_name = "STATE")]

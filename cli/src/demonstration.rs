@@ -12,20 +12,20 @@ use crate::output::Output;
 /// Runs the demonstration.
 pub type Demonstration = for<'a> fn(DemoOptions, &'a mut Output) -> Demonstrating<'a>;
 
-/// A demonstration that runs.
+/// A running demonstration.
 pub type Demonstrating<'a> = Pin<Box<dyn Future<Output = Result<(), Failure>> + 'a>>;
 
-/// What `comity demo` takes.
+/// The options of `comity demo`.
 #[derive(Debug, Clone, Args)]
 pub struct DemoOptions {
-    /// End after the story: exit code 0 if every step went as told
+    /// Exit after the last step, with code 0 if every step had the expected result
     #[arg(long)]
     pub once: bool,
     /// Keep the folders, in DIR, which must be empty or new [default: a temporary folder, removed at the end]
     #[arg(long, value_name = "DIR")]
     pub keep: Option<PathBuf>,
-    /// Put the nodes as far from each other as Paris, Berlin, Ottawa and Canberra are: what one sends another and is answered comes 20 to
-    /// 290 ms later. Needs Linux
+    /// Simulate the distances between Paris, Berlin, Ottawa and Canberra: a round trip between two nodes takes 20 to
+    /// 290 ms. Needs Linux
     #[arg(long)]
     pub far: bool,
 }

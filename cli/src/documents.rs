@@ -1,4 +1,4 @@
-//! Records, public parts and subjects as pages to read.
+//! Formats records, public parts and subjects as readable pages.
 
 use std::collections::BTreeSet;
 
@@ -118,7 +118,7 @@ pub(crate) fn proposal(page: &mut Page, proposal: &Proposal) {
     sources(page, &proposal.sources);
 }
 
-/// What all members see of it.
+/// Shows the part of a proposal that all members see.
 pub(crate) fn public_part(page: &mut Page, part: &PublicPart) {
     subject(page, &part.subject);
     case(page, &part.statement_of_case, &part.involvement, &part.measures, &part.incidents);
@@ -140,7 +140,7 @@ pub(crate) fn view(page: &mut Page, released: &ViewDocument) {
     }
 }
 
-/// A document that this version has no page for.
+/// Shows a document as JSON, if this version cannot format it.
 pub(crate) fn unknown(page: &mut Page, heading: &str, document: Option<&Value>) {
     page.heading(heading);
     page.json(document.unwrap_or(&Value::Null));
@@ -153,7 +153,7 @@ fn marking(page: &mut Page, marking: &Marking) {
     page.field("national", marking.national.as_deref().unwrap_or_default());
 }
 
-/// A subject as an official list has it.
+/// Shows a subject's record on an official list.
 pub(crate) fn designation(page: &mut Page, designation: &Designation) {
     subject(page, &designation.subject);
     page.heading(&format!("Listed as {}", designation.record));
@@ -166,7 +166,7 @@ pub(crate) fn designation(page: &mut Page, designation: &Designation) {
     designation.reasons.iter().for_each(|reasons| page.prose(reasons));
 }
 
-/// A subject, every field of it.
+/// Shows every field of a subject.
 pub(crate) fn subject(page: &mut Page, subject: &Subject) {
     page.heading(&format!("Subject: {}", subject.primary_name()));
     for (label, values) in subject_fields(subject) {
@@ -236,7 +236,7 @@ fn name_line(name: &comity_core::subject::Name) -> String {
     if said.is_empty() { name.full.clone() } else { format!("{} ({})", name.full, said.join(", ")) }
 }
 
-/// Kind, value and country, aligned among themselves.
+/// The kind, value and country of each identifier, with the values aligned.
 fn identifier_lines(subject: &Subject) -> Vec<String> {
     let kind = |i: &comity_core::subject::Identifier| match &i.scheme {
         Some(scheme) => format!("{} {scheme}", i.kind.as_str().replace('_', " ")),

@@ -21,13 +21,13 @@ use crate::typed;
 /// The largest file that is read at all.
 pub const FILE_MAX_BYTES: u64 = 16 * 1024 * 1024;
 
-/// A draft to begin from: every common field, explained.
+/// An example draft that explains every common field.
 pub const EXAMPLE: &str = include_str!("draft_file/example.yaml");
 
-/// An incident to begin from.
+/// An example of an incident.
 pub const INCIDENT_EXAMPLE: &str = include_str!("draft_file/incident.yaml");
 
-/// An evidence reference to begin from.
+/// An example of an evidence reference.
 pub const EVIDENCE_EXAMPLE: &str = include_str!("draft_file/evidence.yaml");
 
 /// Why a file is not a valid draft.
@@ -38,7 +38,7 @@ pub enum DraftFileError {
     Read {
         /// The file.
         file: String,
-        /// What the system says.
+        /// The operating system's error.
         source: io::Error,
     },
     /// The file is too large.
@@ -55,7 +55,7 @@ pub enum DraftFileError {
         /// The line, from 1.
         line: usize,
     },
-    /// There is nothing in it.
+    /// The file is empty.
     #[error("{file}: is empty: the verb's `--example` prints one to begin from")]
     Empty {
         /// The file.
@@ -66,7 +66,7 @@ pub enum DraftFileError {
     Syntax {
         /// The file.
         file: String,
-        /// Where.
+        /// The position in the file.
         place: Place,
         /// What is wrong.
         problem: String,
@@ -85,7 +85,7 @@ pub enum DraftFileError {
     Field {
         /// The file.
         file: String,
-        /// Where.
+        /// The position in the file.
         place: Place,
         /// The field, as `subject.names[0].script`.
         path: String,
@@ -97,17 +97,17 @@ pub enum DraftFileError {
     Invalid {
         /// The file.
         file: String,
-        /// All of them.
+        /// Every rule that the document breaks.
         violations: Violations,
     },
 }
 
-/// A line and column from 1, where known.
+/// A line and column, counted from 1, if known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Place(Option<(u64, u64)>);
 
 impl Place {
-    /// From `3 column 5`, as serde_json ends its errors.
+    /// Parses `3 column 5`, with which serde_json ends its errors.
     fn of_json(text: &str) -> Self {
         let parts = text.split_once(" column ");
         Self(parts.and_then(|(line, column)| Some((line.parse().ok()?, column.parse().ok()?))))
@@ -120,10 +120,11 @@ impl fmt::Display for Place {
     }
 }
 
-/// Reads a draft of a record from a path, or from standard input where it is `-`. What begins with `{` is JSON, all else YAML.
+/// Reads a draft of a record from a path, or from standard input if the path is `-`. A text that begins with `{` is
+/// read as JSON, any other as YAML.
 ///
 /// # Errors
-/// The file cannot be read, or it is no valid document of that kind.
+/// The file cannot be read, or it is not a valid document of that kind.
 pub fn read(kind: RecordKind, source: &str) -> Result<Document, DraftFileError> {
     let document = match kind {
         RecordKind::Proposal => Document::Proposal(read_as(source)?),

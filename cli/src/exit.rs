@@ -1,4 +1,4 @@
-//! What the command's exit code says; scripts rely on the numbers.
+//! The exit codes. Scripts rely on the numbers.
 
 use std::process::ExitCode;
 
@@ -8,11 +8,11 @@ use std::process::ExitCode;
 pub enum Exit {
     /// It did what was asked.
     Ok = 0,
-    /// It failed for a reason that no other code names.
+    /// It failed for a reason that has no code of its own.
     Error = 1,
-    /// The command line does not make sense.
+    /// The command line is invalid.
     Usage = 2,
-    /// What was asked for is not there, or not to be seen.
+    /// The resource does not exist, or the caller may not see it.
     NotFound = 3,
     /// Authentication of the caller or of the node failed.
     NotAuthenticated = 4,
@@ -22,7 +22,7 @@ pub enum Exit {
     Conflict = 6,
     /// Too few members' nodes reach one another to decide anything.
     NoQuorum = 7,
-    /// A list, a log or a signature did not prove what it claims.
+    /// A list, a log or a signature failed verification.
     VerificationFailed = 8,
     /// Two things that were compared differ.
     Different = 9,

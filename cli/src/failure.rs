@@ -6,7 +6,8 @@ use comity_core::{FieldViolation, Violations};
 
 use crate::exit::Exit;
 
-/// What a person is told when a command fails. Every error of the crate ends as one of these, at the edge.
+/// The message for the user when a command fails. Every error of the crate is converted to this type before it is
+/// shown.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Failure {
     exit: Exit,
@@ -22,12 +23,12 @@ impl Failure {
         Self { exit, message: message.to_string(), violations: Vec::new(), next: None, reason: None }
     }
 
-    /// One that no other exit code names.
+    /// A failure with the general exit code 1.
     pub fn error(message: impl fmt::Display) -> Self {
         Self::new(Exit::Error, message)
     }
 
-    /// The command line does not make sense.
+    /// The command line is invalid.
     pub fn usage(message: impl fmt::Display) -> Self {
         Self::new(Exit::Usage, message)
     }

@@ -10,14 +10,14 @@ use crate::page::clean;
 use crate::refusal::Asked;
 use crate::session::Session;
 
-/// How long the first wait before connecting again is.
+/// The first wait before connecting again.
 const BACKOFF_MIN: Duration = Duration::from_millis(200);
 /// The longest wait before connecting again.
 const BACKOFF_MAX: Duration = Duration::from_secs(10);
 
 /// Why a stream ended.
 pub(crate) enum Ended {
-    /// All that was wanted is there, or nobody reads it any more.
+    /// All requested leaves were read, or stdout was closed.
     Done,
     /// The connection was lost, and should be opened again.
     Disconnected(Box<Failure>),

@@ -3,7 +3,7 @@
 /// The prefix of a suggested command.
 pub(crate) const NEXT: &str = "next:  ";
 const COMMAND: &str = "comity ";
-/// Commands that reach no node, or that another state's people type.
+/// Commands that call no node, or that another state's people type.
 const LOCAL: [&str; 4] = ["pki ", "demo", "list verify ", "member join "];
 /// Phrases that mark a command as one for another person, who has another context.
 const OTHER_PERSON_MARKERS: [&str; 5] =
@@ -11,10 +11,10 @@ const OTHER_PERSON_MARKERS: [&str; 5] =
 /// After these, `comity` starts a command and is not a word of the sentence.
 const BEFORE_A_COMMAND: [&str; 4] = ["  ", ": ", "`", "("];
 
-/// The options of a command that the commands after it need, too.
+/// The options of a command that must be repeated in the commands that it suggests.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct RepeatedOptions {
-    /// ` --context NAME`, where that was typed.
+    /// ` --context NAME`, if it was typed.
     pub(crate) context: String,
     /// ` --config FILE --state DIR`, if they were typed.
     pub(crate) files: String,

@@ -20,32 +20,32 @@ use crate::session::Session;
 pub(crate) enum ImportCommand {
     /// Reads a list.
     List(Format, ListOptions),
-    /// Looks at lists.
+    /// Shows imported lists.
     Look(LookCommand),
 }
 
 /// The verbs that show imported lists.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum LookCommand {
-    /// The imported lists and their dates
+    /// List the imported lists and their dates
     #[command(after_long_help = "Examples:\n  comity import lists\n  comity import lists --of un-sc")]
     Lists {
-        /// Every snapshot of this list, and not the newest of each
+        /// Show every snapshot of this list, instead of the newest snapshot of each list
         #[arg(long, value_name = "LIST")]
         of: Option<Slug>,
         #[command(flatten)]
         limit: Limit,
     },
-    /// A subject as an official list has it, and when that changed
+    /// Show a subject's record on an official list, and when it changed
     #[command(after_long_help = "Examples:\n  comity import show us-ofac-sdn:9352")]
     Show {
         /// The list, and the record's id there
         #[arg(value_name = "LIST:ID")]
         record: SourceRecord,
     },
-    /// What an authority added, changed and removed between two snapshots of its list
+    /// Show what an authority added, changed and removed between two snapshots of its list
     #[command(
-        after_long_help = "Examples:\n  comity import diff un-sc\n  comity import diff un-sc --from 2026-01-31 --to 2026-02-28\n\nWhom an authority takes off its list, that alone does not take off the agreed one: comity gaps tells of it."
+        after_long_help = "Examples:\n  comity import diff un-sc\n  comity import diff un-sc --from 2026-01-31 --to 2026-02-28\n\nA subject that an authority removes from its list stays on the agreed list. `comity gaps` reports such cases."
     )]
     Diff(diff::DiffOptions),
 }
@@ -85,7 +85,7 @@ fn of_format(format: Format) -> Command {
     let caution = if format.is_proven_on_whole_lists() {
         ""
     } else {
-        "\n\nKnown from published samples alone: no whole list was to be had. Look at the tally before you rely on it."
+        "\n\nThis format was tested only with published samples, because no whole list was available. Check the counts before you rely on it."
     };
     let about = format!("Read {}", format.title());
     let long = format!("{about}\n\n{}{caution}", storing::LONG_ABOUT);

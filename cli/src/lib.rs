@@ -1,8 +1,9 @@
-//! The command of operators, approvers, auditors and administrators.
+//! The commands for operators, approvers, auditors and administrators.
 //!
-//! Reads a command line, asks a node through `comity-client`, and shows what came. What can be checked without a node (drafts, exports,
-//! checkpoints) is checked with `comity-core`, trusting no node. It links no node: `comity demo` is handed in by the program. It writes to
-//! its streams only through [`Output`]: data to stdout, the rest to stderr.
+//! Parses a command line, calls a node through `comity-client`, and shows the answer. Drafts, exports and checkpoints
+//! are checked locally with `comity-core`, without trusting a node. This crate does not link the node: the program
+//! passes in the function that runs `comity demo`. All output goes through [`Output`]: data to stdout, everything else
+//! to stderr.
 
 mod approve;
 mod audit;
@@ -72,8 +73,8 @@ pub fn main_with(arguments: Vec<OsString>, demonstration: Demonstration) -> Exit
     runtime.block_on(run(arguments, &mut Output::process(), demonstration)).into()
 }
 
-/// Runs one command line, the program's name first, as [`std::env::args_os`] gives it. Everything that it has to say
-/// goes to `output`; what is returned is for the shell.
+/// Runs one command line, and returns its exit code. The first argument is the program's name, as in
+/// [`std::env::args_os`]. All output goes to `output`.
 pub async fn run<I>(args: I, output: &mut Output, demonstration: Demonstration) -> Exit
 where
     I: IntoIterator,

@@ -30,14 +30,14 @@ use crate::{approve, motions, when};
 /// The verbs of `comity list`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum ListCommand {
-    /// Show an entry: who and what, how it stands, on whose consent, and which measures are in force
+    /// Show an entry: its subject, its status, which members consented, and which measures are in force
     Show {
-        /// The entry, as CW-2026-0001
+        /// The entry, such as CW-2026-0001
         entry: EntryId,
     },
     /// List the entries
     List {
-        /// Those that left the list, too
+        /// Also list entries that have left the list
         #[arg(long)]
         all: bool,
         /// Only subjects with this text in a name, in any letter case
@@ -50,78 +50,79 @@ pub(crate) enum ListCommand {
         #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=1_000_000), value_name = "N")]
         limit: u32,
     },
-    /// Tell the history of an entry: each publication about it, on whose authority, and what changed
+    /// Show the history of an entry: each publication about it, who decided it, and what changed
     #[command(after_long_help = "Examples:\n  comity list history CW-2026-0001")]
     History {
-        /// The entry, as CW-2026-0001
+        /// The entry, such as CW-2026-0001
         entry: EntryId,
     },
-    /// Show how far the list is agreed, and by whom
+    /// Show how much of the list is agreed, and which members have cosigned it
     Status,
-    /// Compare the list at two positions: what was added, amended, delisted, merged; which measures were attached or ended
+    /// Compare two versions of the list: entries added, amended, delisted or merged, and measures attached or ended
     ///
-    /// A position is an export file, or a size of this node's public log such as @12, or @agreed. A file is verified against the
-    /// genesis first; a position is taken from the own node's word.
+    /// Each version is an export file, a size of this node's public log such as @12, or @agreed. A file is first
+    /// verified against the genesis. For @12 and @agreed, your own node's answer is trusted.
     #[command(
         after_long_help = "Examples:\n  comity list diff january.json july.json --genesis genesis.json\n  comity list diff january.json @agreed\n  comity list diff @0 @agreed -o json\n  comity list diff a.json b.json --genesis genesis.json --exit-code || echo 'they differ'"
     )]
     Diff {
-        /// The older position: FILE, @N or @agreed
+        /// The older version: FILE, @N or @agreed
         a: String,
-        /// The newer position: FILE, @N or @agreed
+        /// The newer version: FILE, @N or @agreed
         b: String,
         /// The genesis that files are verified against [default: that of the context]
         #[arg(long, value_name = "FILE")]
         genesis: Option<PathBuf>,
-        /// Exit with 9 where they differ
+        /// Exit with code 9 if they differ
         #[arg(long)]
         exit_code: bool,
     },
-    /// Follow the public log: what is there from a leaf on, and then whatever is added
+    /// Follow the public log: show its leaves (publications) from a given number on, and then each new one
     ///
-    /// Goes on through restarts of the node and changes of the leader, and neither leaves a leaf out nor tells one twice. One
-    /// line for each leaf; one JSON document a line with -o json.
+    /// The command continues through restarts of the node and changes of the leader, and shows each leaf exactly once.
+    /// It prints one line for each leaf; with -o json, each line is a JSON document.
     #[command(
         after_long_help = "Examples:\n  comity list watch\n  comity list watch --from 120 --agreed -o json >> feed.jsonl"
     )]
     Watch {
-        /// The first leaf that is wanted
+        /// The number of the first leaf to show
         #[arg(long, default_value_t = 0, value_name = "LEAF")]
         from: u64,
-        /// Wait until enough members have cosigned a position that holds a leaf before telling it
+        /// Show a leaf only after enough members have cosigned it
         #[arg(long)]
         agreed: bool,
-        /// End after so many leaves
+        /// Exit after this many leaves
         #[arg(long, value_name = "N")]
         limit: Option<u64>,
-        /// Give up once the node was out of reach for so long
+        /// Give up when the node has been unreachable for this long
         #[arg(long, default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
         patience_s: u64,
     },
-    /// Ask that this member move to take an entry off the list; another person approves
+    /// Table a motion to remove an entry from the list; another person must approve
     ///
-    /// Where this member proposed the entry, or every measure on it has ended, it is adopted by time unless all other voting
-    /// members vote to keep it; else the members vote. Court annulment and mistaken identity erase the text everywhere, but
-    /// not the statement: leave the name out of it.
+    /// If this member proposed the entry, or every measure on it has ended, the motion is adopted after a waiting
+    /// period unless all other voting members vote to keep the entry. Otherwise the members vote. The grounds
+    /// court_annulment and mistaken_identity erase the entry's text everywhere. They do not erase the statement, so
+    /// leave the subject's name out of it.
     #[command(
         after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May 2026, as the registry of Homs has it.'"
     )]
     Delist {
-        /// The entry, as CW-2026-0001
+        /// The entry, such as CW-2026-0001
         entry: EntryId,
-        /// Why: court_annulment, death, mistaken_identity, criteria_no_longer_met or other
+        /// The ground: court_annulment, death, mistaken_identity, criteria_no_longer_met or other
         #[arg(long, value_name = "GROUND")]
         ground: Ground,
         /// The reasons, written for publication
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Ask that this member move to merge two entries that are one subject; another person approves
+    /// Table a motion to merge two entries about the same subject; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity list merge CW-2026-0007 --into CW-2026-0001 --statement 'The same man under another transliteration.'"
     )]
     Merge {
-        /// The entry that becomes a redirect
+        /// The entry that will refer to the other one
         entry: EntryId,
         /// The entry that stays
         #[arg(long, value_name = "ENTRY")]
@@ -130,21 +131,21 @@ pub(crate) enum ListCommand {
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Ask that this member record that it has reviewed an entry and keeps it; another person approves
+    /// Record that this member has reviewed an entry and keeps it; another person must approve
     #[command(after_long_help = "Examples:\n  comity list review CW-2026-0001")]
     Review {
-        /// The entry, as CW-2026-0001
+        /// The entry, such as CW-2026-0001
         entry: EntryId,
     },
-    /// Write the agreed list as one file that proves itself
+    /// Write the agreed list and its proof to one file
     #[command(
-        after_long_help = "Examples:\n  comity list export -O list.json\n  comity list export --commands -O list.json     # the members' depth: every command, to be replayed\n  comity list verify list.json --genesis genesis.json"
+        after_long_help = "Examples:\n  comity list export -O list.json\n  comity list export --commands -O list.json     # with every command, so that decisions can be replayed\n  comity list verify list.json --genesis genesis.json"
     )]
     Export {
-        /// The whole command log too, so that the reader can replay every decision
+        /// Include the whole command log, so that the reader can replay every decision
         #[arg(long)]
         commands: bool,
-        /// Where to [default: stdout, unless it is a terminal]
+        /// The file to write [default: stdout, unless it is a terminal]
         #[arg(short = 'O', long, value_name = "FILE")]
         out: Option<PathBuf>,
         /// Replace the file if it is there
@@ -153,39 +154,42 @@ pub(crate) enum ListCommand {
     },
     /// Publish the agreed list as a folder: the public site, and files for programs and spreadsheets, with their proof
     ///
-    /// The node's export is proved against the genesis first; all else follows from it. A folder that holds an older list is
-    /// replaced in one step and gets one delta more; readers see the old folder or the new one. Whoever was annulled is gone from the older
-    /// deltas too. Exit code 8 where the list does not prove itself.
+    /// The node's export is first verified against the genesis, and all files are made from it. If the folder has an
+    /// older list, it is replaced in one step, so readers see either the old folder or the new one. A delta, which is a
+    /// file with the changes, is added. Annulled subjects are also removed from the older deltas. The exit code is 8 if
+    /// the list fails verification.
     ///
-    /// A new folder has the pages of the public site: open index.html in a browser. One that was published without them stays so until
-    /// --site, for versions before the site verify no folder that has any.
+    /// A new folder includes the pages of the public site: open index.html in a browser. A folder that was published
+    /// without pages gets them only with --site, because versions of comity from before the site cannot verify a folder
+    /// with pages.
     #[command(
         after_long_help = "Examples:\n  comity list publish /srv/www/list\n  comity list publish /srv/www/list --watch     # until Ctrl-C, within five minutes of each decision\n  comity list publish ./list --from list.json --genesis genesis.json     # offline, from an export\n  comity list verify ./list --genesis genesis.json"
     )]
     Publish(publish::PublishOptions),
-    /// Show a published folder in the browsers of this machine, until Ctrl-C
+    /// Serve a published folder to the browsers on this machine, until Ctrl-C
     #[command(
         after_long_help = "Examples:\n  comity list serve ./list\n  comity list serve ./list --listen 127.0.0.1:9000"
     )]
     Serve {
         /// The folder, as comity list publish writes it
         dir: PathBuf,
-        /// Where: any address but one of 127.0.0.0/8 and ::1 lets other machines in
+        /// The address to listen on; other machines can connect unless it is in 127.0.0.0/8 or is ::1
         #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080")]
         listen: std::net::SocketAddr,
     },
     /// Verify an exported list or a published folder offline, from the genesis alone
     ///
-    /// Needs no node and no context. Every publication is checked against the signed commands of the members that the genesis
-    /// and the publications before it name, and the whole against their cosignatures; a file with its commands is replayed
-    /// besides, and of a folder every other file is held against what follows from the proof. Exit code 8 where it does not prove itself.
+    /// Needs no node and no context. Each publication is checked against the members' signed commands, with the members
+    /// and keys that the genesis and earlier publications name. The whole list is checked against the members'
+    /// cosignatures. If the file includes the commands, they are also replayed. In a folder, every other file is
+    /// compared with what the verified list says it must contain. The exit code is 8 if verification fails.
     #[command(
         after_long_help = "Examples:\n  comity list verify list.json --genesis genesis.json\n  comity list verify ./list --genesis genesis.json"
     )]
     Verify {
         /// The exported list, or the folder
         file: PathBuf,
-        /// The federation's genesis file: all that is trusted
+        /// The federation's genesis file, which is the only thing that is trusted
         #[arg(long, value_name = "FILE")]
         genesis: PathBuf,
         /// Show every entry and its whole subject, however many there are

@@ -1,4 +1,4 @@
-//! `comity match`: which records of official lists are one subject.
+//! `comity match`: which records of official lists are about the same subject.
 
 mod candidates;
 mod review;
@@ -22,29 +22,29 @@ use crate::{when, wire};
 /// The verbs of `comity match`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum MatchCommand {
-    /// Decide on what may be one subject: one pair after the other, side by side
+    /// Review pairs of records that may be about the same subject, one pair at a time, side by side
     #[command(after_long_help = "Examples:\n  comity match review\n  comity match review --all --limit 20")]
     Review(CandidateOptions),
-    /// What may be one subject, the likeliest first; with --decided, what people decided
+    /// List pairs of records that may be about the same subject, the most likely first; with --decided, the decisions
     #[command(after_long_help = "Examples:\n  comity match list\n  comity match list --decided")]
     List {
         #[command(flatten)]
         options: CandidateOptions,
-        /// What people decided, newest first
+        /// List the decisions that people made, newest first
         #[arg(long, conflicts_with_all = ["all", "limit"])]
         decided: bool,
     },
-    /// Say that two records are one subject
+    /// Decide that two records are about the same subject
     #[command(
         after_long_help = "Examples:\n  comity match same us-ofac-sdn:9352 agreed:CW-2026-0001 --because 'the same centre in Barzeh'"
     )]
     Same(DecideOptions),
-    /// Say that two records are two subjects
+    /// Decide that two records are about different subjects
     #[command(
         after_long_help = "Examples:\n  comity match different us-ofac-sdn:900002 au-dfat:5413 --because 'father and son'"
     )]
     Different(DecideOptions),
-    /// A record's subject: all its records, why they are one, and whether it concerns the coalition
+    /// Show a record's subject: all its records, why they were matched, and whether it concerns the coalition
     #[command(
         after_long_help = "Examples:\n  comity match show us-ofac-sdn:9352\n  comity match show agreed:CW-2026-0001"
     )]
@@ -53,7 +53,7 @@ pub(crate) enum MatchCommand {
         #[arg(value_name = "LIST:ID")]
         record: SourceRecord,
     },
-    /// Subjects of any list by a name or a part of one, in any script and spelling
+    /// Find subjects on any list by a name or a part of one, in any script and spelling
     #[command(after_long_help = "Examples:\n  comity match find husayn\n  comity match find 'scientific studies'")]
     Find {
         /// A name, or some of its words
@@ -64,16 +64,16 @@ pub(crate) enum MatchCommand {
     },
 }
 
-/// Two records, and why.
+/// The options of `comity match same` and `comity match different`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct DecideOptions {
     /// One record
     #[arg(value_name = "LIST:ID")]
     a: SourceRecord,
-    /// The other
+    /// The other record
     #[arg(value_name = "LIST:ID")]
     b: SourceRecord,
-    /// Why, for whoever asks later
+    /// The reason, which is stored with the decision
     #[arg(long, value_name = "TEXT")]
     because: String,
 }
@@ -113,7 +113,7 @@ pub(crate) async fn undecided(node: &Node) -> Result<usize, Failure> {
     Ok(candidates(node, &CandidateOptions { all: false, limit: 1_000 }).await?.len())
 }
 
-/// Whether a list that was imported, or the agreed one, has a record.
+/// Whether an imported list or the agreed list has this record.
 pub(crate) async fn is_known(node: &Node, record: &SourceRecord) -> Result<bool, Failure> {
     match MatchedSubject::get(node, &record.to_string()).await {
         Ok(_) => Ok(true),

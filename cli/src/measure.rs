@@ -21,16 +21,16 @@ use crate::typed;
 /// The verbs of `comity measure`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum MeasureCommand {
-    /// Ask that this member attach a measure of its own to an entry; another person approves
+    /// Attach one of this member's measures to an entry; another person must approve
     ///
-    /// Each state's own fact: nobody votes on it, and it is published with the entry.
+    /// Each state decides on its own measures, so there is no ballot. The measure is published with the entry.
     #[command(
         after_long_help = "Examples:\n  comity measure attach CW-2026-0001 --id DGT-2026-0014 --programme 'Chemical weapons' \\\n      --legal-act 'Arrete du 3 fevrier 2026' --imposes asset_freeze,travel_ban --from 2026-02-03\n  comity measure attach CW-2026-0001 --id DE-44 --programme CHEM --legal-act 'BAnz AT 05.02.2026' \\\n      --imposes asset_freeze --from 2026-02-05 --reference CHEM.44 --until 2027-02-05"
     )]
     Attach {
-        /// The entry, as CW-2026-0001
+        /// The entry, such as CW-2026-0001
         entry: EntryId,
-        /// Its name among this member's measures, never used twice
+        /// An id for the measure, which this member has never used before
         #[arg(long, value_name = "ID")]
         id: MeasureId,
         /// The sanctions programme, as this member calls it
@@ -57,16 +57,16 @@ pub(crate) enum MeasureCommand {
         /// In force from: 2026, 2026-02 or 2026-02-03
         #[arg(long, value_name = "DATE")]
         from: PartialDate,
-        /// In force until, where that is known already
+        /// In force until this date, if it is already known
         #[arg(long, value_name = "DATE")]
         until: Option<PartialDate>,
     },
-    /// Ask that this member end a measure of its own; another person approves
+    /// End one of this member's measures; another person must approve
     #[command(after_long_help = "Examples:\n  comity measure end CW-2026-0001 --id DGT-2026-0014 --ended 2026-11-24")]
     End {
-        /// The entry, as CW-2026-0001
+        /// The entry, such as CW-2026-0001
         entry: EntryId,
-        /// The measure's name
+        /// The measure's id
         #[arg(long, value_name = "ID")]
         id: MeasureId,
         /// When it ended: 2026, 2026-11 or 2026-11-24
@@ -75,9 +75,9 @@ pub(crate) enum MeasureCommand {
     },
     /// List every member's measures on an entry
     List {
-        /// The entry, as CW-2026-0001
+        /// The entry, such as CW-2026-0001
         entry: EntryId,
-        /// Those that ended, too
+        /// Also list measures that have ended
         #[arg(long)]
         all: bool,
     },

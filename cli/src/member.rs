@@ -26,38 +26,39 @@ use crate::session::Session;
 /// The verbs of `comity member`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum MemberCommand {
-    /// Draw up the genesis of a federation from its members' member.json
+    /// Create the genesis, a federation's founding file, from each member's member.json
     ///
-    /// Every member must receive the very same file by a way that it trusts: everything is proved from it, and its
-    /// SHA-256 names the federation. Rules are unanimity, quorum(N/D) and no_objection, whose parameters may be given as in
-    /// no_objection(period=10,notice=5,presence=2/3,closing=17,hold=6,extension=3). Kinds of ballot are list, amend, delist,
-    /// merge, admit, suspend, expel, replace_keys, change_rule and raise_version.
+    /// Every member must receive exactly this file through a channel that it trusts. Everything is verified against it,
+    /// and its SHA-256 is the federation's name. The rules are unanimity, quorum(N/D) and no_objection, whose
+    /// parameters may be given as in no_objection(period=10,notice=5,presence=2/3,closing=17,hold=6,extension=3). The
+    /// kinds of ballot are list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule and
+    /// raise_version.
     #[command(
         after_long_help = "Examples:\n  comity member genesis pki/*/member.json --name 'Partnership' -O genesis.json\n  comity member genesis pki/*/member.json --name 'Partnership' --rule 'quorum(2/3)' \\\n      --rule-for 'list=no_objection' --rule-for 'change_rule=unanimity' -O genesis.json\n  comity member genesis fr.json de.json ca.json --name 'Partnership' \\\n      --endpoint FR=node.fr.example:7101 --endpoint DE=node.de.example:7101 -O genesis.json"
     )]
     Genesis(genesis::GenesisOptions),
-    /// List the members and recipients of the federation, as they stand now
+    /// List the current members and recipients of the federation
     #[command(
         after_long_help = "Examples:\n  comity member list\n  comity member list --genesis genesis.json     # its founders; no node is called"
     )]
     List {
-        /// A genesis file: its founders, without calling a node
+        /// List the founders in this genesis file, without calling a node
         #[arg(long, value_name = "FILE")]
         genesis: Option<PathBuf>,
     },
-    /// Show a member or recipient: its keys, its people, what its node attested last
+    /// Show a member or recipient: its keys, its people, and the last time that its node attested
     #[command(after_long_help = "Examples:\n  comity member show DE")]
     Show {
-        /// Which, by code
+        /// The code of the member or recipient
         member: MemberId,
     },
-    /// Write what a new member needs to join: one file that proves itself from the genesis
+    /// Write an invitation: one file with what a new member needs to join, which it can verify against the genesis
     ///
-    /// It holds the genesis and the whole list. Nothing in it is secret to members; compare the federation's name by another
-    /// way when you hand it over.
+    /// The file contains the genesis and the whole list. Nothing in it is secret from members. When you hand it over,
+    /// compare the federation's name through a separate channel.
     #[command(after_long_help = "Examples:\n  comity member invite -O invite.json")]
     Invite {
-        /// Where to
+        /// The file to write
         #[arg(short = 'O', long, value_name = "FILE")]
         out: PathBuf,
         /// Replace the file if it is there
@@ -66,14 +67,15 @@ pub(crate) enum MemberCommand {
     },
     /// Make everything that a new member's node needs, from an invitation
     ///
-    /// Run on the new member's side. Verifies the list from the genesis, shows the federation's name to compare, makes the
-    /// authority, keys and first people where there are none, and writes node.toml, contexts.toml, and member.json: the row
-    /// to be admitted. The members then decide; until they have, the node waits.
+    /// The new member runs this. It verifies the list against the genesis, and shows the federation's name for you to
+    /// compare. It makes the certificate authority, the keys and the first people's certificates, unless they exist. It
+    /// writes node.toml, contexts.toml and member.json, which the members need for the admission. The node waits until
+    /// the members have decided.
     #[command(
         after_long_help = "Examples:\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --federation 3f9a01c2\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --operator-listen 127.0.0.1:7444 --dir jp --run"
     )]
     Join(join::JoinOptions),
-    /// Ask that this member move to admit a member or recipient; another person approves
+    /// Table a motion to admit a member or recipient; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity member admit jp/member.json --statement 'Japan has asked to take part.'"
     )]
@@ -84,72 +86,75 @@ pub(crate) enum MemberCommand {
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Ask that this member move to suspend a member or recipient; another person approves
+    /// Table a motion to suspend a member or recipient; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity member suspend DE --statement 'Its node was taken over on 3 May.'"
     )]
     Suspend {
-        /// Whom, by code
+        /// The code of the member or recipient
         member: MemberId,
         /// The reasons, written for publication
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Ask that this member move to readmit a suspended member or recipient; another person approves
+    /// Table a motion to readmit a suspended member or recipient; another person must approve
     #[command(after_long_help = "Examples:\n  comity member readmit DE --statement 'Its keys were replaced.'")]
     Readmit {
-        /// Whom, by code
+        /// The code of the member or recipient
         member: MemberId,
         /// The reasons, written for publication
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Ask that this member move to expel a member or recipient; another person approves
+    /// Table a motion to expel a member or recipient; another person must approve
     ///
-    /// It belongs to the federation no more; its earlier votes still verify. It need not be reachable.
+    /// Once expelled, it no longer belongs to the federation. Its earlier votes can still be verified. Its node does
+    /// not have to be reachable.
     #[command(after_long_help = "Examples:\n  comity member expel DE --statement 'It left the partnership.'")]
     Expel {
-        /// Whom, by code
+        /// The code of the member or recipient
         member: MemberId,
         /// The reasons, written for publication
         #[arg(long, value_name = "TEXT")]
         statement: String,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
-    /// Ask that this member move to replace a member's lost keys; another person approves
+    /// Table a motion to replace a member's lost keys; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity member replace-keys DE de/member.json --statement 'Its keys were lost in a fire.' --next-incarnation"
     )]
     ReplaceKeys {
-        /// Whose, by code
+        /// The member's code
         member: MemberId,
         /// Its new member.json, made by `comity pki init`
         file: PathBuf,
-        /// Its machine was lost, too: its node comes back as another
+        /// Its machine was also lost: it will set up a new node, which gets the next number
         #[arg(long)]
         next_incarnation: bool,
         /// The reasons, written for publication
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Ask that this member move to decide ballots of a kind by another rule; another person approves
+    /// Table a motion to change the rule for one kind of ballot; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity member change-rule list 'no_objection(period=10)' --statement 'As agreed in plenary.'"
     )]
     ChangeRule {
-        /// Of which kind: list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule or raise_version
+        /// The kind of ballot: list, amend, delist, merge, admit, suspend, expel, replace_keys, change_rule or
+        /// raise_version
         kind: BallotKind,
-        /// By which rule: unanimity, quorum(N/D) or no_objection(...)
+        /// The new rule: unanimity, quorum(N/D) or no_objection(...)
         rule: Rule,
         /// The reasons, written for publication
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Ask that this member move to raise the version of the rules; another person approves
+    /// Table a motion to raise the version of the rules; another person must approve
     ///
-    /// Says first what others must know, and which members' nodes cannot follow it yet.
+    /// The command first explains the consequences for others, and names the members whose nodes do not support the
+    /// version yet.
     #[command(after_long_help = "Examples:\n  comity member raise-version 2 --statement 'All nodes can follow it.'")]
     RaiseVersion {
         /// The next version
@@ -159,50 +164,53 @@ pub(crate) enum MemberCommand {
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
-    /// Ask that this member's own keys, authority or endpoint be replaced; another person approves
+    /// Replace this member's own keys, certificate authority or endpoint; another person must approve
     ///
-    /// New keys are made here, mode 0600, and prove that they are held. Put them in the node's configuration once it is done.
+    /// New keys are made on this machine, with mode 0600. Each signs the request, to prove that this member has it.
+    /// After the approval, name them in the node's configuration.
     #[command(
         after_long_help = "Examples:\n  comity member rotate-keys --decision --dir fr\n  comity member rotate-keys --decision --node --dir fr\n  comity member rotate-keys --endpoint node2.fr.example:7101\n  comity member rotate-keys --root fr/ca.pem --root fr/ca-2027.pem"
     )]
     RotateKeys(keys::RotateOptions),
     /// Revoke this member's decision or node key with its recovery key, at once
     ///
-    /// Nobody approves it: it is for the hour in which a key was stolen. Keys that were revoked are replaced by ballot.
+    /// This needs no approval, so that a stolen key can be revoked without delay. Revoked keys are replaced by ballot.
     #[command(
         after_long_help = "Examples:\n  comity member revoke-keys --decision --node --recovery-key /media/safe/signing-recovery.key"
     )]
     RevokeKeys(keys::RevokeOptions),
-    /// Have this member's lost node replaced by its recovery key, without a ballot
+    /// Replace this member's lost node, using its recovery key instead of a ballot
     ///
-    /// Run on the lost node's side, where no node answers any more. Makes the new node's keys, and writes a signed command that any other
-    /// member hands in. From version 2 of the rules on.
+    /// The member that lost its node runs this; it needs no running node. It makes the new node's keys, and writes a
+    /// signed command that any other member can submit with `comity member hand-in`. Needs version 2 of the rules or
+    /// later.
     #[command(
         after_long_help = "Examples:\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key --keys /etc/comity --dir anew/fr"
     )]
     ReplaceNode(replace_node::ReplaceNodeOptions),
-    /// Hand in the replacement of another member's lost node, which its recovery key has signed
+    /// Submit the command that replaces another member's lost node, signed with that member's recovery key
     ///
-    /// Nobody approves it: it is that member's own decision, and counts only with its recovery key's signature.
+    /// This needs no approval: it is that member's own decision, and is valid only with the signature of its recovery
+    /// key.
     #[command(after_long_help = "Examples:\n  comity member hand-in replace-node.json")]
     HandIn {
         /// The file that `comity member replace-node` wrote
         file: PathBuf,
     },
-    /// Ask that the public write to this member at another address; another person approves
+    /// Change this member's address for the public; another person must approve
     ///
-    /// It is published with the list, for listed persons, banks and people of the same name. What is not named stays as it is. From
-    /// version 2 of the rules on.
+    /// The address is published with the list, for listed persons, banks and people with the same name as a listed
+    /// person. Parts that you do not give stay unchanged. Needs version 2 of the rules or later.
     #[command(
         after_long_help = "Examples:\n  comity member contact --email sanctions@ministry.example\n  comity member contact --web https://ministry.example/sanctions --post '1 Example Street, 75007 Paris, France'"
     )]
     Contact(contact::ContactOptions),
-    /// Ask that a person's signing key be enrolled; another person approves
+    /// Register a person's signing key; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity pki person --name desk-7 -O desk-7.key\n  comity member enroll desk-7 --role operator --key desk-7.key"
     )]
     Enroll(keys::EnrollOptions),
-    /// Ask that a person's signing key be revoked; another person approves
+    /// Revoke a person's signing key; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity member show FR     # names each person's key\n  comity member revoke-person 9f3c..."
     )]
@@ -210,10 +218,10 @@ pub(crate) enum MemberCommand {
         /// The key: 64 hexadecimal digits
         key: comity_core::dsse::PublicKey,
     },
-    /// Ask that this member's deciding commands need two enrolled people's signatures, or not any more; another person approves
+    /// Set whether this member's decisions need the signatures of two enrolled people; another person must approve
     #[command(after_long_help = "Examples:\n  comity member require-signatures on")]
     RequireSignatures {
-        /// Whether they do
+        /// Whether the signatures are required
         #[arg(value_enum)]
         required: keys::Switch,
     },

@@ -10,7 +10,7 @@ use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 
-/// Asks that this member table a motion.
+/// Requests approval for tabling a motion.
 pub(crate) async fn table(
     session: &mut Session<'_>,
     motion: &Motion,

@@ -1,4 +1,4 @@
-//! A node as a child of this executable: it ends when its parent does.
+//! Runs a node as a child process of this executable. The node exits when its parent does.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
@@ -18,7 +18,7 @@ pub(crate) async fn run(config: &Path) -> Result<(), Failure> {
     let mut child = Command::new(program)
         .args([NODE_PROCESS, "run", "--until-stdin-closes", "--config"])
         .arg(config)
-        // The node ends when this pipe does: however its parent dies, no process stays behind.
+        // The node exits when this pipe closes, so it is not left running even if its parent is killed.
         .stdin(Stdio::piped())
         .spawn()
         .map_err(failed)?;

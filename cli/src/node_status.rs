@@ -20,63 +20,73 @@ use crate::when::{When, span};
 pub(crate) enum NodeCommand {
     /// Show the node's state: list, access log, how far partners are behind
     Status,
-    /// Exchange the key that wraps the keys of records for a fresh one, while the node serves
+    /// Replace the store key, which encrypts the keys of records, while the node runs
     ///
-    /// The new key is in the key file before anything is wrapped with it, and the old one goes out of it at the end: back the
-    /// file up afterwards. What is cut short goes on when the node starts.
+    /// The new key is written to the key file before it is used, and the old key is removed from the file at the end.
+    /// Back up the file afterwards. If the replacement is interrupted, it continues when the node starts.
     RotateStoreKey,
-    /// Go on after the access log was rolled back: declare what is lost, which opens another incarnation of it
+    /// Continue after the access log was rolled back: declare the missing part lost, and start a new incarnation of the
+    /// log
     ///
-    /// A node that is behind what other members cosigned of its access log serves nothing. If a newer copy of the store is anywhere, put
-    /// that back in place of this. If not, this asks that the loss be declared; an approver says yes. The leaf that opens the new
-    /// incarnation names what was lost and who declared it, for ever; the other members keep what they saw before.
+    /// A node serves nothing while its access log is shorter than what other members have cosigned. If a newer copy of
+    /// the store exists, restore that copy instead of using this command. Otherwise use this command to declare the
+    /// loss; an approver must approve it. The first leaf of the new incarnation permanently records what was lost and
+    /// who declared it. The other members keep what they saw before.
     ///
-    /// Where the whole data folder came from a backup, its consensus.db is not used any more: Raft's vote and log are never restored. The
-    /// node notices by what the others remember, stands as `put-back`, and serves nothing. Then, in this order: the recovery key
-    /// signs `comity member replace-node`, which another member hands in, and invites the node anew; `comity member join` beside the old folder, whose national.db, erasures and store key are put into the new one before it is started; and this command.
+    /// If the whole data folder came from a backup, its consensus.db cannot be used again, because Raft's vote and log
+    /// must never be restored. The node detects this from what the other nodes remember, shows the state `put-back`,
+    /// and serves nothing. Then do the following, in this order. First, run `comity member replace-node` with the
+    /// recovery key. Second, have another member hand in the result and write a new invitation. Third, run `comity
+    /// member join` with a new folder beside the old one. Fourth, before the new node starts, put the old folder's
+    /// national.db, erasures and store key into the new folder. Fifth, run this command.
     ///
-    /// What to type in each case, a page for each loss: docs/recovery in the source.
+    /// The folder docs/recovery in the source code has a page for each kind of loss, with the commands to type.
     ///
-    /// Partners go on from what they have: within a minute each holds what the policies and shares of the restored store allow, but for what
-    /// may have been withdrawn since the copy was made. That is withheld from whoever does not prove to have it, until you share it again. What
-    /// was shared after the copy was made, and is lost here, they keep until it is recalled. `comity recall lost` lists both.
+    /// Partners continue from the records that they have. Within a minute, each partner has what the policies and
+    /// shares in the restored store allow. The exception is records that may have been withdrawn after the backup was
+    /// made: a partner that cannot prove that it still has such a record does not get it until you share it again.
+    /// Records that were shared after the backup was made are lost on this node, but partners keep them until they are
+    /// recalled. `comity recall lost` lists both kinds.
     #[command(
         after_long_help = "Examples:\n  comity node status\n  comity node restore --declare-loss --reason \"the disk of 14 November failed; restored from the backup of the 13th\"\n  comity approve yes A-7K3M9QXT"
     )]
     Restore {
-        /// Say that what is missing is lost
+        /// Declare that the missing leaves are lost
         #[arg(long, required = true)]
         declare_loss: bool,
-        /// Why, for those who read the log later
+        /// The reason, which is recorded in the access log
         #[arg(long, value_name = "TEXT")]
         reason: String,
         /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
-    /// Move old leaves of the access log into files that prove them
+    /// Move old leaves of the access log into archive files that include their proof
     ///
-    /// Each file is a bundle that `comity audit verify FILE` takes, written and read back before its leaves are taken out of the store; a leaf of the log
-    /// names it with its digest. Only what enough members cosigned is moved, and nothing younger than the node's access_log.archive_after_days. Proofs and checkpoints do not change, for all hashes stay;
-    /// searches do not look into archives. Keep the files: nothing else holds what is in them.
+    /// Each file is a bundle that `comity audit verify FILE` can check. It is written and read back before its leaves
+    /// are removed from the store, and a new leaf of the log records its name and digest. Only leaves that enough
+    /// members have cosigned are moved, and none that are newer than the node's access_log.archive_after_days. Proofs
+    /// and checkpoints do not change, because all hashes stay in the store. Searches do not include archives. Keep the
+    /// files: they are the only copy of these leaves.
     #[command(
         after_long_help = "Examples:\n  comity node archive --before 365d\n  comity node archive --before 2026-01-01"
     )]
     Archive {
-        /// Leaves from before this instant, this day, or so long ago (365d)
+        /// Archive leaves from before this instant or day, or older than this (365d)
         #[arg(long, value_name = "WHEN", default_value = "365d")]
         before: When,
     },
-    /// Serve although too few members have said how far they saw the access log
+    /// Let the node serve although too few members have confirmed its access log
     ///
-    /// Until enough have answered, nobody knows whether the log was rolled back. Whoever overrides that stands in the log with
-    /// the reason. Until enough have answered, the node's status and health say so; if one saw more than there is, it stops. A node that is
-    /// known to be behind is not started by this.
+    /// Until enough members have reported how much of the log they have seen, nobody knows whether it was rolled back.
+    /// Your name and reason are recorded in the access log. The node's status and health show it as unconfirmed until
+    /// enough members have answered. If one of them has seen more of the log than the node has, the node stops serving.
+    /// This command does not start a node that is known to be behind.
     #[command(
         after_long_help = "Examples:\n  comity node start-unconfirmed --reason \"the line to both partners is cut until Monday\""
     )]
     StartUnconfirmed {
-        /// Why, for those who read the log later
+        /// The reason, which is recorded in the access log
         #[arg(long, value_name = "TEXT")]
         reason: String,
         /// Do not ask for confirmation
@@ -172,7 +182,7 @@ async fn archive(session: &mut Session<'_>, before: When) -> Result<(), Failure>
     Ok(())
 }
 
-/// Archived leaves, a file to a row.
+/// A table of archived leaves, with one row for each file.
 pub(crate) fn segments_table(style: &Style, view: &SegmentsView) -> String {
     let rows = view.segments.iter().map(|segment| {
         let there = if segment.is_there { "yes" } else { "MISSING" };

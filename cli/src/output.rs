@@ -13,7 +13,7 @@ use crate::failure::Failure;
 use crate::hints::{NEXT, RepeatedOptions};
 use crate::page::{Style, clean_json};
 
-/// In which form data is written.
+/// The format in which data is written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, clap::ValueEnum)]
 pub enum Format {
     /// For people.
@@ -21,11 +21,11 @@ pub enum Format {
     Table,
     /// For programs: one JSON document.
     Json,
-    /// The same as YAML.
+    /// The same data as with json, in YAML.
     Yaml,
 }
 
-/// The two streams of a command, and what is known of the terminal behind them.
+/// A command's stdout and stderr, and whether they are terminals.
 pub struct Output {
     out: Box<dyn Write + Send>,
     err: Box<dyn Write + Send>,
@@ -54,7 +54,7 @@ impl Output {
         Self::new(Box::new(io::stdout()), Box::new(io::stderr()), terminal)
     }
 
-    /// Streams that are kept in memory, as if neither were a terminal: for tests and for the demonstration.
+    /// Output that is kept in memory and not treated as a terminal, for tests and the demonstration.
     pub fn captured() -> (Self, Captured) {
         let captured = Captured { out: SharedBuffer::default(), err: SharedBuffer::default() };
         let output = Self::new(Box::new(captured.out.clone()), Box::new(captured.err.clone()), Terminal::default());
@@ -78,12 +78,12 @@ impl Output {
         self.colour_allowed = colour_allowed;
     }
 
-    /// Puts these options into each command that is to be typed next.
+    /// Sets the options that are added to each suggested command.
     pub(crate) fn repeat_options(&mut self, typed: RepeatedOptions) {
         self.repeated = typed;
     }
 
-    /// What each command that is to be typed next needs.
+    /// The options that are added to each suggested command.
     pub(crate) fn repeated_options(&self) -> &RepeatedOptions {
         &self.repeated
     }
@@ -176,7 +176,7 @@ impl Output {
         let _ = self.err.flush();
     }
 
-    /// Help and version go to stdout and are no error; the rest is a misuse, told on stderr.
+    /// Prints help and version to stdout, with exit code 0. Anything else is a usage error, and goes to stderr.
     pub(crate) fn command_line_error(&mut self, error: &clap::Error) -> Exit {
         let text = error.render();
         if error.use_stderr() {

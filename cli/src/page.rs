@@ -24,7 +24,7 @@ pub(crate) fn table(style: &Style, headings: &[&str], rows: Vec<Vec<String>>) ->
     fill(Table::new(), style, headings, rows)
 }
 
-/// Between columns.
+/// The spaces between columns.
 const GAP: u16 = 2;
 /// A word that is longer may be broken.
 const WORD_MAX_CHARS: usize = 40;
@@ -68,7 +68,7 @@ fn fill(mut table: Table, style: &Style, headings: &[&str], rows: Vec<Vec<String
     table.trim_fmt()
 }
 
-/// The characters that a column needs so that no word of a text is broken; the first column's texts are never broken at all.
+/// The width that a column needs so that no word of a text is broken. Texts in the first column are never wrapped.
 fn column_width(column: usize, text: &str) -> u16 {
     let chars = match column {
         0 => text.lines().map(|line| line.chars().count()).max(),
@@ -103,7 +103,7 @@ impl Page {
         self.push(&text);
     }
 
-    /// A label and its value; nothing where the value is empty.
+    /// Adds a label and its value, unless the value is empty.
     pub(crate) fn field(&mut self, label: &str, value: impl AsRef<str>) {
         let value = clean(value.as_ref());
         if value.is_empty() {
@@ -118,7 +118,7 @@ impl Page {
         }
     }
 
-    /// A label and what can be typed: never broken over lines, so that it can be copied.
+    /// Adds a label and a command. The command is never wrapped, so that it can be copied.
     pub(crate) fn command(&mut self, label: &str, command: &str) {
         if !command.is_empty() {
             self.push(&format!("  {label:<width$}{}", clean(command), width = VALUE_COLUMN - 2));
@@ -141,7 +141,7 @@ impl Page {
         }
     }
 
-    /// Any JSON document, indented: for what this version has no page for.
+    /// Adds any JSON document, indented. Used for documents that this version cannot format.
     pub(crate) fn json(&mut self, value: &serde_json::Value) {
         self.json_at(value, 1);
     }
@@ -216,8 +216,8 @@ fn is_hidden(c: char) -> bool {
         || matches!(c, '\u{ad}' | '\u{61c}' | '\u{200b}' | '\u{200e}' | '\u{200f}' | '\u{2028}'..='\u{202e}' | '\u{2060}'..='\u{2069}' | '\u{feff}')
 }
 
-/// Makes control characters and the invisible marks that reorder text visible, so that a name can neither move the
-/// cursor nor read as another. Line ends stay.
+/// Escapes control characters and the invisible marks that reorder text, so that a name can neither move the cursor nor
+/// look like another name. Newlines stay.
 pub(crate) fn clean(text: &str) -> String {
     if !text.contains(is_hidden) {
         return text.to_owned();
@@ -240,7 +240,7 @@ pub(crate) fn clean_json(json: &str) -> String {
     json.chars().map(shown).collect()
 }
 
-/// Breaks lines at spaces; a word longer than a line stands alone.
+/// Breaks lines at spaces. A word that is longer than a line gets its own line.
 fn wrap(text: &str, width: usize) -> Vec<String> {
     let mut lines = Vec::new();
     for paragraph in text.lines() {

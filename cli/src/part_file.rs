@@ -21,7 +21,7 @@ impl PartFile {
         Self::open(path, fs::OpenOptions::new().write(true).create(true).truncate(true))
     }
 
-    /// Begins a file that its owner alone may read.
+    /// Creates it so that only its owner can read it.
     pub(crate) fn create_private(path: &Path) -> Result<Self, Failure> {
         use std::os::unix::fs::OpenOptionsExt as _;
         // Remove the leftover of a killed run, which would keep its permissions.

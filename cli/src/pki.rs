@@ -26,10 +26,11 @@ use crate::when;
 /// The verbs of `comity pki`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum PkiCommand {
-    /// Make a member's authority and signing keys
+    /// Make a member's certificate authority and signing keys
     ///
-    /// Writes DIR/fr/ca.pem and ca.key (the authority), signing-decision.key, signing-node.key, signing-recovery.key (none
-    /// of them is used for TLS), and member.json: the public half, for the genesis. Private keys are made with mode 0600.
+    /// Writes DIR/fr/ca.pem and ca.key (the authority), signing-decision.key, signing-node.key and signing-recovery.key
+    /// (none of which is used for TLS), and member.json, which has the public keys for the genesis. Private keys are
+    /// made with mode 0600.
     #[command(
         after_long_help = "Examples:\n  comity pki init --member FR --endpoint node.fr.example:7101\n  comity pki init --member OPCW --trust-domain opcw.org --recipient"
     )]
@@ -49,21 +50,22 @@ pub(crate) enum PkiCommand {
         /// The highest tier that its node is accredited for
         #[arg(long, default_value = "secret", value_name = "TIER")]
         ceiling: Tier,
-        /// It receives and has no vote: its node holds no list, and knows the roster that it was given at its start
+        /// Set up a recipient, which receives records and has no vote. Its node holds no list, and knows only the
+        /// roster that it was given at its start
         #[arg(long)]
         recipient: bool,
-        /// Replace what is there: every certificate and every signature made so far becomes worthless. Where an authority is lost or ends, use
-        /// `comity pki new-authority`
+        /// Replace existing files: all certificates and signatures made so far become useless. If the authority is lost
+        /// or expires, use `comity pki new-authority` instead
         #[arg(long)]
         force: bool,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long, requires = "force")]
         yes: bool,
     },
-    /// Make another authority for a member, whose signing keys stay
+    /// Make a new certificate authority for a member, and keep its signing keys
     ///
-    /// For an authority that ends, and for one whose key (ca.key) is lost or stolen. The former files are kept under other names. Nothing
-    /// changes for the other members before `comity member rotate-keys --root` is approved.
+    /// Use this when the authority expires, or its key (ca.key) is lost or stolen. The old files are kept under other
+    /// names. Nothing changes for the other members until `comity member rotate-keys --root` is approved.
     #[command(
         after_long_help = "Examples:\n  comity pki new-authority --member FR\n  comity member rotate-keys --root pki/fr/ca.pem --root pki/fr/ca-former.pem"
     )]
@@ -77,10 +79,11 @@ pub(crate) enum PkiCommand {
     },
     /// Issue a certificate for a node or a person
     ///
-    /// One role to a certificate. A person keeps one name in every role, so that nobody approves what they wrote.
+    /// Each certificate has one role. Give a person the same name in every role, so that nobody can approve their own
+    /// requests.
     ///
-    /// A node may have a second certificate, with DNS names (--dns): standard gRPC clients know a server by such a name. It is written to
-    /// server-NAME.pem and server-NAME.key, beside the node's own.
+    /// A node may have a second certificate with DNS names (--dns), because standard gRPC clients identify a server by
+    /// such a name. It is written to server-NAME.pem and server-NAME.key, beside the node's own certificate.
     #[command(
         after_long_help = "Examples:\n  comity pki issue --member FR --role node --name paris-1\n  comity pki issue --member FR --role node --name paris-1 --dns node.fr.example --dns localhost\n  comity pki issue --member FR --role operator --name desk-7 --days 30"
     )]
@@ -88,13 +91,13 @@ pub(crate) enum PkiCommand {
         /// The member, by code
         #[arg(long, value_name = "CODE")]
         member: MemberId,
-        /// What its holder may be: node, operator, approver, policy, auditor or admin
+        /// The holder's role: node, operator, approver, policy, auditor or admin
         #[arg(long, value_name = "ROLE")]
         role: Role,
         /// The node's or the person's name
         #[arg(long, value_name = "NAME")]
         name: String,
-        /// A DNS name that standard gRPC clients dial, for a node's second certificate; may be repeated
+        /// A DNS name that standard gRPC clients connect to, for a node's second certificate; may be repeated
         #[arg(long, value_name = "DNS")]
         dns: Vec<DnsName>,
         /// How long it is valid [default: 30 days for a node, 7 for a person]
@@ -106,14 +109,14 @@ pub(crate) enum PkiCommand {
         /// Replace the certificate and key of that name
         #[arg(long)]
         force: bool,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long, requires = "force")]
         yes: bool,
     },
     /// Make a person's own signing key
     ///
-    /// Where a member requires personal signatures, two different people sign each command that decides. The key stays with the
-    /// person; its public half is enrolled with `comity member enroll`.
+    /// If a member requires personal signatures, two different people must sign each of its decisions. The person keeps
+    /// the key. Its public key is registered with `comity member enroll`.
     #[command(
         after_long_help = "Examples:\n  comity pki person --name desk-7 -O desk-7.key\n  comity member enroll desk-7 --role operator --key desk-7.key"
     )]
@@ -121,11 +124,11 @@ pub(crate) enum PkiCommand {
         /// The person's name, as in the certificate
         #[arg(long, value_name = "NAME")]
         name: PersonName,
-        /// Where to; made with mode 0600
+        /// The file to write; it is made with mode 0600
         #[arg(short = 'O', long, value_name = "FILE")]
         out: PathBuf,
     },
-    /// Show what a certificate says
+    /// Show the contents of a certificate
     Show {
         /// A certificate, PEM
         file: PathBuf,
@@ -167,7 +170,6 @@ pub(crate) struct Founding {
     pub(crate) voting: bool,
 }
 
-/// The trust domain of a member that names none.
 pub(crate) fn default_trust_domain(member: MemberId) -> Result<TrustDomain, Failure> {
     format!("{}.comity.example", member.to_lowercase()).parse().map_err(Failure::usage)
 }
@@ -285,7 +287,7 @@ fn init(
     Ok(())
 }
 
-/// Whom a certificate is for.
+/// The holder of a certificate.
 struct Holder<'a> {
     member: MemberId,
     role: Role,

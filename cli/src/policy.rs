@@ -42,13 +42,13 @@ pub(crate) enum PolicyCommand {
         /// Print an example policy to start from
         #[arg(long, conflicts_with_all = ["party", "file", "schema"])]
         example: bool,
-        /// Print what a policy may speak of: the Cedar schema, with what each name means
+        /// Print the Cedar schema: the names that a policy can use, and what each means
         #[arg(long, conflicts_with_all = ["party", "file"])]
         schema: bool,
     },
-    /// Decide cases with the policies in force, or with one partner's policy replaced: who, what, expected
+    /// Run test cases against the policies in force, or with one partner's policy replaced
     ///
-    /// Ends with 8 where a case does not hold.
+    /// Each case names a partner, a record and the expected result. The exit code is 8 if a case fails.
     #[command(
         after_long_help = "Examples:\n  comity policy test --example > cases.yaml\n  comity policy test cases.yaml\n  comity policy test cases.yaml --party DE --with de.cedar"
     )]
@@ -59,14 +59,14 @@ pub(crate) enum PolicyCommand {
         /// The partner whose policy is replaced for the test
         #[arg(long, value_name = "PARTY", requires = "with")]
         party: Option<MemberId>,
-        /// What it is replaced by, Cedar
+        /// The policy to use instead, Cedar
         #[arg(long, value_name = "FILE", requires = "party")]
         with: Option<String>,
         /// Print example cases to start from
         #[arg(long, conflicts_with_all = ["cases", "party"])]
         example: bool,
     },
-    /// Explain why a partner may have as much of a record as it may: which rule, which policy, what is missing
+    /// Explain how much of a record a partner may see: which rules and policies apply, and what is missing
     #[command(after_long_help = "Examples:\n  comity policy explain FR-P-8K3M9QXT2V4N6R7W --party DE")]
     Explain {
         /// The record
@@ -75,7 +75,7 @@ pub(crate) enum PolicyCommand {
         #[arg(long, value_name = "PARTY")]
         party: MemberId,
     },
-    /// Show what a policy would change over the whole store, without applying it
+    /// Show what a policy would change for all stored records, without applying it
     #[command(after_long_help = "Examples:\n  comity policy simulate --party DE de.cedar")]
     Simulate {
         /// The partner
@@ -85,9 +85,9 @@ pub(crate) enum PolicyCommand {
         #[arg(value_name = "FILE")]
         file: String,
     },
-    /// Ask that a policy be applied; another person approves
+    /// Apply a policy; another person must approve
     ///
-    /// It must be valid. Until it is approved, and if it is refused, the old one stays.
+    /// The policy must be valid. The old one stays in force until the new one is approved.
     #[command(after_long_help = "Examples:\n  comity policy apply --party DE de.cedar")]
     Apply {
         /// The partner
@@ -110,16 +110,16 @@ pub(crate) enum PolicyCommand {
     List,
     /// List every version of a policy that was ever in force: when, and by whom
     History {
-        /// The partner; this member's own code for the clearances of its people
+        /// The partner, or this member's own code for the clearances of its people
         #[arg(long, value_name = "PARTY")]
         party: MemberId,
     },
-    /// Show how far this member's own people are cleared, or ask that it be changed; another person approves
+    /// Show the clearances of this member's own people, or change them; another person must approve a change
     #[command(
         after_long_help = "Examples:\n  comity policy people\n  comity policy people --example > people.yaml\n  comity policy people --apply people.yaml"
     )]
     People {
-        /// Ask that this file be put into force, YAML or JSON; `-` reads stdin
+        /// Apply the clearances in this file, YAML or JSON; `-` reads stdin
         #[arg(long, value_name = "FILE")]
         apply: Option<String>,
         /// Print example clearances to start from

@@ -1,4 +1,4 @@
-//! `comity recall`: asking for a record back from everybody who ever received it, and answering those who ask.
+//! `comity recall`: asks everybody who ever received a record to delete it, and answers other members' recalls.
 
 mod lost;
 
@@ -23,10 +23,11 @@ const RECALLS_MAX: usize = 100_000;
 /// The verbs of `comity recall`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum RecallCommand {
-    /// Ask that a record be recalled from everybody who ever received it; another person approves
+    /// Recall a record from everybody who ever received it; another person must approve
     ///
-    /// From then on nobody is given it, and each node that ever received any version destroys it and answers with its signature,
-    /// suspended and expelled members' too. The reason stays with this member. What the node's store has lost is recalled in the same way.
+    /// From then on the record is given to nobody. Each node that ever received any version of it destroys it and sends
+    /// a signed answer. This includes the nodes of suspended and expelled members. The reason stays with this member.
+    /// Records that the node's store has lost are recalled in the same way.
     #[command(
         after_long_help = "Examples:\n  comity recall start FR-E-8K3M9QXT2V4N6R7W --reason 'a source is at risk'\n  comity recall start --lost --reason 'the store was lost on 14 November'"
     )]
@@ -34,23 +35,23 @@ pub(crate) enum RecallCommand {
         /// The record
         #[arg(required_unless_present = "lost")]
         record: Option<RecordId>,
-        /// In place of one record: all that `comity recall lost` shows
+        /// Recall all records that `comity recall lost` shows, instead of one record
         #[arg(long, conflicts_with = "record")]
         lost: bool,
-        /// Why; for this member's own people
+        /// The reason, which only this member's own people see
         #[arg(long, value_name = "TEXT")]
         reason: String,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
-    /// Show who destroyed it, who retains it, who cannot be reached
+    /// Show who has destroyed a recalled record, who retains it, and who cannot be reached
     #[command(after_long_help = "Examples:\n  comity recall status FR-E-8K3M9QXT2V4N6R7W")]
     Status {
         /// The record, or the recall
         id: RecordId,
     },
-    /// List recalls that this member made, and those that reached it
+    /// List the recalls that this member made and received
     List {
         /// Only those in this state
         #[arg(long, value_enum, value_name = "STATE")]
@@ -58,35 +59,37 @@ pub(crate) enum RecallCommand {
         #[command(flatten)]
         selection: Selection,
     },
-    /// List what partners hold of this member's records that the node's store has lost
+    /// List this member's records that its node's store has lost and that partners still have
     ///
-    /// A store that was put back from a copy, or begun anew, lacks what came after the copy. Partners that were given it go on holding it, and say so
-    /// once they are reached. It can be recalled, one by one or all at once.
+    /// A store that was restored from a backup lacks the records made after the backup, and a new store lacks all of
+    /// them. Partners that received these records keep them, and report them when this node reaches them. They can be
+    /// recalled one by one or all at once.
     #[command(
         after_long_help = "Examples:\n  comity recall lost\n  comity recall start --lost --reason 'the store was lost on 14 November'"
     )]
     Lost,
-    /// Ask that a copy be retained against its recall, such as by an order of a court; another person approves
+    /// Keep a copy even if it is recalled, for example because a court ordered it; another person must approve
     #[command(
         after_long_help = "Examples:\n  comity recall retain FR-E-8K3M9QXT2V4N6R7W --because 'order of the district court, 12 O 34/26'"
     )]
     Retain {
         /// The partner's record
         record: RecordId,
-        /// Why; goes into the answer to its originator
+        /// The reason, which is sent to the record's originator
         #[arg(long, value_name = "TEXT")]
         because: String,
     },
-    /// Ask that a retained copy be given up again; another person approves
+    /// Stop retaining a copy; another person must approve
     GiveUp {
         /// The partner's record
         record: RecordId,
     },
-    /// Ask that a recall be answered: it cannot be complied with, since something is out of this member's hands
+    /// Answer that this member cannot comply with a recall, because something is no longer under its control; another
+    /// person must approve
     CannotComply {
-        /// The recall that reached this member
+        /// The recall that this member received
         recall: RecordId,
-        /// Why; goes into the answer to its originator
+        /// The reason, which is sent to the record's originator
         #[arg(long, value_name = "TEXT")]
         because: String,
     },
@@ -171,7 +174,7 @@ fn or_dash(text: String) -> String {
 async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection: &Selection) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("recalls", "comity node status");
-    // One answer has a page of each sort.
+    // Each answer has a page of made recalls and a page of received ones.
     let (mut found, more) = collect(RECALLS_MAX, |page_size, page_token| {
         let mut client = node.recalls();
         async move {

@@ -34,12 +34,12 @@ pub(crate) struct ShareOptions {
     /// The partners, by code
     #[arg(long, value_name = "PARTY", value_delimiter = ',', required = true)]
     with: Vec<MemberId>,
-    /// Until when; for good unless it is said: an instant, a last day, or how long from now, as 90d
+    /// When the share ends: an instant, a last day, or a time from now such as 90d [default: no end]
     #[arg(long, value_name = "WHEN")]
     until: Option<Until>,
 }
 
-/// How many of a list to show.
+/// Which records are listed, and how many.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ListOptions {
     /// Show at most this many
@@ -56,19 +56,19 @@ pub(crate) struct ListOptions {
 /// The state of a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum StateFilter {
-    /// Own, and shown to nobody else as it is now
+    /// This member's, and not shared in its current version
     Draft,
-    /// Own, and shown to partners
+    /// This member's, and shared with partners
     Shared,
-    /// Own, and before the members, or an entry
+    /// This member's, and on a ballot or on the list
     Tabled,
-    /// Own, and its ballot ended without an entry: it can be tabled again
+    /// This member's, and its ballot ended without an entry; it can be tabled again
     NotAdopted,
-    /// Own, and taken back
+    /// This member's, and withdrawn
     Withdrawn,
-    /// Own, and taken back from everybody who ever received it
+    /// This member's, and recalled from everybody who ever received it
     Recalled,
-    /// A partner's
+    /// Received from a partner
     Received,
 }
 
@@ -116,7 +116,7 @@ pub(crate) fn asked(id: RecordId) -> Asked {
     Asked::about(format!("{} {id}", id.kind()), show_command(id))
 }
 
-/// Refuses an id of another kind before anything is asked.
+/// Refuses an id of another kind before the node is called.
 fn ensure_kind(kind: RecordKind, id: RecordId) -> Result<(), Failure> {
     if id.kind() == kind {
         return Ok(());
@@ -124,7 +124,7 @@ fn ensure_kind(kind: RecordKind, id: RecordId) -> Result<(), Failure> {
     Err(Failure::usage(format!("{id} is of the kind {}: expected {kind}", id.kind())).next(show_command(id)))
 }
 
-/// The number on the wire of the kind that has the same name there.
+/// Converts a kind to the wire value with the same name.
 fn wire_kind(kind: RecordKind) -> v1::RecordKind {
     let name = format!("RECORD_KIND_{}", kind.as_str().to_ascii_uppercase());
     v1::RecordKind::from_str_name(&name).unwrap_or_default()
@@ -147,7 +147,7 @@ fn only_checked(session: &mut Session<'_>, document: &Document) -> Result<(), Fa
     Ok(())
 }
 
-/// Stores a draft and tells what to try next.
+/// Stores a draft, and suggests the next command.
 pub(crate) async fn create(
     session: &mut Session<'_>,
     document: &Document,
@@ -322,7 +322,7 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
     }
 }
 
-/// A draft on stdout, to be edited and read back by `proposal draft -f -`.
+/// Prints a draft that can be edited and read back by `proposal draft -f -`.
 pub(crate) fn print_draft(
     session: &mut Session<'_>,
     document: &comity_core::proposal::Proposal,

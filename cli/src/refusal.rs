@@ -1,4 +1,4 @@
-//! What a node's refusal means to a person: the one place that turns a gRPC status into words and an exit code.
+//! Converts a node's refusal into a message and an exit code. This is the only place that does so for a gRPC status.
 
 use comity_client::{CallError, Refusal};
 use tonic::{Code, Status};
@@ -12,7 +12,7 @@ const DOCUMENT: &str = "document.";
 /// The context of a call, for its error messages.
 #[derive(Debug, Clone)]
 pub(crate) struct Asked {
-    /// What it was about, as `proposal FR-P-8K3M9QXT2V4N6R7W`.
+    /// The resource, such as `proposal FR-P-8K3M9QXT2V4N6R7W`.
     what: String,
     /// The command that shows the resource, suggested after a refusal that concerns it.
     look: String,
@@ -30,7 +30,7 @@ impl Asked {
             CallError::Refused(refusal) => refusal,
         };
         let exit = exit_of(code, &reason);
-        // The message would say the fields once more, in one long line.
+        // The node's message would repeat the fields, in one long line.
         let said = if fields.is_empty() { message } else { "the node does not take it as it is".to_owned() };
         let tag = if reason.is_empty() { String::new() } else { format!(" [{reason}]") };
         let failure = Failure::new(exit, format!("{}: {said}{tag}", self.what))
@@ -58,7 +58,7 @@ impl Asked {
             }
             Exit::VerificationFailed => "comity node status".into(),
             _ if matches!(reason, "OTHER_FEDERATION" | "METHOD_UNKNOWN") => "comity context show".into(),
-            // It may be no member at all.
+            // The party may not be a member at all.
             _ if reason == "MEMBER_STANDING" => "comity member list".into(),
             _ if reason == "NO_SUCH_ENTRY" => "comity list list --all".into(),
             Exit::Error if reason.is_empty() => "comity context check".into(),
@@ -78,7 +78,7 @@ impl Asked {
     }
 }
 
-/// The exit code for a status. The reason decides where the code alone says too little.
+/// The exit code for a status. For some reasons the gRPC code is not specific enough.
 fn exit_of(code: Code, reason: &str) -> Exit {
     match reason {
         "NO_QUORUM" | "NO_LEADER" => return Exit::NoQuorum,

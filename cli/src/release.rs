@@ -19,54 +19,55 @@ use crate::{approve, when};
 /// The verbs of `comity release`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum ReleaseCommand {
-    /// Ask the originator of a record that it be released to somebody else; another person approves
+    /// Ask a record's originator to release it to a third party; another person must approve
     ///
-    /// What was received is never passed on from here: the originator's node releases it itself, if it grants that.
+    /// This node never passes on a record that it received. If the originator grants the request, its own node releases
+    /// the record.
     #[command(
         after_long_help = "Examples:\n  comity release request FR-E-8K3M9QXT2V4N6R7W --to CA --purpose 'for its own listing' --until 90d"
     )]
     Request {
         /// The record
         record: RecordId,
-        /// To whom
+        /// The party that should get it
         #[arg(long, value_name = "PARTY")]
         to: MemberId,
-        /// What for
+        /// The purpose of the release
         #[arg(long, value_name = "TEXT")]
         purpose: String,
-        /// Until when; for good unless it is said: an instant, a last day, or how long from now, as 90d
+        /// When the release ends: an instant, a last day, or a time from now such as 90d [default: no end]
         #[arg(long, value_name = "WHEN")]
         until: Option<Until>,
     },
-    /// Grant a request, or release an own record onward unasked; another person approves
+    /// Grant a request, or release one of this member's records onward without a request; another person must approve
     ///
-    /// The record then goes to that party even where its marking does not name it, as far as the policy for it allows, until
-    /// the end. What is left out is what the request says.
+    /// Until the release ends, that party gets as much of the record as the policy for it allows, even if the marking
+    /// does not name the party. Options that you leave out are taken from the request.
     #[command(
         after_long_help = "Examples:\n  comity release grant DE-Q-8K3M9QXT2V4N6R7W\n  comity release grant FR-E-8K3M9QXT2V4N6R7W --to CA --purpose 'trial in Toronto' --until 2026-12-31"
     )]
     Grant {
-        /// The request, or an own record
+        /// The request, or one of this member's records
         about: RecordId,
-        /// To whom
+        /// The party that gets it
         #[arg(long, value_name = "PARTY")]
         to: Option<MemberId>,
-        /// What for
+        /// The purpose of the release
         #[arg(long, value_name = "TEXT")]
         purpose: Option<String>,
-        /// Until when: an instant, a last day, or how long from now, as 90d
+        /// When the release ends: an instant, a last day, or a time from now such as 90d
         #[arg(long, value_name = "WHEN")]
         until: Option<Until>,
     },
-    /// Refuse a request; another person approves
+    /// Refuse a request; another person must approve
     Refuse {
         /// The request
         request: RecordId,
-        /// Why not, for whoever asked
+        /// The reason, for the member that made the request
         #[arg(long, value_name = "TEXT")]
         because: String,
     },
-    /// List requests that this member made and received, and what became of each
+    /// List the requests that this member made and received, with the state of each
     List {
         /// Only those in this state
         #[arg(long, value_enum, value_name = "STATE")]

@@ -37,7 +37,7 @@ pub(crate) struct GlobalOptions {
         help_heading = "Global options"
     )]
     pub(crate) state: Option<PathBuf>,
-    /// In which form data is written to stdout
+    /// The format of the data on stdout
     #[arg(
         short,
         long,
@@ -58,10 +58,10 @@ pub(crate) struct GlobalOptions {
         help_heading = "Global options"
     )]
     pub(crate) timeout_ms: u64,
-    /// Read what this node has at hand, without asking the others whether it is the newest
+    /// Use this node's current data, without asking the other nodes whether it is up to date
     #[arg(long, global = true, help_heading = "Global options")]
     pub(crate) stale_ok: bool,
-    /// No colour, whatever the terminal can do; NO_COLOR does the same
+    /// Do not use colour, even on a terminal; NO_COLOR does the same
     #[arg(long, global = true, help_heading = "Global options")]
     pub(crate) no_color: bool,
 }
@@ -119,7 +119,7 @@ impl GlobalOptions {
     }
 }
 
-/// What the verbs work with.
+/// The options, output and connection state of one command.
 pub(crate) struct Session<'a> {
     pub(crate) output: &'a mut Output,
     options: GlobalOptions,
@@ -148,7 +148,7 @@ impl<'a> Session<'a> {
         Ok(file.choose(self.options.context.as_deref())?)
     }
 
-    /// The name of the context in use, where one can be told.
+    /// The name of the context in use, if there is one.
     pub(crate) fn context_name(&self) -> Result<Option<String>, Failure> {
         match (&self.options.context, ContextsFile::read(&self.contexts_path()?)) {
             (Some(name), _) => Ok(Some(name.clone())),
@@ -158,7 +158,7 @@ impl<'a> Session<'a> {
         }
     }
 
-    /// Dials the node of the context in use.
+    /// Connects to the node of the context in use.
     pub(crate) async fn node(&self) -> Result<Node, Failure> {
         let (_, context) = self.context()?;
         self.connect(&context).await
@@ -170,7 +170,7 @@ impl<'a> Session<'a> {
         self.connect_within(&context, self.timeout().max(LONG_CALL)).await
     }
 
-    /// Dials the node of a context.
+    /// Connects to the node of a context.
     pub(crate) async fn connect(&self, context: &Context) -> Result<Node, Failure> {
         self.connect_within(context, self.timeout()).await
     }
@@ -205,14 +205,14 @@ impl<'a> Session<'a> {
         Duration::from_millis(self.options.timeout_ms)
     }
 
-    /// Where the program keeps what it remembers.
+    /// The folder for data that is kept between runs.
     pub(crate) fn state_folder(&self) -> Result<PathBuf, Failure> {
         self.options.state.clone().or_else(default_state_folder).ok_or_else(|| {
             Failure::error("no home folder is known: name one for what is remembered with --state DIR or COMITY_STATE")
         })
     }
 
-    /// Asks a person to type `word` before something that cannot be undone. Where nobody can be asked, only `--yes` will do.
+    /// Asks the user to type `word` before an action that cannot be undone. Without a terminal, `--yes` is required.
     pub(crate) fn confirm(&mut self, what: &str, word: &str, is_yes: bool) -> Result<(), Failure> {
         if is_yes {
             return Ok(());
@@ -235,7 +235,7 @@ impl<'a> Session<'a> {
     }
 }
 
-/// Where the program keeps what it remembers: `$XDG_STATE_HOME/comity`, or under `~/.local/state`.
+/// `$XDG_STATE_HOME/comity`, or else `~/.local/state/comity`.
 fn default_state_folder() -> Option<PathBuf> {
     let folder = |name: &str| std::env::var_os(name).filter(|v| !v.is_empty()).map(PathBuf::from);
     let state = folder("XDG_STATE_HOME").or_else(|| folder("HOME").map(|home| home.join(".local").join("state")))?;

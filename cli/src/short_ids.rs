@@ -21,7 +21,7 @@ const DIGITS_MIN: usize = 4;
 const DIGITS: usize = 16;
 /// The most records fetched. A node that supports the prefix filter returns only the matches.
 const LOOKED_AT_MAX: usize = 10_000;
-/// The most records that are named where several fit.
+/// The most records that an error names if several match.
 const NAMED_MAX: usize = 5;
 
 /// The resolved short ids, and those that still need a lookup.
@@ -59,7 +59,7 @@ impl ShortIds {
     }
 }
 
-/// The beginning of a record's id, or of its last part alone, in capitals; nothing where the text is neither.
+/// The text in capitals, if it is a prefix of a record's id or of the id's last part.
 fn short_form(typed: &str) -> Option<String> {
     let typed = comity_import::text::code(typed).to_uppercase();
     let (before, digits) = typed.rsplit_once('-').map_or((None, typed.as_str()), |(before, it)| (Some(before), it));
@@ -68,7 +68,7 @@ fn short_form(typed: &str) -> Option<String> {
     let fits = match before {
         // It is a valid prefix if padding it with zeros gives a valid id.
         Some(_) => format!("{typed:0<width$}", width = typed.len() + DIGITS - digits.len()).parse::<RecordId>().is_ok(),
-        // Without a number in it, it may be any word.
+        // Without a digit, it could be an ordinary word.
         None => digits.bytes().any(|b| b.is_ascii_digit()) && digits.parse::<MemberId>().is_err(),
     };
     (is_begun && fits).then_some(typed)

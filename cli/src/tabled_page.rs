@@ -1,4 +1,4 @@
-//! What was tabled, as a page to read: the motion, and the text that its ballot's id binds.
+//! Formats what was tabled: the motion, and the text that the ballot's id depends on.
 
 use comity_client::{Tabled, TabledText, fingerprints};
 use comity_core::list::Motion;
@@ -6,7 +6,7 @@ use comity_core::list::Motion;
 use crate::documents;
 use crate::page::Page;
 
-/// The motion and the text, whole.
+/// Shows the whole motion and its text.
 pub(crate) fn show(page: &mut Page, tabled: &Tabled) {
     page.field("decides", tabled.in_words());
     page.field("tabled by", tabled.member().to_string());

@@ -1,5 +1,5 @@
-//! What people type: words in any letter case, ids as they were copied, and documents with the marks that editors, mail and web pages leave in
-//! them. Free text stays as it was typed.
+//! Normalizes what people type: keywords in any letter case, copied ids, and documents with special characters from
+//! editors, mail and web pages. Free text stays unchanged.
 
 mod arguments;
 mod document;
@@ -19,7 +19,7 @@ pub(crate) fn document(typed: &str) -> String {
 /// Replaces typographic quotes around a value, `“ORLANTE, Mira”`, by straight ones. Quotes inside a text stay.
 pub(crate) fn straight_quotes(document: &str) -> String {
     let mut straight = NormalizedText::default();
-    // How far a block of text is indented at least, `assessment: |`.
+    // Inside a block of text such as `assessment: |`, the indentation of the field that it belongs to.
     let mut block: Option<usize> = None;
     for (at, line) in document.split('\n').enumerate() {
         if at > 0 {
@@ -36,7 +36,7 @@ pub(crate) fn straight_quotes(document: &str) -> String {
     straight.text
 }
 
-/// Where a line opens a block of text, how far the field or the item is indented that the block belongs to.
+/// If a line opens a block of text, the indentation of the field or item that the block belongs to.
 fn block_below(line: &str) -> Option<usize> {
     let before_remark = line.split(" #").next().unwrap_or(line).trim_end();
     let mark = before_remark.trim_end_matches(|c: char| c.is_ascii_digit() || matches!(c, '+' | '-'));
@@ -108,7 +108,7 @@ impl NormalizedText {
     }
 }
 
-/// Whether nothing but a key stands before the rest of a line: `legal_basis =`.
+/// Whether the line has only a key before `rest`, as in `legal_basis =`.
 fn is_key(line: &str, rest: &str) -> bool {
     let key = line.strip_suffix(rest).unwrap_or_default().trim();
     !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '_' | '-' | '.'))
@@ -118,7 +118,7 @@ fn is_opening(c: char) -> bool {
     matches!(c, '“' | '„' | '”' | '«' | '»' | '‘')
 }
 
-/// The value that a typographic quote begins, and what follows it: its closing quote ends the value.
+/// The value inside typographic quotes, and the text after the closing quote.
 fn value_in(opening: char, after: &str, is_in_line: bool) -> Option<(&str, &str)> {
     let closing: &[char] = match opening {
         '“' => &['”', '“'],

@@ -38,7 +38,7 @@ impl When {
     }
 }
 
-/// The last instant that is wanted, as typed: a day counts to its end.
+/// The inclusive end of a period, from the command line. A date means the end of that day.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Last(pub(crate) Timestamp);
 
@@ -122,7 +122,7 @@ fn with_offset(text: &str, here: &TimeZone) -> String {
         return format!("{time}Z");
     }
     let Ok(plain) = time.parse::<DateTime>() else { return text };
-    // Where clocks are put back, an hour comes twice, and the names of the zone tell which it is.
+    // When clocks are put back, one hour occurs twice. The zone's abbreviation shows which one is meant.
     let both = [here.to_ambiguous_zoned_datetime(plain).earlier(), here.to_ambiguous_zoned_datetime(plain).later()];
     let meant = both.into_iter().flatten().find(|at| at.strftime("%Z").to_string() == zone);
     meant.map_or(text, |at| in_zone(at.timestamp(), at.offset()))
@@ -179,7 +179,7 @@ pub(crate) fn day(text: &str) -> Option<Date> {
     Date::new(date.year(), date.month()?, date.day()?).ok()
 }
 
-/// An instant that says its zone: an offset, `Z`, or a name in brackets.
+/// Parses an instant that includes its zone: an offset, `Z`, or a name in brackets.
 fn instant_of(text: &str) -> Option<Timestamp> {
     let text = text.trim();
     text.parse().ok().or_else(|| text.parse::<ZonedDateTime>().ok().map(|zoned| zoned.timestamp()))
@@ -239,7 +239,7 @@ fn in_zone(at: Timestamp, offset: Offset) -> String {
     at.to_zoned_datetime(offset.to_time_zone()).strftime("%Y-%m-%dT%H:%M:%S%:z").to_string()
 }
 
-/// In the zone of the reader, for people; empty where there is none.
+/// Formats an instant in the local zone; empty for `None`.
 pub(crate) fn local(at: Option<Timestamp>) -> String {
     at.map(local_instant).unwrap_or_default()
 }
@@ -249,22 +249,22 @@ pub(crate) fn by_list(at: Option<Timestamp>) -> String {
     at.map(|at| format!("{} (list time)", local_instant(at))).unwrap_or_default()
 }
 
-/// In the zone of the reader, with its name.
+/// Formats an instant in the local zone, with the zone's name.
 pub(crate) fn local_instant(at: Timestamp) -> String {
     at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S %Z").to_string()
 }
 
-/// In the zone of the reader with its offset from UTC, so that nobody has to know what the zone is called.
+/// Formats an instant in the local zone with its offset from UTC, so that readers need not know the zone's name.
 pub(crate) fn stated(at: Timestamp) -> String {
     at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M:%S%:z").to_string()
 }
 
-/// A domain instant, in the zone of the reader.
+/// Like [`local_instant`], for the core's type of instant.
 pub(crate) fn local_core(at: comity_core::Timestamp) -> String {
     local_instant(at.to_jiff())
 }
 
-/// In the zone of the reader, to the minute, for narrow columns; empty where there is none.
+/// Formats an instant in the local zone, without seconds, for narrow columns; empty for `None`.
 pub(crate) fn minute(at: Option<Timestamp>) -> String {
     let text = |at: Timestamp| at.to_zoned_datetime(TimeZone::system()).strftime("%Y-%m-%d %H:%M %Z").to_string();
     at.map(text).unwrap_or_default()

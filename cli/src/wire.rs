@@ -1,4 +1,4 @@
-//! Small conversions from what the wire carries to what is shown.
+//! Small conversions of wire values for display.
 
 pub(crate) use comity_client::wire::embedded;
 

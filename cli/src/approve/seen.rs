@@ -17,7 +17,7 @@ fn file(session: &Session<'_>, id: &str) -> Option<PathBuf> {
     Some(session.state_folder().ok()?.join("approvals").join(name.to_string()))
 }
 
-/// Remembers what was shown.
+/// Stores the etag of the version that was shown.
 pub(super) fn remember(session: &mut Session<'_>, approval: &Approval) {
     // A node of the first release sends no etag.
     let Some(file) = file(session, &approval.id).filter(|_| !approval.etag.is_empty()) else { return };
@@ -30,7 +30,7 @@ pub(super) fn remember(session: &mut Session<'_>, approval: &Approval) {
     }
 }
 
-/// Refuses what has changed since this person looked at it.
+/// Refuses an approval that has changed since this person looked at it.
 pub(super) fn ensure_unchanged(session: &Session<'_>, approval: &Approval) -> Result<(), Failure> {
     let seen = file(session, &approval.id).and_then(|file| fs::read_to_string(file).ok());
     if approval.etag.is_empty() || seen.is_none_or(|seen| seen == approval.etag) {
@@ -41,10 +41,10 @@ pub(super) fn ensure_unchanged(session: &Session<'_>, approval: &Approval) -> Re
     Err(Failure::new(Exit::Conflict, message).because("APPROVAL_CHANGED").next(format!("comity approve show {id}")))
 }
 
-/// Forgets what is decided.
+/// Removes the stored etag of a decided approval.
 pub(super) fn forget(session: &Session<'_>, id: &str) {
     if let Some(file) = file(session, id) {
-        // It may never have been there.
+        // The file may not exist.
         let _ = fs::remove_file(file);
     }
 }

@@ -183,7 +183,7 @@ fn bombs_do_not_go_off() {
     }
     assert!(refused(&bomb).contains("subject.notes[0]"), "{}", refused(&bomb));
 
-    // Many aliases, each valid where it is.
+    // Many aliases, each of which is valid on its own.
     let many = format!("    - &n n\n{}", "    - *n\n".repeat(400));
     let error = refused(&draft(&format!("{NAMED}\n  notes:\n{many}")));
     assert!(error.contains("alias"), "{error}");

@@ -1,4 +1,4 @@
-//! `comity import diff`: what an authority did to its list.
+//! `comity import diff`: the changes between two snapshots of an official list.
 
 use clap::Args;
 use comity_client::Node;
@@ -15,18 +15,18 @@ use crate::refusal::Asked;
 use crate::selection::{LeftOut, Limit};
 use crate::session::Session;
 
-/// What `comity import diff` takes.
+/// The options of `comity import diff`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct DiffOptions {
     /// The list
     list: Slug,
-    /// As it was on this day [default: the snapshot before the later one]
+    /// Compare from the list as it was on this day [default: the snapshot before that of --to]
     #[arg(long, value_name = "DATE")]
     from: Option<Date>,
-    /// As it was on this day [default: the newest snapshot]
+    /// Compare to the list as it was on this day [default: the newest snapshot]
     #[arg(long, value_name = "DATE")]
     to: Option<Date>,
-    /// End with exit code 9 where something differs
+    /// Exit with code 9 if the snapshots differ
     #[arg(long)]
     exit_code: bool,
     #[command(flatten)]

@@ -54,12 +54,12 @@ impl Reading {
         Self { stores_nothing: option, ..self }
     }
 
-    /// The files, as they are typed.
+    /// The names of the files, quoted for a shell.
     pub(super) fn files(&self) -> String {
         self.files.clone()
     }
 
-    /// The next designation; nothing at the end, or where the list cannot be read further.
+    /// The next designation; `None` at the end of the list, or after a read error.
     pub(super) async fn next(&mut self) -> Option<Designation> {
         loop {
             self.bar.set_position(self.progress.bytes());

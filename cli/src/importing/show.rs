@@ -1,4 +1,4 @@
-//! `comity import show`, and `--record` of the verbs that read a list: one subject as an official list has it.
+//! `comity import show` and `comity import FORMAT --record`: one subject's record on an official list.
 
 use comity_client::answer::ImportedRecord;
 use comity_core::designation::Designation;

@@ -1,4 +1,4 @@
-//! `comity import FORMAT`: a list from its files into the node, or one record of it on the screen.
+//! `comity import FORMAT`: imports a list from its files into the node, or shows one of its records.
 
 use std::path::PathBuf;
 
@@ -27,38 +27,41 @@ use crate::page::{Page, clean};
 use crate::refusal::Asked;
 use crate::session::Session;
 
-pub(super) const LONG_ABOUT: &str = "The whole list becomes a snapshot on the node, or none of it does; a list that is the same as the newest \
-    snapshot changes nothing. With --record, one subject of it is shown and nothing is stored; with --tier as well, it is printed as a draft, \
-    to be edited and stored with `comity proposal draft -f -`; with --draft it is stored at once.";
+pub(super) const LONG_ABOUT: &str = "The list is stored on the node as a snapshot, completely or not at all. A list that is the same as the newest \
+    snapshot changes nothing. With --record, one subject is shown and nothing is stored. If you add --tier, the subject is printed as a draft, \
+    which you can edit and store with `comity proposal draft -f -`. If you also add --draft, the draft is stored at once.";
 
-/// What reading a list takes.
+/// The options of `comity import FORMAT`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ListOptions {
-    /// The list's files, as the authority publishes them; gzip and ZIP are read, too
+    /// The list's files, as the authority publishes them; they may be compressed with gzip or ZIP
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// Keep only what is listed under this programme; may be repeated
+    /// Import only the records of this programme; may be repeated
     #[arg(long, value_name = "CODE", conflicts_with = "record")]
     programme: Vec<String>,
-    /// Under which name it is kept [default: the format's own]
+    /// The name under which the list is stored [default: depends on the format]
     #[arg(long, value_name = "NAME")]
     list: Option<Slug>,
-    /// Whose measures the list has [default: the format's own]
+    /// The state or body whose measures the list contains [default: depends on the format]
     #[arg(long, value_name = "CODE", conflicts_with = "record")]
     member: Option<MemberId>,
-    /// What it means to be on the list, as asset_freeze,travel_ban, where its records do not say [default: what is known of the list]
+    /// The measures to assume for records that name none, such as asset_freeze,travel_ban [default: those known for the
+    /// list]
     #[arg(long, value_name = "WHAT", value_delimiter = ',', conflicts_with = "record")]
     imposes: Vec<Slug>,
-    /// The list's date of publication [default: what its files say]
+    /// The list's date of publication [default: the date in its files]
     #[arg(long, value_name = "DATE", conflicts_with = "record")]
     published: Option<PartialDate>,
-    /// Which number of 07/02/1961 comes first, day-first or month-first, where a table that was saved again does not show it
+    /// How to read dates such as 07/02/1961, day-first or month-first, if that is unclear in a table that was saved
+    /// again
     #[arg(long, value_name = "ORDER")]
     dates: Option<DayOrder>,
-    /// In which encoding a table is that is not in Unicode, as windows-1251 [default: what its letters show]
+    /// The encoding of a table that is not in Unicode, such as windows-1251 [default: guessed from its letters]
     #[arg(long, value_name = "NAME")]
     encoding: Option<CodePage>,
-    /// Take it although it is older than the newest snapshot, has lost more than half of it, or was kept to other programmes
+    /// Import the list even if it is older than the newest snapshot, lacks more than half of its records, or is limited
+    /// to other programmes
     #[arg(long, conflicts_with = "record")]
     anyway: bool,
     /// Read and count; store nothing
@@ -153,7 +156,7 @@ async fn find(
             return Ok(designation);
         }
         let begins_so = found.get(..id.len()).is_some_and(|start| start.eq_ignore_ascii_case(&id));
-        // `91` is no short form of 9101.
+        // A number is never a prefix: `91` does not stand for 9101.
         let is_number = found.bytes().all(|byte| byte.is_ascii_digit());
         if begins_so && !is_number && id.len() >= SHORT_MIN {
             ids.push(found.clone());
@@ -311,12 +314,12 @@ fn report_skipped(session: &mut Session<'_>, tally: &Tally) {
     }
 }
 
-/// What became of an import, as `-o json` writes it.
+/// The result of an import, as `-o json` writes it.
 #[derive(Debug, Clone, Serialize)]
 struct ImportView {
     list: String,
     format: String,
-    /// What the files held.
+    /// The counts of what the files contained.
     tally: Tally,
     /// How many designations matched the filter.
     kept: u64,

@@ -87,7 +87,7 @@ fn standing(view: &Entry, ended: &str) -> String {
     }
 }
 
-/// When the next review is due; marked where that has passed.
+/// When the next review is due, with a note if it is overdue.
 fn review(entry: &Entry) -> String {
     let text = when::by_list(entry.review_due_time);
     let is_over = entry.review_due_time.is_some_and(|due| due.as_second() < jiff::Timestamp::now().as_second());
@@ -107,7 +107,7 @@ pub(super) struct Wanted {
 pub(crate) enum StatusFilter {
     /// On the list
     Listed,
-    /// Taken off it
+    /// Removed from the list
     Delisted,
     /// Merged into another entry for the same subject
     Merged,

@@ -28,7 +28,7 @@ pub(super) async fn run(session: &mut Session<'_>, entry: &EntryId) -> Result<()
     session.output.show(&view, |style| page(style, entry, &leaves, &changes))
 }
 
-/// Which fields of the text each publication changed. The first text changes nothing: it is all new.
+/// Which fields of the text each publication changed. The first text has no changed fields.
 fn text_changes(leaves: &[Publication]) -> Vec<Vec<String>> {
     let mut before: Option<Value> = None;
     let changed = leaves.iter().map(|leaf| {
@@ -72,7 +72,7 @@ struct HistoryView {
 struct PublicationView {
     #[serde(flatten)]
     what: PublicationJson,
-    /// Fields of the text, where it replaced another.
+    /// The changed fields, if the text replaced an earlier one.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     changed: Vec<String>,
 }

@@ -47,7 +47,7 @@ fn is_reformatted(genesis: &Genesis, federation: Hex32) -> bool {
     forms.iter().flatten().any(|bytes| Genesis::from_bytes(bytes).is_ok_and(|first| first.federation() == federation))
 }
 
-/// Proves a published folder, or says which of its files does not follow from the proof.
+/// Verifies a published folder. The error names the file that does not match the proof.
 pub(super) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, Failure> {
     comity_publish::verify(dir, genesis).map_err(|unproven| {
         if let UnprovenFolder::Proof(proof) = &unproven

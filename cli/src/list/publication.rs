@@ -73,7 +73,7 @@ pub(super) fn in_words(publication: &comity_core::list::Publication) -> String {
     }
 }
 
-/// On whose authority, in one line.
+/// Who decided a publication, in one line.
 pub(super) fn authority(by: &Authority) -> String {
     let decided = match by {
         Authority::Member(consent) => return format!("{} on its own authority", consent.member),
@@ -87,7 +87,7 @@ pub(super) fn authority(by: &Authority) -> String {
     format!("ballot {} of {}, by {procedure}", wire::digits(&decided.ballot.to_string()), decided.proposer)
 }
 
-/// Who consented, who was silent, who was absent: each with its label, where there is somebody.
+/// The members that consented, were silent and were absent, each group with its label. Empty groups are left out.
 pub(super) fn parties(by: &Authority) -> Vec<(&'static str, String)> {
     let Authority::Ballot(decided) = by else { return Vec::new() };
     // The leaf lists all present members as silent. Show those that also voted yes only once.

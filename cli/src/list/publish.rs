@@ -1,4 +1,4 @@
-//! `comity list publish`: the proven list as a folder for the public.
+//! `comity list publish`: writes the verified list as a folder for the public.
 
 mod attempt;
 mod checked;

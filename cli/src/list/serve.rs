@@ -16,7 +16,7 @@ use super::publish::lasting_path;
 use crate::failure::Failure;
 use crate::session::Session;
 
-/// The site has no other host's content, no inline script and no form that is sent.
+/// The site loads nothing from other hosts, has no inline scripts, and submits no forms.
 const HEADERS: [(HeaderName, &str); 7] = [
     (
         header::CONTENT_SECURITY_POLICY,
@@ -27,7 +27,7 @@ const HEADERS: [(HeaderName, &str); 7] = [
     (header::X_FRAME_OPTIONS, "DENY"),
     (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
     (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
-    // The folder may be renewed at any time: a browser asks whether it has the newest.
+    // The folder can be replaced at any time, so browsers must check for a newer version.
     (header::CACHE_CONTROL, "no-cache"),
 ];
 
@@ -91,7 +91,7 @@ fn is_within(dir: &Path, path: &str) -> bool {
     !path.contains('%') && found.is_ok_and(|found| dir.canonicalize().is_ok_and(|dir| found.starts_with(dir)))
 }
 
-/// Where the folder is shown, as `-o json` writes it.
+/// The address at which the folder is served, as `-o json` writes it.
 #[derive(Debug, Clone, Serialize)]
 struct ServedView {
     address: String,

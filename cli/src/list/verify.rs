@@ -1,4 +1,4 @@
-//! `comity list verify`: offline, from the exported file or the published folder and the genesis alone.
+//! `comity list verify`: verifies an exported file or a published folder offline, using only the genesis.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -123,7 +123,7 @@ struct VerifiedView {
     latest_cosignature_seconds: u64,
     replayed_commands: Option<u64>,
     entries: Vec<EntryView>,
-    /// The index, where it was a folder.
+    /// The index, if a folder was verified.
     #[serde(skip_serializing_if = "Option::is_none")]
     folder: Option<Index>,
     /// How many files the site in it has.
@@ -142,7 +142,7 @@ struct EntryView {
     merged_into: Option<String>,
     proposer: String,
     consents: Vec<String>,
-    /// Who was present and said nothing, where silence adopted it.
+    /// The members that were present and did not vote yes, if it was adopted by silence.
     silent: Vec<String>,
     list_time: String,
     subject: String,
@@ -185,7 +185,7 @@ impl EntryView {
         }
     }
 
-    /// Votes, and silence in brackets.
+    /// The members that voted yes, then the silent ones in brackets.
     fn consented(&self) -> String {
         match (self.consents.join(","), self.silent.join(",")) {
             (consents, silent) if silent.is_empty() => consents,

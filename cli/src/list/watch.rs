@@ -1,4 +1,4 @@
-//! `comity list watch`: the public log as it grows, through restarts of the node and changes of the leader.
+//! `comity list watch`: follows the public log, also through restarts of the node and changes of the leader.
 
 use std::time::Duration;
 
@@ -15,16 +15,16 @@ use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when;
 
-/// What is wanted of the public log.
+/// The options of `comity list watch`.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Wanted {
     /// The first leaf.
     pub(super) from: u64,
-    /// Whether a leaf waits until it is agreed.
+    /// Whether a leaf is shown only after it is agreed.
     pub(super) agreed_only: bool,
-    /// How many leaves.
+    /// The most leaves to show.
     pub(super) limit: Option<u64>,
-    /// For how long the node may be out of reach.
+    /// How long the node may be unreachable.
     pub(super) patience_s: u64,
 }
 

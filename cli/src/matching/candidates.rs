@@ -8,10 +8,10 @@ use comity_proto::v1;
 use crate::failure::Failure;
 use crate::refusal::Asked;
 
-/// What may be one subject.
+/// Which pairs of records are shown.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct CandidateOptions {
-    /// Those too that concern neither the coalition nor its list
+    /// Also show pairs that concern neither the coalition nor its list
     #[arg(long)]
     pub(super) all: bool,
     /// Show at most this many
@@ -27,7 +27,7 @@ pub(super) async fn candidates(node: &Node, options: &CandidateOptions) -> Resul
 }
 
 pub(super) async fn decide(node: &Node, request: v1::DecideMatchRequest) -> Result<MatchDecision, Failure> {
-    // One of them may be in no list.
+    // One of the records may not be on any list.
     let asked = Asked::about(format!("{} and {}", request.a, request.b), "comity match list");
     Ok(node.matches().decide_match(request).await.map_err(|s| asked.refused(s))?.into_inner().into())
 }

@@ -1,4 +1,4 @@
-//! `comity member contact`: where the public writes to this member.
+//! `comity member contact`: this member's address for the public.
 
 use clap::Args;
 use comity_client::signing;
@@ -10,16 +10,16 @@ use crate::failure::Failure;
 use crate::member::{keys, roster};
 use crate::session::Session;
 
-/// What `comity member contact` takes.
+/// The options of `comity member contact`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ContactOptions {
-    /// An e-mail address; "" takes it away
+    /// An e-mail address; "" removes it
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
-    /// A page that says how to write, https; "" takes it away
+    /// An https page that explains how to contact this member; "" removes it
     #[arg(long, value_name = "URL")]
     web: Option<String>,
-    /// A postal address in one line; "" takes it away
+    /// A postal address in one line; "" removes it
     #[arg(long, value_name = "TEXT")]
     post: Option<String>,
 }
@@ -32,7 +32,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: ContactOptions) -> R
     let node = session.node().await?;
     let member = node.member();
     let before = roster::of(&node, member).await?.contact.unwrap_or_default();
-    // What is not named stays.
+    // Parts that were not given stay unchanged.
     let part = |given: Option<String>, before: Option<String>| given.or(before).filter(|text| !text.is_empty());
     let contact = Contact {
         email: part(options.email, before.email),

@@ -1,4 +1,4 @@
-//! `comity member genesis`: founding a federation; and what a genesis says.
+//! `comity member genesis`: creates the genesis of a federation. Also shows an existing genesis.
 
 use std::path::{Path, PathBuf};
 
@@ -16,13 +16,13 @@ use crate::failure::Failure;
 use crate::page::{Page, Style, table};
 use crate::session::Session;
 
-/// What `comity member genesis` takes.
+/// The options of `comity member genesis`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct GenesisOptions {
     /// The members' and recipients' member.json, made by `comity pki init`
     #[arg(required = true, value_name = "MEMBER.json")]
     fragments: Vec<PathBuf>,
-    /// What the coalition calls itself
+    /// The coalition's name
     #[arg(long, value_name = "NAME")]
     name: String,
     /// How every kind of ballot is decided unless --rule-for says otherwise
@@ -31,7 +31,7 @@ pub(crate) struct GenesisOptions {
     /// How ballots of one kind are decided; may be repeated
     #[arg(long, value_name = "KIND=RULE", value_parser = parse_rule_for)]
     rule_for: Vec<(BallotKind, Rule)>,
-    /// The version of the rules to begin with: 1 only where a member's program knows no other
+    /// The first version of the rules; use 1 only if a member's program supports no later one
     #[arg(long, default_value_t = ListState::SUPPORTED_RULES, value_name = "VERSION")]
     rules_version: u32,
     /// After how many days a delisting by the proposer is adopted unless all others vote to keep the entry
@@ -49,16 +49,16 @@ pub(crate) struct GenesisOptions {
     /// A body whose sanctions bind a member, so that its measures count as the member's; may be repeated
     #[arg(long, value_name = "CODE=BODY", value_parser = parse_implements)]
     implements: Vec<(MemberId, MemberId)>,
-    /// When it was drawn up: where list time begins [default: now]
+    /// When the genesis was created; list time starts there [default: now]
     #[arg(long, value_name = "INSTANT")]
     created: Option<Timestamp>,
-    /// Where to
+    /// The file to write
     #[arg(short = 'O', long, value_name = "FILE")]
     out: PathBuf,
-    /// Replace the file: that is another federation
+    /// Replace the file if it exists; the new file defines a different federation
     #[arg(long)]
     force: bool,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long, requires = "force")]
     yes: bool,
 }
@@ -127,7 +127,7 @@ fn row_of<'a>(members: &'a mut [RosterMember], code: MemberId, option: &str) -> 
     row.ok_or_else(|| Failure::usage(format!("{option}: none of the files is that of {code}")))
 }
 
-/// A genesis as it is written: its exact bytes name the federation.
+/// The bytes of a genesis file. Their hash is the federation's name.
 pub(crate) fn written(document: &GenesisDocument) -> Result<Vec<u8>, Failure> {
     let mut bytes = serde_json::to_vec_pretty(document)
         .map_err(|e| Failure::error(format!("the genesis cannot be written as JSON: {e}")))?;
@@ -176,7 +176,7 @@ fn write_genesis(
     Ok(())
 }
 
-/// Shows who founded a federation, and by which rules.
+/// Shows a federation's founders and first rules.
 pub(super) fn show(session: &mut Session<'_>, genesis: &Genesis) -> Result<(), Failure> {
     let voters = genesis.voters().count();
     let view = FoundersView {

@@ -15,7 +15,7 @@ use crate::session::Session;
 /// The file with the signed command, which `comity member replace-node` writes.
 pub(super) const COMMAND_FILE: &str = "replace-node.json";
 
-/// More than any envelope has.
+/// Larger than any valid envelope.
 const FILE_MAX_BYTES: u64 = 256 * 1024;
 
 pub(super) async fn run(session: &mut Session<'_>, file: &Path) -> Result<(), Failure> {

@@ -1,4 +1,4 @@
-//! `comity member join`: from an invitation to a folder in which the new member's node can start.
+//! `comity member join`: uses an invitation to set up a folder in which the new member's node can start.
 
 mod agreed_keys;
 mod existing;
@@ -26,20 +26,20 @@ use crate::page::Page;
 use crate::pki::{self, DECISION_KEY_FILE, Founding, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE};
 use crate::session::Session;
 
-/// The node's certificate is in this name.
+/// The name in the node's certificate.
 const NODE_NAME: &str = "node-1";
-/// The first people: enough to ask, to approve, and to run the node.
+/// The first people: enough to request and approve actions, and to run the node.
 const FIRST_PEOPLE: [(Role, &str); 3] =
     [(Role::Operator, "desk-1"), (Role::Approver, "desk-2"), (Role::Admin, "ops-1")];
 /// How many digits of the federation's name a person compares.
 const COMPARED_DIGITS: usize = 8;
 
-/// What `comity member join` takes.
+/// The options of `comity member join`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct JoinOptions {
     /// The invitation, made by `comity member invite`
     invite: PathBuf,
-    /// Who joins, by code
+    /// The code of the member that joins
     #[arg(long, value_name = "CODE")]
     member: MemberId,
     /// Where the other members' nodes reach its node
@@ -51,13 +51,14 @@ pub(crate) struct JoinOptions {
     /// Where its node listens for its own people
     #[arg(long, default_value = "127.0.0.1:7444", value_name = "ADDR:PORT")]
     operator_listen: String,
-    /// Where its node tells its health, on loopback [default: nowhere]
+    /// A loopback address on which its node reports its health [default: none]
     #[arg(long, value_name = "ADDR:PORT")]
     health_listen: Option<String>,
-    /// The federation's name, or at least its first 8 digits, as you were told it by another way [default: you are asked]
+    /// The federation's name, or at least its first 8 digits, as you received it through a separate channel [default:
+    /// you are asked]
     #[arg(long, value_name = "HEX")]
     federation: Option<String>,
-    /// The folder for all of it; what is there already is kept [default: the code in lower case]
+    /// The folder for all files; existing ones are kept [default: the code in lower case]
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
     /// The trust domain of its people and nodes [default: jp.comity.example for JP]
@@ -66,8 +67,9 @@ pub(crate) struct JoinOptions {
     /// The highest tier that its node is accredited for
     #[arg(long, default_value = "secret", value_name = "TIER")]
     ceiling: Tier,
-    /// It receives and has no vote: its node knows the members from the invitation. When their keys or addresses change, run this
-    /// again with a newer one, and the folder of its node.toml as --dir
+    /// Join as a recipient, which receives records and has no vote. Its node learns the members from the invitation.
+    /// When their keys or addresses change, run this again with a newer invitation, and with the folder of its
+    /// node.toml as --dir
     #[arg(long)]
     recipient: bool,
     /// Start the node right away, and keep it running here until it is stopped
@@ -118,7 +120,7 @@ async fn run_if_asked(options: &JoinOptions, session: &mut Session<'_>, config: 
     node_process::run(config).await
 }
 
-/// Gives a recipient's node the invitation's list, and makes nothing else.
+/// Writes the invitation's list for a recipient's node, and no other file.
 fn renew_list(session: &mut Session<'_>, proven: &Proven, standing: &Standing, folder: &Path) -> Result<(), Failure> {
     let (config, list) = (folder.join(CONFIG_FILE), folder.join(LIST_FILE));
     let known = existing::ensure_fits(&config, &standing.row, standing.incarnation)?;
@@ -174,7 +176,7 @@ pub(super) fn compare(session: &mut Session<'_>, proven: &Proven, told: Option<&
     session.confirm("compare the federation's name with what you were told by another way", &digits, false)
 }
 
-/// The authority, the keys and the row: those that are there, or new ones.
+/// Loads the authority and the roster row, or makes them and the keys if they do not exist.
 fn identity(
     session: &mut Session<'_>,
     options: &JoinOptions,
@@ -225,9 +227,9 @@ fn ensure_handed_in(proven: &Proven, row: &RosterMember, folder: &Path) -> Resul
 /// The joining node's status in the roster.
 #[derive(Debug, Clone, Copy)]
 struct RosterStatus {
-    /// Which of the member's nodes this one is.
+    /// The number of this node among the member's nodes.
     incarnation: u32,
-    /// Whether the members have decided already: its keys were replaced.
+    /// Whether the roster already has these keys, for example after they were replaced.
     is_in_roster: bool,
 }
 
@@ -266,7 +268,7 @@ fn check_roster(proven: &Proven, row: &RosterMember) -> Result<RosterStatus, Fai
     }
 }
 
-/// Certificates of the node and of the first people, where there are none.
+/// Issues the missing certificates of the node and of the first people.
 fn certificates(authority: &Authority, folder: &Path) -> Result<Vec<String>, Failure> {
     let mut ids = Vec::new();
     for (role, name) in std::iter::once((Role::Node, NODE_NAME)).chain(FIRST_PEOPLE) {
@@ -308,7 +310,7 @@ fn config_text(options: &JoinOptions, row: &RosterMember, incarnation: u32) -> S
     )
 }
 
-/// A context for each of the first people, in a file of the folder.
+/// Adds a context for each of the first people to the folder's contexts file.
 fn contexts(options: &JoinOptions, folder: &Path) -> Result<(), Failure> {
     let mut file = ContextsFile::read_or_new(&folder.join(CONTEXTS_FILE))?;
     for (role, name) in FIRST_PEOPLE {

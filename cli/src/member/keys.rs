@@ -1,4 +1,4 @@
-//! A member's own keys and people: rotated, enrolled and revoked by its own commands.
+//! Rotates and revokes a member's own keys, and enrolls and revokes its people's keys.
 
 use std::path::{Path, PathBuf};
 
@@ -17,16 +17,17 @@ use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
 
-/// What `comity member rotate-keys` takes.
+/// The options of `comity member rotate-keys`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct RotateOptions {
-    /// A new decision key
+    /// Make a new decision key
     #[arg(long)]
     decision: bool,
-    /// A new node key
+    /// Make a new node key
     #[arg(long)]
     node: bool,
-    /// A certificate of its authority from now on, PEM; repeated, two overlap
+    /// A certificate of this member's authority that is valid from now on, PEM; give the old and the new one to accept
+    /// both
     #[arg(long, value_name = "FILE")]
     root: Vec<PathBuf>,
     /// Where its node listens for peers from now on
@@ -37,32 +38,33 @@ pub(crate) struct RotateOptions {
     dir: PathBuf,
 }
 
-/// What `comity member revoke-keys` takes.
+/// The options of `comity member revoke-keys`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct RevokeOptions {
-    /// The decision key
+    /// Revoke the decision key
     #[arg(long)]
     decision: bool,
-    /// The node key
+    /// Revoke the node key
     #[arg(long)]
     node: bool,
     /// The recovery key, mode 0600
     #[arg(long, value_name = "FILE")]
     recovery_key: PathBuf,
-    /// Do not ask
+    /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
 }
 
-/// What `comity member enroll` takes.
+/// The options of `comity member enroll`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct EnrollOptions {
-    /// What the member calls the person: the name in the certificate, such as desk-7
+    /// The person's name, as in the certificate, such as desk-7
     name: PersonName,
-    /// In which role: operator, approver, policy, auditor or admin
+    /// The person's role: operator, approver, policy, auditor or admin
     #[arg(long, value_name = "ROLE")]
     role: Role,
-    /// The person's signing key, mode 0600: its public half is enrolled, and it signs that it is held
+    /// The person's signing key, mode 0600. Its public key is registered, and it signs the request to prove that the
+    /// person has it
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
 }
@@ -70,9 +72,9 @@ pub(crate) struct EnrollOptions {
 /// On or off.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum Switch {
-    /// They need them
+    /// Two people must sign
     On,
-    /// They do not
+    /// No personal signatures are needed
     Off,
 }
 
@@ -107,7 +109,7 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
     Ok(())
 }
 
-/// A new key in a file of its own, named by its id, so that no attempt overwrites what another one asked for.
+/// Makes a key in a file that is named after its id, so that it never overwrites the key of an earlier request.
 fn fresh(session: &mut Session<'_>, name: &str, dir: &Path) -> Result<(SigningKeyFile, PathBuf), Failure> {
     let key = SigningKeyFile::generate().map_err(Failure::error)?;
     let path = dir.join(format!("signing-{name}-{}.key", signing::key_id(&key)));

@@ -44,7 +44,7 @@ async fn prepare(session: &mut Session<'_>, node: &Node, next: u32) -> Result<St
     Ok(suspend)
 }
 
-/// The voting members whose nodes cannot follow a version yet.
+/// The voting members whose nodes do not support a version yet.
 struct Behind<'a>(Vec<&'a Member>);
 
 impl<'a> Behind<'a> {

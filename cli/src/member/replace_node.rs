@@ -25,28 +25,31 @@ use crate::page::Page;
 use crate::pki::{self, DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
 use crate::session::Session;
 
-/// What `comity member replace-node` takes.
+/// The options of `comity member replace-node`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ReplaceNodeOptions {
-    /// An invitation of today, made by another member with `comity member invite`: it says what the members know of this one
+    /// An invitation that another member made today with `comity member invite`; it has this member's current entry in
+    /// the roster
     invite: PathBuf,
-    /// Whose node is lost, by code
+    /// The code of the member whose node is lost
     #[arg(long, value_name = "CODE")]
     member: MemberId,
     /// The member's recovery key, mode 0600
     #[arg(long, value_name = "FILE")]
     recovery_key: PathBuf,
-    /// The federation's name, or at least its first 8 digits, as you were told it by another way [default: you are asked]
+    /// The federation's name, or at least its first 8 digits, as you received it through a separate channel [default:
+    /// you are asked]
     #[arg(long, value_name = "HEX")]
     federation: Option<String>,
-    /// A folder with what is left of the old node's ca.key, ca.pem and signing-decision.key: those are kept. Leave it out where the old
-    /// machine may be in somebody's hands [default: all are made anew]
+    /// A folder with any of the old node's ca.key, ca.pem and signing-decision.key, which are then kept. Leave it out
+    /// if somebody else may have the old machine [default: make new ones]
     #[arg(long, value_name = "DIR")]
     keys: Option<PathBuf>,
-    /// Where the other members reach the new node [default: where they reached the old one]
+    /// Where the other members reach the new node [default: the old node's address]
     #[arg(long, value_name = "HOST:PORT")]
     endpoint: Option<String>,
-    /// The folder for the new node's keys, which must hold none [default: the code in lower case and the node's number, as fr-2]
+    /// The folder for the new node's keys; it must not contain keys yet [default: the code in lower case and the node's
+    /// number, such as fr-2]
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
 }
@@ -125,7 +128,7 @@ fn by_ballot(member: MemberId) -> String {
     )
 }
 
-/// The new node's authority and keys, kept or made.
+/// The new node's authority and keys, each either kept or new.
 struct Parts {
     authority: Authority,
     decision: SigningKeyFile,
@@ -133,7 +136,7 @@ struct Parts {
     authority_is_new: bool,
     decision_is_new: bool,
     endpoint_is_new: bool,
-    /// The member's row as it will be.
+    /// The member's roster row after the replacement.
     row: RosterMember,
 }
 

@@ -2,19 +2,19 @@
 
 use std::path::Path;
 
-/// Signs deciding commands.
+/// The key that signs the member's decisions.
 pub(crate) const DECISION_KEY_FILE: &str = "signing-decision.key";
 
-/// Signs what the node says.
+/// The key that signs the node's own messages.
 pub(crate) const NODE_KEY_FILE: &str = "signing-node.key";
 
-/// Revokes the other two.
+/// The key that can revoke the other two.
 pub(crate) const RECOVERY_KEY_FILE: &str = "signing-recovery.key";
 
 /// The member's row for a genesis.
 pub(crate) const MEMBER_FILE: &str = "member.json";
 
-/// `--dir DIR` where it is not the default.
+/// `--dir DIR`, or nothing for the default folder.
 pub(super) fn in_folder(dir: &Path) -> String {
     if dir == Path::new("pki") { String::new() } else { format!(" --dir {}", dir.display()) }
 }

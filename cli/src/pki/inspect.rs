@@ -14,7 +14,7 @@ use crate::failure::Failure;
 use crate::page::Page;
 use crate::session::Session;
 
-/// The most certificates of one file.
+/// The most certificates that are read from one file.
 const MAX_CERTIFICATES: usize = 8;
 
 pub(crate) fn run(session: &mut Session<'_>, file: &Path) -> Result<(), Failure> {

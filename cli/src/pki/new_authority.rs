@@ -1,4 +1,5 @@
-//! `comity pki new-authority`: another authority for a member whose signing keys stay, because the old one ends, or its key is lost or stolen.
+//! `comity pki new-authority`: replaces a certificate authority that expires, or whose key is lost or stolen. The
+//! member's signing keys stay.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -12,7 +12,7 @@ use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, draft_file, when};
 
-/// Clearances to begin from.
+/// An example of clearances.
 pub(super) const EXAMPLE: &str = include_str!("people.yaml");
 
 pub(super) async fn apply(session: &mut Session<'_>, file: &str) -> Result<(), Failure> {
@@ -29,7 +29,7 @@ pub(super) async fn show(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("clearances", "comity policy people --example");
     let found = node.policies().get_people(v1::GetPeopleRequest {}).await.map_err(|status| {
-        // That no clearances are set is not secret, so say it plainly.
+        // It is not secret that no clearances are set, so the message says so.
         if status.code() == tonic::Code::NotFound {
             let message = "no clearances are set: operators and approvers are cleared for this member's whole ceiling, and for no compartment";
             return Failure::new(Exit::NotFound, message).because("NOT_FOUND").next("comity policy people --example");

@@ -1,4 +1,4 @@
-//! Trying policies: cases, explanations, and what a change would do.
+//! Tests, explains and simulates policies.
 
 use comity_client::answer::{CaseOutcome, Explanation, PolicyState, Simulation};
 use comity_core::counted;
@@ -16,7 +16,7 @@ use crate::records::show_command;
 use crate::refusal::Asked;
 use crate::session::Session;
 
-/// Cases to begin from.
+/// Examples of test cases.
 pub(super) const CASES_EXAMPLE: &str = include_str!("cases.yaml");
 
 pub(super) async fn test(

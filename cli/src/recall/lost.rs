@@ -1,4 +1,4 @@
-//! What partners hold of this member's records that its node's store has lost.
+//! This member's records that its node's store has lost and that partners still have.
 
 use comity_client::answer::{LostRecords, NodeStatus};
 use comity_proto::v1;

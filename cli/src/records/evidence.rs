@@ -1,4 +1,4 @@
-//! `comity evidence`: references to material that stays where it is.
+//! `comity evidence`: references to material that is kept outside the node.
 
 mod hashing;
 
@@ -22,15 +22,15 @@ const KIND: RecordKind = RecordKind::Evidence;
 pub(crate) enum EvidenceCommand {
     /// Register material: hash the file here, and store a reference to it on the node
     ///
-    /// The file does not leave this machine: only its SHA-256 and size do, and what the description says.
+    /// The file does not leave this machine. Only its SHA-256, its size and the description are sent.
     #[command(
         after_long_help = "Examples:\n  comity evidence add --example > tape.yaml\n  comity evidence add tape.wav -f tape.yaml\n  comity evidence add --sha256 3f79bb7b435b05321651daefd374cdc681dc06faa65e374e38337b88ca046dea -f tape.yaml"
     )]
     Add {
-        /// The material; leave it out where it lies on another network
+        /// The file with the material; leave it out if the file is on another network
         #[arg(value_name = "MATERIAL", conflicts_with = "sha256")]
         material: Option<PathBuf>,
-        /// SHA-256 of the material, computed where it lies: 64 hexadecimal digits
+        /// The material's SHA-256, computed where it is kept: 64 hexadecimal digits
         #[arg(long, value_name = "HEX")]
         sha256: Option<Hex32>,
         /// The description, YAML or JSON; `-` reads stdin
@@ -42,16 +42,16 @@ pub(crate) enum EvidenceCommand {
         /// Print an example description to start from
         #[arg(long, conflicts_with_all = ["file", "dry_run", "material", "sha256"])]
         example: bool,
-        /// Makes a repeated command store one reference
+        /// An id for this request, so that repeating the command stores only one reference
         #[arg(long, value_name = "ID")]
         request_id: Option<String>,
     },
-    /// Note that material went from one hand to another: events are only ever added
+    /// Record that the material was handed over; custody events can only be added, never changed
     #[command(
         after_long_help = "Examples:\n  comity evidence custody FR-E-8K3M9QXT2V4N6R7W --from 'The service' --to 'The court' --seal S-4472\n  comity evidence custody FR-E-8K3M9QXT2V4N6R7W --from 'The service' --to 'The court' --check tape.wav"
     )]
     Custody(Custody),
-    /// Replace the description of an own reference; custody and hash stay as they are
+    /// Replace the description of one of this member's references; custody and hash stay unchanged
     Edit {
         /// The reference
         id: RecordId,
@@ -70,34 +70,34 @@ pub(crate) enum EvidenceCommand {
         /// The material
         material: PathBuf,
     },
-    /// Show a reference: an own one, or a partner's as far as it was released
+    /// Show one of this member's references, or the released part of a partner's
     Show {
         /// The reference
         id: RecordId,
     },
-    /// List own references and released ones, newest first
+    /// List this member's references and those that partners released, newest first
     List(ListOptions),
-    /// Ask that references be shared with partners; another person approves
+    /// Share references with partners; another person must approve
     Share(ShareOptions),
-    /// Withdraw a reference: partners lose it
+    /// Withdraw a reference, so that partners no longer have it
     Withdraw {
         /// The reference
         id: RecordId,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },
 }
 
-/// From whom to whom.
+/// The options of `comity evidence custody`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct Custody {
     /// The reference
     id: RecordId,
-    /// Who gave it
+    /// Who handed it over
     #[arg(long, value_name = "WHO")]
     from: String,
-    /// Who took it
+    /// Who received it
     #[arg(long, value_name = "WHO")]
     to: String,
     /// When [default: now]
@@ -106,10 +106,10 @@ pub(crate) struct Custody {
     /// The number of the seal
     #[arg(long, value_name = "SEAL")]
     seal: Option<String>,
-    /// Hash this file and note that it was checked; refused where it is other material
+    /// Hash this file and record that it was checked; refused if it is not the same material
     #[arg(long, value_name = "MATERIAL")]
     check: Option<PathBuf>,
-    /// What else is to be said
+    /// Any other remarks
     #[arg(long, value_name = "TEXT")]
     note: Option<String>,
 }
@@ -143,7 +143,7 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
     }
 }
 
-/// The description with the hash of the material: computed here, or as it was given.
+/// Adds the material's hash to the description. The hash is computed from the file, or given by the user.
 fn with_hash(
     session: &mut Session<'_>,
     mut evidence: Box<Evidence>,

@@ -1,4 +1,4 @@
-//! `comity incident`: attacks, as this member knows of them.
+//! `comity incident`: this member's records of attacks, and those that partners released.
 
 use clap::Subcommand;
 use comity_core::{RecordId, RecordKind};
@@ -27,11 +27,11 @@ pub(crate) enum IncidentCommand {
         /// Print an example to start from
         #[arg(long, conflicts_with_all = ["file", "dry_run"])]
         example: bool,
-        /// Makes a repeated command store one incident
+        /// An id for this request, so that repeating the command stores only one incident
         #[arg(long, value_name = "ID")]
         request_id: Option<String>,
     },
-    /// Replace the document of an own incident; what was shared must be shared anew
+    /// Replace the document of one of this member's incidents; if it was shared, it must be shared again
     Edit {
         /// The incident
         id: RecordId,
@@ -42,20 +42,20 @@ pub(crate) enum IncidentCommand {
         #[arg(long, value_name = "VERSION")]
         etag: Option<String>,
     },
-    /// Show an incident: an own one, or a partner's as far as it was released
+    /// Show one of this member's incidents, or the released part of a partner's
     Show {
         /// The incident
         id: RecordId,
     },
-    /// List own incidents and released ones, newest first
+    /// List this member's incidents and those that partners released, newest first
     List(ListOptions),
-    /// Ask that incidents be shared with partners; another person approves
+    /// Share incidents with partners; another person must approve
     Share(ShareOptions),
-    /// Withdraw an incident: partners lose it
+    /// Withdraw an incident, so that partners no longer have it
     Withdraw {
         /// The incident
         id: RecordId,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },

@@ -1,4 +1,4 @@
-//! `comity opinion`: what this member thinks of partners' proposals, and they of its own.
+//! `comity opinion`: this member's opinions on partners' proposals, and partners' opinions on this member's.
 
 use clap::Subcommand;
 use comity_client::answer::Approval;
@@ -16,9 +16,9 @@ const KIND: RecordKind = RecordKind::Opinion;
 /// The verbs of `comity opinion`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum OpinionCommand {
-    /// Ask that an opinion be given on a partner's proposal, to that partner alone; another person approves
+    /// Give an opinion on a partner's proposal, which only that partner gets; another person must approve
     ///
-    /// It binds nobody: the ballot decides. It is marked as the proposal is.
+    /// An opinion is not binding: the ballot decides. It has the same marking as the proposal.
     #[command(
         after_long_help = "Examples:\n  comity opinion give FR-P-8K3M9QXT2V4N6R7W --stance support\n  comity opinion give FR-P-8K3M9QXT2V4N6R7W --stance question -m 'On what does paragraph 3 rest?'"
     )]
@@ -28,7 +28,7 @@ pub(crate) enum OpinionCommand {
         /// support, co-sponsor, question or concern
         #[arg(long, value_name = "STANCE")]
         stance: Stance,
-        /// Why, or what is asked; a question or a concern says it
+        /// The reason or the question; required for a question or a concern
         #[arg(short, long, value_name = "TEXT")]
         message: Option<String>,
     },
@@ -39,7 +39,7 @@ pub(crate) enum OpinionCommand {
     },
     /// List opinions that this member gave and received, newest first
     List {
-        /// On this proposal alone
+        /// Only those on this proposal
         #[arg(long, value_name = "PROPOSAL")]
         on: Option<RecordId>,
         #[command(flatten)]
@@ -49,7 +49,7 @@ pub(crate) enum OpinionCommand {
     Withdraw {
         /// The opinion
         id: RecordId,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },

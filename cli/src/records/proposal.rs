@@ -18,8 +18,8 @@ const KIND: RecordKind = RecordKind::Proposal;
 pub(crate) enum ProposalCommand {
     /// Store a draft on the node
     ///
-    /// The file is checked here first, against the same rules as on the node; each field that is not as it must be is
-    /// named. A draft stays with this member until it is shared or tabled.
+    /// The file is first checked on this machine, with the same rules as on the node, and each invalid field is named.
+    /// A draft stays with this member until it is shared or tabled.
     #[command(
         after_long_help = "Examples:\n  comity proposal draft --example > case.yaml\n  comity proposal draft -f case.yaml --dry-run\n  comity proposal draft -f case.yaml\n  comity import ofac-csv DIR --record 9352 --tier confidential | comity proposal draft -f -"
     )]
@@ -33,13 +33,15 @@ pub(crate) enum ProposalCommand {
         /// Print an example draft to start from
         #[arg(long, conflicts_with_all = ["file", "dry_run"])]
         example: bool,
-        /// Makes a repeated command store one draft: the same id with the same document answers the same
+        /// An id for this request, so that repeating the command with the same document stores only one draft and gives
+        /// the same answer
         #[arg(long, value_name = "ID")]
         request_id: Option<String>,
     },
-    /// Replace the document of an own proposal
+    /// Replace the document of one of this member's proposals
     ///
-    /// A shared proposal becomes a draft again, and its partners lose it: share it anew, which another person approves.
+    /// A shared proposal becomes a draft again, and partners no longer have it. Sharing it again needs another person's
+    /// approval.
     #[command(
         after_long_help = "Examples:\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W --document > case.yaml\n  comity proposal edit FR-P-8K3M9QXT2V4N6R7W -f case.yaml"
     )]
@@ -56,36 +58,36 @@ pub(crate) enum ProposalCommand {
         #[arg(long)]
         dry_run: bool,
     },
-    /// Show a proposal: an own one, or a partner's as far as it was released
+    /// Show one of this member's proposals, or the released part of a partner's
     #[command(
         after_long_help = "Examples:\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W --document > case.yaml"
     )]
     Show {
         /// The proposal
         id: RecordId,
-        /// The document alone, to be edited and given to `comity proposal edit`
+        /// Print only the document, which you can edit and give to `comity proposal edit`
         #[arg(long)]
         document: bool,
     },
-    /// List own proposals and released ones, newest first
+    /// List this member's proposals and those that partners released, newest first
     List(ListOptions),
-    /// Ask that proposals be shared with partners; another person approves
+    /// Share proposals with partners; another person must approve
     ///
-    /// What each partner then sees of them is decided by their marking and by the policy for that partner.
+    /// The marking of each proposal and the policy for each partner decide how much that partner sees.
     #[command(
         after_long_help = "Examples:\n  comity proposal share FR-P-8K3M9QXT2V4N6R7W --with DE,CA\n  comity proposal share FR-P-8K3M9QXT2V4N6R7W --with DE --until 90d"
     )]
     Share(ShareOptions),
-    /// Ask that a proposal's public part be laid before all members; another person approves
+    /// Submit a proposal's public part to all members for decision; another person must approve
     ///
-    /// It becomes an entry once adopted, or the new text of one that is there already.
+    /// If it is adopted, it becomes a new entry, or with --amends the new text of an existing entry.
     #[command(
         after_long_help = "Examples:\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W --amends CW-2026-0001"
     )]
     Table {
         /// The proposal
         id: RecordId,
-        /// The entry that is to get its text
+        /// The entry whose text the proposal replaces
         #[arg(long, value_name = "ENTRY")]
         amends: Option<EntryId>,
     },
@@ -93,7 +95,7 @@ pub(crate) enum ProposalCommand {
     Withdraw {
         /// The proposal
         id: RecordId,
-        /// Do not ask
+        /// Do not ask for confirmation
         #[arg(long)]
         yes: bool,
     },

@@ -38,7 +38,7 @@ pub(super) fn page(style: &Style, view: &Record, kind: RecordKind) -> String {
     page.finish()
 }
 
-/// To whom it is shared and, where its party sees nothing, why not.
+/// The party of a share and, if it sees nothing, the reason.
 fn shared(share: &Share, record: &Record, now: Timestamp) -> String {
     let until = when::local(share.until);
     let until = if until.is_empty() { until } else { format!(" until {until}") };

@@ -41,8 +41,8 @@ pub(crate) fn word<T: FromStr>(typed: &str) -> Result<T, T::Err> {
     }
 }
 
-/// An id as it was copied out of a sentence or a table: without the quotes, brackets and full stop around it, and without the word before it, as in
-/// `proposal FR-P-8K3M9QXT2V4N6R7W`.
+/// Removes what was copied together with an id from a sentence or a table: quotes, brackets, a full stop, and a word
+/// before it, as in `proposal FR-P-8K3M9QXT2V4N6R7W`.
 fn copied(typed: &str) -> String {
     let typed = text::code(typed);
     let is_around = |c: char| !c.is_alphanumeric() && c != '-';
@@ -66,7 +66,7 @@ pub(crate) fn record(typed: &str) -> Result<RecordId, <RecordId as FromStr>::Err
     word(typed).or_else(|error| fix_lookalikes(&copied(typed)).parse().map_err(|_| error))
 }
 
-/// The id of an approval, `a-q550qjyj`, as the node has it; nothing where it is none.
+/// Normalizes an approval's id, such as `a-q550qjyj`. `None` if the text is not such an id.
 pub(crate) fn approval_id(typed: &str) -> Option<String> {
     let typed = fix_lookalikes(&copied(typed));
     let digits = typed.strip_prefix("A-")?;
@@ -82,7 +82,7 @@ pub(crate) fn approval(typed: &str) -> Result<String, Infallible> {
 /// An entry of the agreed list, `cw-2026-1` or `2026-1`.
 pub(crate) fn entry(typed: &str) -> Result<EntryId, <EntryId as FromStr>::Err> {
     let short = text::code(typed);
-    // As `match` and `gaps` write it.
+    // `match` and `gaps` write an entry with the prefix `agreed:`.
     let short =
         short.split_once(':').filter(|(list, _)| list.eq_ignore_ascii_case("agreed")).map_or(&*short, |it| it.1.trim());
     let plain = copied(short);
@@ -92,7 +92,7 @@ pub(crate) fn entry(typed: &str) -> Result<EntryId, <EntryId as FromStr>::Err> {
     word(short).or_else(|error| word(&format!("{before}-{number:0>4}")).map_err(|_| error))
 }
 
-/// A ballot's id or its first digits, as the node has them.
+/// Normalizes a ballot's id or its first digits.
 pub(crate) fn ballot(typed: &str) -> Result<String, Infallible> {
     let typed = text::code(typed).to_lowercase();
     let digits = typed.trim_start_matches("ballot").trim_matches(|c: char| !c.is_alphanumeric());

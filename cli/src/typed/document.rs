@@ -28,20 +28,20 @@ const LOWER_CASE: [&str; 14] = [
     "decision",
     "ceiling",
 ];
-/// Those with the codes of parties, in capitals.
+/// Fields with the codes of parties, in capitals.
 const UPPER_CASE: [&str; 3] = ["releasable_to", "party", "member"];
-/// Those that may have a code or an id in capitals, and may have a text.
+/// Fields with either a code or id in capitals, or free text.
 const CODE: [&str; 4] = ["to", "reliability", "about", "request"];
-/// Those with the codes of countries, for which people write names.
+/// Fields with country codes, for which people often write names.
 const COUNTRIES: [&str; 2] = ["country", "nationalities"];
-/// Those with dates.
+/// Fields with dates.
 const DATES: [&str; 2] = ["date", "birth_dates"];
-/// Those with instants.
+/// Fields with instants.
 const TIMES: [&str; 2] = ["at", "until"];
-/// Codes of scripts, which begin with a capital.
+/// The field with the code of a script, which begins with a capital.
 const TITLE: &str = "script";
 
-/// The deepest document that is looked into: none that is valid is deeper.
+/// The deepest nesting that is normalized. No valid document is deeper.
 const MAX_DEPTH: usize = 32;
 
 /// Normalizes the keywords, ids and dates in known fields.
@@ -88,7 +88,7 @@ pub(crate) fn plain_characters(typed: &str) -> String {
 
 /// A value in straight quotes.
 pub(super) fn quoted(value: &str) -> String {
-    // JSON's strings are YAML's and TOML's, too.
+    // A JSON string is also a valid YAML and TOML string.
     serde_json::Value::from(value).to_string()
 }
 

@@ -46,19 +46,19 @@ struct CommandLine {
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Run the node until it is told to stop
+    /// Run the node until it is stopped
     Run {
         /// The node's configuration
         #[arg(long, value_name = "FILE")]
         config: PathBuf,
-        /// Stop, too, when standard input is closed: for a node that must not outlive what started it
+        /// Also stop when standard input is closed, so that the node ends with the program that started it
         #[arg(long)]
         until_stdin_closes: bool,
     },
-    /// Ask the node on this machine how it is, without a certificate
+    /// Show the status of the node on this machine, without a certificate
     ///
-    /// For its administrator, as root or as the node's own user, when `comity node status` is not answered: because the node's certificate has
-    /// ended, say, or its disk is full.
+    /// The node's administrator runs this, as root or as the node's own user, when `comity node status` gets no answer:
+    /// for example because the node's certificate has expired or its disk is full.
     Status {
         /// The node's configuration
         #[arg(long, value_name = "FILE")]
@@ -67,17 +67,17 @@ enum Command {
         #[arg(long)]
         json: bool,
     },
-    /// Tell people that something waits for them
+    /// Notifications that tell people that something waits for them
     #[command(subcommand)]
     Notify(NotifyCommand),
-    /// Look at the configuration without running
+    /// Check the configuration without running the node
     #[command(subcommand)]
     Config(ConfigCommand),
 }
 
 #[derive(Debug, Subcommand)]
 enum NotifyCommand {
-    /// Send somebody a test message, in the way in which the node tells people that something waits
+    /// Send a person a test message, in the same way as the node's notifications
     Test {
         /// The node's configuration
         #[arg(long, value_name = "FILE")]

@@ -21,7 +21,7 @@ use crate::session::Session;
 
 /// Why a list was not published.
 pub(super) enum NotPublished {
-    /// The node has less than the folder: it may be catching up.
+    /// The node's list is older than the folder's. The node may be catching up.
     Behind(Failure),
     /// The node was unreachable or the disk was full. A retry may succeed.
     Temporary(Failure),
@@ -101,7 +101,7 @@ pub(super) async fn once(
         }
         page.finish()
     })?;
-    // Readers need not wait for this.
+    // Update the cache last, so that it does not delay the publication.
     let known = known.as_ref().or_else(|| followed.and_then(|folder| folder.known()));
     if let (Some(path), Some(known)) = (kept, known) {
         checked::write(&path, known);

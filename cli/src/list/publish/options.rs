@@ -7,18 +7,18 @@ use clap::Args;
 /// What is published, and how.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct PublishOptions {
-    /// The folder: one that holds nothing else
+    /// The folder, which must contain nothing but the published list
     pub(super) dir: PathBuf,
-    /// An export that is at hand, instead of the node's
+    /// Publish this export file instead of the node's list
     #[arg(long, value_name = "FILE")]
     pub(super) from: Option<PathBuf>,
-    /// The genesis that the list is proved against [default: that of the context]
+    /// The genesis that the list is verified against [default: that of the context]
     #[arg(long, value_name = "FILE")]
     pub(super) genesis: Option<PathBuf>,
-    /// Add the pages of the public site to a folder that was published without
+    /// Add the pages of the public site to a folder that was published without them
     #[arg(long)]
     pub(super) site: bool,
-    /// The files alone, without pages: every version can verify such a folder
+    /// Publish the files without pages, so that every version of comity can verify the folder
     #[arg(long, conflicts_with = "site")]
     pub(super) files_only: bool,
     /// Replace files that somebody changed since they were published

@@ -1,4 +1,4 @@
-//! `comity list publish --watch`: the folder follows the node's list.
+//! `comity list publish --watch`: keeps the folder up to date with the node's list.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -17,12 +17,12 @@ use crate::page::clean;
 use crate::refusal::Asked;
 use crate::session::Session;
 
-/// How long to wait before trying again what failed.
+/// How long to wait after a failure before trying again.
 const TRY_AGAIN_AFTER: Duration = Duration::from_secs(30);
 /// After this long without a message the connection may be dead, and is replaced. INVARIANT: together with the export's
 /// timeout and [`GATHERED_FOR`], this publishes a decision within five minutes.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
-/// What is agreed on within such a time is published together.
+/// Changes that are agreed within this time are published together.
 const GATHERED_FOR: Duration = Duration::from_secs(5);
 /// An unchanged list is published again at this interval, to show that the members still confirm it.
 const CONFIRMED_EVERY: Duration = Duration::from_secs(3600);

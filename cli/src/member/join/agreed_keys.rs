@@ -1,4 +1,5 @@
-//! A member that the federation knows already joins with the keys that the members agreed on. Others would need one more ballot.
+//! A member that is already in the roster must join with the keys that the roster has. Other keys would need another
+//! ballot.
 
 use std::path::{Path, PathBuf};
 
@@ -13,7 +14,7 @@ use crate::failure::Failure;
 use crate::member::invite::Proven;
 use crate::pki::MEMBER_FILE;
 
-/// Refuses before anything is made where the folder has no keys and the members know some.
+/// Refuses, before any file is made, if the roster has keys for this member and the folder has none.
 pub(super) fn ensure_here(proven: &Proven, member: MemberId, folder: &Path) -> Result<(), Failure> {
     let known = proven.state.roster().get(member).filter(|standing| standing.status != MemberStatus::Expelled);
     let Some(known) = known.filter(|_| !folder.join(MEMBER_FILE).exists()) else { return Ok(()) };
@@ -25,7 +26,7 @@ pub(super) fn ensure_here(proven: &Proven, member: MemberId, folder: &Path) -> R
     let failure = Failure::new(Exit::Conflict, message);
     let Standing { row, .. } = known;
     Err(match find(row) {
-        // The folder with a recipient's keys need not be that of its node.
+        // A recipient may keep its keys in another folder than its node.
         there if !row.voting && there.as_ref().is_none_or(|there| !there.join(CONFIG_FILE).exists()) => {
             let keys = there.map_or_else(|| format!("the one with its {MEMBER_FILE}"), |there| there.display().to_string());
             failure.next(format!(

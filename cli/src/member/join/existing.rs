@@ -1,4 +1,4 @@
-//! A node's configuration that is there already: it is left as it is, and must be the one of the node that joins.
+//! Checks that an existing configuration belongs to the node that joins. It is never changed.
 
 use std::fs;
 use std::path::Path;
@@ -14,7 +14,8 @@ use crate::failure::Failure;
 use crate::member::invite::Proven;
 use crate::pki::MEMBER_FILE;
 
-/// The recipient whose node is set up in this folder for this federation, if its authority is kept elsewhere, as it should be.
+/// The recipient whose node is set up in this folder for this federation, if its certificate authority is kept
+/// elsewhere, as recommended.
 pub(super) fn recipient_without_authority<'a>(
     proven: &'a Proven,
     member: MemberId,

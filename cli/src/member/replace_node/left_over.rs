@@ -34,7 +34,7 @@ impl LeftOver {
     }
 }
 
-/// Under the name that `comity pki init` gives it, or the one that `comity member rotate-keys` does.
+/// Looks for the decision key under the file names that `comity pki init` and `comity member rotate-keys` use.
 fn decision_key(folder: &Path, standing: &Standing) -> Result<Option<SigningKeyFile>, Failure> {
     if standing.decision_revoked {
         return Ok(None);

@@ -13,7 +13,7 @@ use crate::session::Session;
 
 /// How much is read at one time, in bytes.
 const STEP_BYTES: usize = 1024 * 1024;
-/// A file smaller than this is hashed before a bar could be seen.
+/// A smaller file is hashed too quickly to need a progress bar.
 const BAR_FROM_BYTES: u64 = 64 * 1024 * 1024;
 
 pub(super) struct Hashed {
@@ -24,7 +24,7 @@ pub(super) struct Hashed {
 /// Hashes a file.
 ///
 /// # Errors
-/// It cannot be read, or is no file.
+/// It cannot be read, or is a folder.
 pub(super) fn hash(session: &Session<'_>, path: &Path) -> Result<Hashed, Failure> {
     let failed = |e: std::io::Error| Failure::error(format!("{}: cannot be read: {e}", path.display()));
     let mut file = File::open(path).map_err(failed)?;
