@@ -117,17 +117,17 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
 /// to refuse.
 async fn full_id(node: &Node, typed: String) -> Result<String, Failure> {
     const DIGITS_MIN: usize = 4;
-    let begun = typed.to_uppercase();
-    let begun = begun.strip_prefix("A-").unwrap_or(&begun);
-    let is_begun = begun.len() >= DIGITS_MIN && begun.bytes().all(|byte| byte.is_ascii_alphanumeric());
-    if typed::approval_id(&typed).is_some() || !is_begun {
+    let prefix = typed.to_uppercase();
+    let prefix = prefix.strip_prefix("A-").unwrap_or(&prefix);
+    let is_prefix = prefix.len() >= DIGITS_MIN && prefix.bytes().all(|byte| byte.is_ascii_alphanumeric());
+    if typed::approval_id(&typed).is_some() || !is_prefix {
         return Ok(typed);
     }
     let asked = Asked::about(format!("approval {typed}"), "comity approve list --all");
     let (approvals, _) = Approval::list(node, true, WAITING_MAX).await.map_err(|s| asked.refused(s))?;
     let ids = approvals.into_iter().map(|approval| approval.id);
     let mut found: Vec<String> =
-        ids.filter(|id| id.strip_prefix("A-").is_some_and(|digits| digits.starts_with(begun))).collect();
+        ids.filter(|id| id.strip_prefix("A-").is_some_and(|digits| digits.starts_with(prefix))).collect();
     match (found.pop(), found.as_slice()) {
         (None, _) => Ok(typed),
         (Some(only), []) => Ok(only),
@@ -184,10 +184,10 @@ pub(crate) async fn deferred(
         }
         _ => approval,
     };
-    waits(session, approval)
+    report_pending(session, approval)
 }
 
-fn waits(session: &mut Session<'_>, view: Approval) -> Result<(), Failure> {
+fn report_pending(session: &mut Session<'_>, view: Approval) -> Result<(), Failure> {
     let waits = format!("waits for approval {0}: another person runs  comity approve yes {0}", clean(&view.id));
     session.output.show(&view, |_| format!("{}\n{waits}", clean(&view.summary)))?;
     if session.output.format() != crate::output::Format::Table {
@@ -322,8 +322,8 @@ async fn list(session: &mut Session<'_>, wanted: &Filter, limit: usize) -> Resul
     let asked = Asked::about("approvals", "comity node status");
     // Pending approvals are sorted by expiry, so fetch all of them before applying the limit.
     let is_filtered = wanted.name.is_some() || wanted.stands.is_some();
-    let looked_at = if all && !is_filtered { limit } else { WAITING_MAX };
-    let (mut approvals, mut more) = Approval::list(&node, all, looked_at).await.map_err(|s| asked.refused(s))?;
+    let fetch_max = if all && !is_filtered { limit } else { WAITING_MAX };
+    let (mut approvals, mut more) = Approval::list(&node, all, fetch_max).await.map_err(|s| asked.refused(s))?;
     approvals.retain(|approval| wanted.fits(approval));
     if !all {
         approvals.sort_by_key(|approval| approval.expire_time);
@@ -349,7 +349,8 @@ async fn approve(session: &mut Session<'_>, id: String, yes: bool) -> Result<(),
     let id = full_id(&node, id).await?;
     let approval = get(&node, &id).await?;
     seen::ensure_unchanged(session, &approval)?;
-    let signature = approval.to_sign(&node)?.map(|waiting| signed(session, &node, &waiting, yes)).transpose()?;
+    let signature =
+        approval.to_sign(&node)?.map(|waiting| confirm_and_sign(session, &node, &waiting, yes)).transpose()?;
     let request = v1::DecideApprovalRequest { id, approve: true, signature, etag: approval.etag, ..Default::default() };
     decide(session, &node, request).await
 }
@@ -362,13 +363,13 @@ async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Fa
         let message = format!("approval {id}: there is nothing to sign");
         return Err(Failure::new(Exit::Conflict, message).next(format!("comity approve show {id}")));
     };
-    let signature = signed(session, &node, &waiting, yes)?;
+    let signature = confirm_and_sign(session, &node, &waiting, yes)?;
     let approval = add_signature(&node, id, signature).await?;
-    waits(session, approval)
+    report_pending(session, approval)
 }
 
 /// Shows the command, asks for confirmation on a terminal, and signs it.
-fn signed(
+fn confirm_and_sign(
     session: &mut Session<'_>,
     node: &Node,
     waiting: &ToSign,

@@ -197,7 +197,7 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
 
 /// Asks for approval of an action. One that ends the ballot must be confirmed first.
 async fn ask(session: &mut Session<'_>, ballot: &str, action: BallotAction, yes: bool) -> Result<(), Failure> {
-    let (node, id, asked) = found(session, ballot).await?;
+    let (node, id, asked) = resolve(session, ballot).await?;
     let digits = wire::digits(&id);
     let ends = match action {
         BallotAction::Vote { choice: list::Choice::No, .. } => {
@@ -216,7 +216,7 @@ async fn ask(session: &mut Session<'_>, ballot: &str, action: BallotAction, yes:
 }
 
 /// The node, the ballot's full id, and the context for error messages.
-async fn found(session: &Session<'_>, ballot: &str) -> Result<(Node, String, Asked), Failure> {
+async fn resolve(session: &Session<'_>, ballot: &str) -> Result<(Node, String, Asked), Failure> {
     let node = session.node().await?;
     let id = get(&node, ballot).await?.id;
     if !id.starts_with(&ballot.to_ascii_lowercase()) {
@@ -240,7 +240,7 @@ fn show(session: &mut Session<'_>, node: &Node, ballot: v1::Ballot) -> Result<()
 }
 
 async fn acknowledge(session: &mut Session<'_>, ballot: &str) -> Result<(), Failure> {
-    let (node, id, asked) = found(session, ballot).await?;
+    let (node, id, asked) = resolve(session, ballot).await?;
     let request = v1::AcknowledgeBallotRequest { ballot: id.clone(), ..Default::default() };
     let mut answer = node.ballots().acknowledge_ballot(request.clone()).await.map_err(|s| asked.refused(s));
     // Only the node knows whether the member requires personal signatures. If so, send the command again, signed.
@@ -287,8 +287,8 @@ async fn list(session: &mut Session<'_>, wanted: v1::ListBallotsRequest, limit: 
     // Tables sort open ballots by deadline, so fetch all before applying the limit. JSON and YAML have the newest
     // first.
     let by_due = wanted.open_only && session.output.format() == Format::Table;
-    let looked_at = if by_due { OPEN_MAX } else { limit };
-    let (ballots, mut more) = collect(looked_at, |page_size, page_token| {
+    let fetch_max = if by_due { OPEN_MAX } else { limit };
+    let (ballots, mut more) = collect(fetch_max, |page_size, page_token| {
         let (mut client, wanted) = (client.clone(), wanted.clone());
         async move {
             let request = v1::ListBallotsRequest { page_size, page_token, ..wanted };

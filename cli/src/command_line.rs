@@ -146,7 +146,7 @@ pub(crate) async fn run(
     let mut session = Session::new(command_line.options, output);
     let session = &mut session;
     let result = carry_out(command_line.noun, session, demonstration).await;
-    session.tell_age();
+    session.report_age();
     session.warn_of_expiry();
     result
 }

@@ -169,7 +169,7 @@ async fn misuse_exits_with_2_and_names_the_argument() {
 }
 
 #[tokio::test]
-async fn a_list_that_was_only_to_be_looked_at_is_not_stored_by_the_next_command() {
+async fn the_suggested_import_keeps_the_option_that_prevents_storing() {
     let folder = tempfile::tempdir().unwrap();
     let list = folder.path().join("list.xml");
     std::fs::write(&list, "<CONSOLIDATED_LIST><INDIVIDUALS/></CONSOLIDATED_LIST>").unwrap();
@@ -181,7 +181,7 @@ async fn a_list_that_was_only_to_be_looked_at_is_not_stored_by_the_next_command(
 }
 
 #[tokio::test]
-async fn without_contexts_the_next_command_is_told() {
+async fn without_contexts_adding_one_is_suggested() {
     let folder = tempfile::tempdir().unwrap();
     let config = folder.path().join("contexts.toml");
     let (exit, said) = comity(&format!("--config {} node status", config.display())).await;
@@ -193,7 +193,7 @@ async fn without_contexts_the_next_command_is_told() {
 }
 
 #[tokio::test]
-async fn from_keys_to_a_context_without_any_node() {
+async fn keys_genesis_and_context_are_made_without_a_node() {
     let folder = tempfile::tempdir().unwrap();
     let at = folder.path().display().to_string();
     for (member, port) in [("FR", 7101), ("DE", 7201), ("CA", 7301)] {
@@ -282,7 +282,7 @@ async fn an_invalid_list_is_not_proven() {
 }
 
 #[tokio::test]
-async fn a_bundle_is_written_where_o_names_a_file_and_an_access_is_shown_where_it_names_a_form() {
+async fn audit_commands_accept_a_file_or_a_format_after_o() {
     let folder = tempfile::tempdir().unwrap();
     let config = format!("--config {}/contexts.toml", folder.path().display());
     // These parse, and fail only because there is no node.

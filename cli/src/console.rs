@@ -42,14 +42,14 @@ pub(crate) async fn run(options: ConsoleOptions, session: &mut Session<'_>) -> R
     loop {
         tokio::select! {
             served = &mut serving => return served.map_err(failed),
-            Some(file) = files.recv() => invite(session, &file, options.no_open)?,
+            Some(file) = files.recv() => open_link(session, &file, options.no_open)?,
             () = &mut stop => return Ok(()),
         }
     }
 }
 
 /// Opens the file with the link in the person's browser, or says where it is.
-fn invite(session: &mut Session<'_>, file: &Path, no_open: bool) -> Result<(), Failure> {
+fn open_link(session: &mut Session<'_>, file: &Path, no_open: bool) -> Result<(), Failure> {
     let opened = || {
         let mut opener = tokio::process::Command::new(OPENER);
         opener.arg(file).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()

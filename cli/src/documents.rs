@@ -47,7 +47,7 @@ fn body(page: &mut Page, body: &ReadBody) {
             page.field("country", body.country.as_ref().map(ToString::to_string).unwrap_or_default());
             page.field("agent", body.agent.as_deref().unwrap_or_default());
             page.prose(body.description.as_deref().unwrap_or_default());
-            body.attributions.iter().for_each(|attribution| attributed(page, attribution));
+            body.attributions.iter().for_each(|attribution| show_attribution(page, attribution));
         }
         ReadBody::Evidence(body) => {
             page.heading("Evidence reference");
@@ -74,7 +74,7 @@ fn body(page: &mut Page, body: &ReadBody) {
     }
 }
 
-fn attributed(page: &mut Page, attribution: &Attribution) {
+fn show_attribution(page: &mut Page, attribution: &Attribution) {
     let date = attribution.date.map(|date| format!(" ({date})")).unwrap_or_default();
     let finding = attribution.finding.as_ref().map(|f| format!(". {f}")).unwrap_or_default();
     page.prose(&format!("{}: {}{date}{finding}", attribution.by, attribution.to));
@@ -95,10 +95,10 @@ fn sources_body(page: &mut Page, body: &SourcesBody) {
         let place = place.as_ref().map(|place| format!(", {place}")).unwrap_or_default();
         page.field("collected", format!("{}{by}{place}", date.in_words()));
     }
-    page.fields("custody", evidence.custody.iter().map(handed_over));
+    page.fields("custody", evidence.custody.iter().map(custody_line));
 }
 
-fn handed_over(event: &CustodyEvent) -> String {
+fn custody_line(event: &CustodyEvent) -> String {
     let seal = event.seal.as_ref().map(|seal| format!(", seal {seal}")).unwrap_or_default();
     let hash = if event.hash_checked { ", hash checked" } else { "" };
     let note = event.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();

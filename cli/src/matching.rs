@@ -83,8 +83,8 @@ pub(crate) async fn run(command: MatchCommand, session: &mut Session<'_>) -> Res
         MatchCommand::Review(options) => review::run(&options, session).await,
         MatchCommand::List { decided: true, .. } => decisions(session).await,
         MatchCommand::List { options, .. } => list(&options, session).await,
-        MatchCommand::Same(options) => decided(options, true, session).await,
-        MatchCommand::Different(options) => decided(options, false, session).await,
+        MatchCommand::Same(options) => record_decision(options, true, session).await,
+        MatchCommand::Different(options) => record_decision(options, false, session).await,
         MatchCommand::Show { record } => show(&record, session).await,
         MatchCommand::Find { name, limit } => find(name, limit, session).await,
     }
@@ -144,7 +144,7 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
     Ok(())
 }
 
-async fn decided(options: DecideOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
+async fn record_decision(options: DecideOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let DecideOptions { a, b, because } = options;
     let request = v1::DecideMatchRequest { a: a.to_string(), b: b.to_string(), is_same, because, ..Default::default() };
     let view = decide(&session.node().await?, request).await?;

@@ -298,11 +298,11 @@ fn witnessed(node: &NodeStatus) -> String {
     }
     let behind = node.access_log_size.saturating_sub(node.access_log_witnessed);
     let (needed, of) = (node.witnesses_needed, node.witnesses.len());
-    let laggards: Vec<&str> =
+    let failing: Vec<&str> =
         node.witnesses.iter().filter(|w| !w.problem.is_empty()).map(|w| w.member.as_str()).collect();
-    let laggards = if laggards.is_empty() { String::new() } else { format!("; not by {}", laggards.join(", ")) };
+    let failing = if failing.is_empty() { String::new() } else { format!("; not by {}", failing.join(", ")) };
     format!(
-        "{} by {needed} of {}, {behind} since; every {} s{laggards}",
+        "{} by {needed} of {}, {behind} since; every {} s{failing}",
         counted(node.access_log_witnessed, "leaf"),
         counted(of, "member"),
         node.checkpoint_interval_seconds

@@ -141,7 +141,7 @@ impl Output {
             return Ok(());
         }
         let written = self.out.write_all(bytes);
-        self.settle(written)
+        self.check_written(written)
     }
 
     /// Makes sure that everything written to stdout has left this process.
@@ -150,10 +150,10 @@ impl Output {
             return Ok(());
         }
         let flushed = self.out.flush();
-        self.settle(flushed)
+        self.check_written(flushed)
     }
 
-    fn settle(&mut self, result: io::Result<()>) -> Result<(), Failure> {
+    fn check_written(&mut self, result: io::Result<()>) -> Result<(), Failure> {
         match result {
             Ok(()) => Ok(()),
             Err(e) if e.kind() == io::ErrorKind::BrokenPipe => {
@@ -281,7 +281,7 @@ mod tests {
     }
 
     #[test]
-    fn a_reader_that_went_away_is_no_failure_and_a_full_disk_is() {
+    fn a_closed_pipe_is_ignored_and_a_full_disk_is_a_failure() {
         let mut piped =
             Output::new(Box::new(Failing(io::ErrorKind::BrokenPipe)), Box::new(io::sink()), Terminal::default());
         piped.line("one").unwrap();
@@ -292,7 +292,7 @@ mod tests {
     }
 
     #[test]
-    fn the_same_data_in_each_form() {
+    fn data_is_written_in_each_format() {
         #[derive(Serialize)]
         struct Data {
             country: &'static str,

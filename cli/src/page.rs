@@ -269,7 +269,7 @@ mod tests {
     const PLAIN: Style = Style { colour: false, is_terminal: false };
 
     #[test]
-    fn a_name_cannot_drive_the_terminal() {
+    fn control_characters_in_a_name_are_escaped() {
         assert_eq!(clean("\x1b[2Jcleared\u{202e}txt"), "\\u{1b}[2Jcleared\\u{202e}txt");
         assert_eq!(clean("بسام الحسن\nline"), "بسام الحسن\nline");
     }
@@ -284,7 +284,7 @@ mod tests {
     }
 
     #[test]
-    fn tables_are_aligned_and_bare() {
+    fn tables_are_aligned_and_have_no_borders() {
         let text =
             table(&PLAIN, &["ID", "STATE"], vec![vec!["FR-P-1".into(), "draft".into()], vec!["x".into(), "y".into()]]);
         assert_eq!(text, "ID      STATE\nFR-P-1  draft\nx       y");

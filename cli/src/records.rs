@@ -135,7 +135,7 @@ fn read_document(kind: RecordKind, source: &str, verb: &str) -> Result<Document,
         .map_err(|e| Failure::error(e).next(format!("comity {} {verb} --example", noun(kind))))
 }
 
-fn only_checked(session: &mut Session<'_>, document: &Document) -> Result<(), Failure> {
+fn show_dry_run(session: &mut Session<'_>, document: &Document) -> Result<(), Failure> {
     let json = wire::embedded(&document.to_json());
     session.output.show(&json, |style| {
         let mut page = Page::new(style);

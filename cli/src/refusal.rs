@@ -145,7 +145,7 @@ mod tests {
     }
 
     #[test]
-    fn fields_are_told_one_to_a_line() {
+    fn each_invalid_field_has_its_own_line() {
         let mut details = ErrorDetails::new();
         details.add_bad_request_violation("title", "expected 1 to 200 characters");
         details.add_bad_request_violation("subject.names", "0 names are primary");

@@ -67,7 +67,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_tables_are_cut_without_being_asked() {
+    fn only_tables_have_a_default_limit() {
         for (limit, format, kept) in [(None, Format::Table, 100), (None, Format::Json, 205), (Some(3), Format::Json, 3)]
         {
             let mut items = vec![0; 205];

@@ -194,7 +194,7 @@ impl<'a> Session<'a> {
     }
 
     /// Reports the age of the data after a stale read.
-    pub(crate) fn tell_age(&mut self) {
+    pub(crate) fn report_age(&mut self) {
         if let Some(age) = self.freshness.oldest() {
             let age = span(i64::try_from(age.as_secs()).unwrap_or(i64::MAX));
             self.output.note(&format!("as this node knew it {age} ago: it has not heard from enough others since"));

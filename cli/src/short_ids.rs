@@ -20,7 +20,7 @@ const DIGITS_MIN: usize = 4;
 /// How many digits the last part has.
 const DIGITS: usize = 16;
 /// The most records fetched. A node that supports the prefix filter returns only the matches.
-const LOOKED_AT_MAX: usize = 10_000;
+const FETCHED_MAX: usize = 10_000;
 /// The most records that an error names if several match.
 const NAMED_MAX: usize = 5;
 
@@ -63,7 +63,7 @@ impl ShortIds {
 fn short_form(typed: &str) -> Option<String> {
     let typed = comity_import::text::code(typed).to_uppercase();
     let (before, digits) = typed.rsplit_once('-').map_or((None, typed.as_str()), |(before, it)| (Some(before), it));
-    let is_begun = (DIGITS_MIN..=DIGITS).contains(&digits.len())
+    let has_valid_digits = (DIGITS_MIN..=DIGITS).contains(&digits.len())
         && digits.bytes().all(|b| b.is_ascii_alphanumeric() && !matches!(b, b'I' | b'L' | b'O' | b'U'));
     let fits = match before {
         // It is a valid prefix if padding it with zeros gives a valid id.
@@ -71,7 +71,7 @@ fn short_form(typed: &str) -> Option<String> {
         // Without a digit, it could be an ordinary word.
         None => digits.bytes().any(|b| b.is_ascii_digit()) && digits.parse::<MemberId>().is_err(),
     };
-    (is_begun && fits).then_some(typed)
+    (has_valid_digits && fits).then_some(typed)
 }
 
 fn is_short_for(short: &str, id: &str) -> bool {
@@ -81,7 +81,7 @@ fn is_short_for(short: &str, id: &str) -> bool {
 async fn find(session: &Session<'_>, short: &str) -> Result<RecordId, Failure> {
     let node = session.node().await?;
     let asked = Asked::about(format!("a record whose id begins with {short}"), "comity proposal list");
-    let found = collect(LOOKED_AT_MAX, |page_size, page_token| {
+    let found = collect(FETCHED_MAX, |page_size, page_token| {
         let id_begins = short.to_owned();
         Record::page(&node, v1::ListRecordsRequest { page_size, page_token, id_begins, ..Default::default() })
     });
@@ -133,7 +133,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_known_is_not_asked_for_again() {
+    fn a_resolved_id_is_not_looked_up_again() {
         let ids = ShortIds::default();
         assert!(ids.record("8k3m").is_some() && ids.record("nonsense").is_none());
         assert_eq!(ids.unknown.lock().unwrap().iter().collect::<Vec<_>>(), ["8K3M"]);

@@ -62,30 +62,30 @@ impl NormalizedText {
         let mut rest = line;
         // Whether a key or a value may begin here. Where only a key may, the line can also continue the previous line's
         // text.
-        let (mut is_due, mut is_key_due) = (true, self.depth == 0);
+        let (mut can_start, mut is_key_expected) = (true, self.depth == 0);
         while let Some(c) = rest.chars().next() {
             let after = rest.get(c.len_utf8()..).unwrap_or_default();
             if self.within.is_some() {
                 self.within = self.within.filter(|quote| *quote != c);
-            } else if is_due
+            } else if can_start
                 && let Some((value, end)) = value_in(c, after, self.depth > 0)
-                && (!is_key_due || end.trim_start().starts_with([':', '=']))
+                && (!is_key_expected || end.trim_start().starts_with([':', '=']))
             {
                 self.text.push_str(&quoted(value));
-                (rest, is_due) = (end, false);
+                (rest, can_start) = (end, false);
                 continue;
             } else {
                 let is_last = after.is_empty() || after.starts_with([' ', '\t']);
-                is_due = match c {
-                    '#' if is_due => {
+                can_start = match c {
+                    '#' if can_start => {
                         self.text.push_str(rest);
                         return;
                     }
-                    '"' | '\'' if is_due => {
+                    '"' | '\'' if can_start => {
                         self.within = Some(c);
                         false
                     }
-                    '[' | '{' if is_due => {
+                    '[' | '{' if can_start => {
                         self.depth += 1;
                         true
                     }
@@ -96,12 +96,12 @@ impl NormalizedText {
                     ',' if self.depth > 0 => true,
                     ':' if is_last || after.starts_with(is_opening) => true,
                     '=' if self.depth == 0 && is_last && is_key(line, rest) => true,
-                    '-' if is_last => is_due,
-                    ' ' | '\t' => is_due,
+                    '-' if is_last => can_start,
+                    ' ' | '\t' => can_start,
                     _ => false,
                 };
             }
-            is_key_due &= matches!(c, ' ' | '\t');
+            is_key_expected &= matches!(c, ' ' | '\t');
             self.text.push(c);
             rest = after;
         }

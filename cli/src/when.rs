@@ -393,7 +393,7 @@ mod tests {
     }
 
     #[test]
-    fn an_end_is_said_back_in_the_zone_in_which_it_was_typed() {
+    fn an_end_is_shown_in_the_zone_in_which_it_was_typed() {
         for (text, expected) in [
             ("2026-12-20T04:29:35+05:30", "until 2026-12-20T04:29:35+05:30, which is 2026-12-19T22:59:35Z"),
             ("2026-12-20T04:29:35Z", "until 2026-12-20T04:29:35Z"),

@@ -101,7 +101,7 @@ mod tests {
     use crate::page::Style;
 
     #[test]
-    fn old_and_new_stand_together_and_whoever_sees_nothing_is_named() {
+    fn old_and_new_texts_are_shown_and_partners_that_see_nothing_are_named() {
         let details = json!({
             "action": { "table": {} },
             "change": {

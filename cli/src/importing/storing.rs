@@ -147,7 +147,7 @@ async fn find(
     let id = comity_import::record_id(list.as_str(), typed);
     let mut reading =
         Reading::begin(session, hints, format, list, files).storing_nothing(format!(" --record {}", in_shell(typed)));
-    let (files, mut alike, mut ids) = (reading.files(), None, Vec::new());
+    let (files, mut prefix_match, mut ids) = (reading.files(), None, Vec::new());
     while let Some(designation) = reading.next().await {
         let found = &designation.record.id;
         if found.eq_ignore_ascii_case(&id) {
@@ -155,16 +155,16 @@ async fn find(
             let _ = reading.finish().await;
             return Ok(designation);
         }
-        let begins_so = found.get(..id.len()).is_some_and(|start| start.eq_ignore_ascii_case(&id));
+        let has_prefix = found.get(..id.len()).is_some_and(|start| start.eq_ignore_ascii_case(&id));
         // A number is never a prefix: `91` does not stand for 9101.
         let is_number = found.bytes().all(|byte| byte.is_ascii_digit());
-        if begins_so && !is_number && id.len() >= SHORT_MIN {
+        if has_prefix && !is_number && id.len() >= SHORT_MIN {
             ids.push(found.clone());
-            alike = Some(designation);
+            prefix_match = Some(designation);
         }
     }
     let tally = reading.finish().await?;
-    let message = match (alike, ids.as_slice()) {
+    let message = match (prefix_match, ids.as_slice()) {
         (Some(only), [_]) => return Ok(only),
         (_, [_, ..]) => {
             let shown: Vec<&str> = ids.iter().take(5).map(String::as_str).collect();
@@ -205,8 +205,8 @@ async fn store(
         ..Default::default()
     };
     let (mut sent, mut bytes) = (0, 0);
-    let mut is_taken = true;
-    while is_taken && let Some(mut designation) = reading.next().await {
+    let mut is_node_reading = true;
+    while is_node_reading && let Some(mut designation) = reading.next().await {
         if !what.is_wanted(&designation) {
             continue;
         }
@@ -218,13 +218,13 @@ async fn store(
         message.designations.push(document);
         if bytes >= MESSAGE_BYTES || message.designations.len() >= MESSAGE_MAX_ITEMS {
             // If the node stops reading, its answer has the reason.
-            is_taken = sender.send(std::mem::take(&mut message)).await.is_ok();
+            is_node_reading = sender.send(std::mem::take(&mut message)).await.is_ok();
             bytes = 0;
         }
     }
     let files = reading.files();
-    let tally = if is_taken { reading.finish().await? } else { Tally::default() };
-    if is_taken && sent == 0 {
+    let tally = if is_node_reading { reading.finish().await? } else { Tally::default() };
+    if is_node_reading && sent == 0 {
         return Err(Failure::error(format!("{}: nothing to be stored: the list has no such designation", what.list))
             .next(format!("comity import {} {files} --dry-run", what.format)));
     }

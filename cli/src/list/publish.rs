@@ -17,7 +17,7 @@ use crate::failure::Failure;
 use crate::session::Session;
 
 pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> Result<(), Failure> {
-    let options = PublishOptions { dir: lasting_path(&options.dir), ..options };
+    let options = PublishOptions { dir: stable_path(&options.dir), ..options };
     let genesis_path = match &options.genesis {
         Some(path) => path.clone(),
         None => {
@@ -38,7 +38,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
 
 /// A path that still leads to the published folder after it was replaced. One that begins inside it, such as `.`, would
 /// stay in the old folder.
-pub(super) fn lasting_path(dir: &Path) -> PathBuf {
+pub(super) fn stable_path(dir: &Path) -> PathBuf {
     match (dir.canonicalize(), std::env::current_dir()) {
         (Ok(whole), Ok(here)) if here.starts_with(&whole) => whole,
         _ => dir.to_owned(),

@@ -12,7 +12,7 @@ use serde::Serialize;
 use tokio::net::TcpListener;
 use tower_http::services::ServeDir;
 
-use super::publish::lasting_path;
+use super::publish::stable_path;
 use crate::failure::Failure;
 use crate::session::Session;
 
@@ -32,7 +32,7 @@ const HEADERS: [(HeaderName, &str); 7] = [
 ];
 
 pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAddr) -> Result<(), Failure> {
-    let dir = &lasting_path(dir);
+    let dir = &stable_path(dir);
     let publish = format!("comity list publish {}", dir.display());
     if !dir.join("pages.sha256").is_file() {
         let has_files = dir.join("index.json").is_file();
@@ -71,7 +71,7 @@ async fn guarded(State(dir): State<PathBuf>, request: Request, next: Next) -> Re
         .headers()
         .get(header::CONTENT_TYPE)
         .and_then(|kind| kind.to_str().ok())
-        .filter(|kind| is_bare_text(kind));
+        .filter(|kind| is_text_without_charset(kind));
     if let Some(kind) = kind.and_then(|kind| HeaderValue::from_str(&format!("{kind}; charset=utf-8")).ok()) {
         response.headers_mut().insert(header::CONTENT_TYPE, kind);
     }
@@ -81,7 +81,7 @@ async fn guarded(State(dir): State<PathBuf>, request: Request, next: Next) -> Re
     response
 }
 
-fn is_bare_text(kind: &str) -> bool {
+fn is_text_without_charset(kind: &str) -> bool {
     kind.starts_with("text/") && !kind.contains("charset")
 }
 

@@ -108,7 +108,7 @@ pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Resu
         write(&config, config_text(&options, &row, place.incarnation).as_bytes())?;
     }
     contexts(&options, &folder)?;
-    tell(session, &proven, &options, &row, place, &folder, certificates)?;
+    report(session, &proven, &options, &row, place, &folder, certificates)?;
     run_if_asked(&options, session, &config).await
 }
 
@@ -335,7 +335,7 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     write_whole(path, bytes).map_err(|e| Failure::error(format!("{}: cannot be written: {e}", path.display())))
 }
 
-fn tell(
+fn report(
     session: &mut Session<'_>,
     proven: &Proven,
     options: &JoinOptions,

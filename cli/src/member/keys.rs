@@ -85,8 +85,8 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
     }
     let node = session.node().await?;
     let roots_pem = options.root.iter().map(|path| read_root(path)).collect::<Result<Vec<_>, _>>()?;
-    let decision = options.decision.then(|| fresh(session, "decision", &options.dir)).transpose()?;
-    let node_key = options.node.then(|| fresh(session, "node", &options.dir)).transpose()?;
+    let decision = options.decision.then(|| new_key_file(session, "decision", &options.dir)).transpose()?;
+    let node_key = options.node.then(|| new_key_file(session, "node", &options.dir)).transpose()?;
     let command = Command::RotateKeys(RotateKeys {
         federation: node.genesis().federation(),
         command_id: signing::command_id()?,
@@ -110,7 +110,7 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
 }
 
 /// Makes a key in a file that is named after its id, so that it never overwrites the key of an earlier request.
-fn fresh(session: &mut Session<'_>, name: &str, dir: &Path) -> Result<(SigningKeyFile, PathBuf), Failure> {
+fn new_key_file(session: &mut Session<'_>, name: &str, dir: &Path) -> Result<(SigningKeyFile, PathBuf), Failure> {
     let key = SigningKeyFile::generate().map_err(Failure::error)?;
     let path = dir.join(format!("signing-{name}-{}.key", signing::key_id(&key)));
     key.save(&path, false).map_err(|e| Failure::error(e).next("comity member rotate-keys --dir DIR"))?;

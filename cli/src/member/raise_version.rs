@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_votes_and_is_behind_is_named_with_what_its_node_knows() {
+    fn voters_that_do_not_support_the_version_are_named_with_their_versions() {
         let member = |code: &str, status: &str, voting, supports_rules| v1::Member {
             member: code.into(),
             status: status.into(),

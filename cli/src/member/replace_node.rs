@@ -69,7 +69,7 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
         return Err(Failure::error(message).next("comity member replace-node ... --dir ANOTHER"));
     }
     let kept = LeftOver::find(options.keys.as_deref(), standing)?;
-    let parts = Parts::make(kept, standing, options.endpoint.clone())?;
+    let parts = NewNode::make(kept, standing, options.endpoint.clone())?;
     let command = parts.command(&proven, incarnation)?;
     proven.state.ensure_rules_know(&command).map_err(|refusal| {
         Failure::new(Exit::Conflict, format!("{refusal}; nothing was written")).next(by_ballot(options.member))
@@ -83,7 +83,7 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
     let file = folder.join(COMMAND_FILE);
     write_whole(&file, &envelope.to_bytes())
         .map_err(|e| Failure::error(format!("{}: cannot be written: {e}", file.display())))?;
-    tell(session, &parts, &command, &folder)
+    report(session, &parts, &command, &folder)
 }
 
 /// The member's state in the roster, if its node can be replaced.
@@ -129,7 +129,7 @@ fn by_ballot(member: MemberId) -> String {
 }
 
 /// The new node's authority and keys, each either kept or new.
-struct Parts {
+struct NewNode {
     authority: Authority,
     decision: SigningKeyFile,
     node: SigningKeyFile,
@@ -140,7 +140,7 @@ struct Parts {
     row: RosterMember,
 }
 
-impl Parts {
+impl NewNode {
     fn make(kept: LeftOver, standing: &Standing, endpoint: Option<String>) -> Result<Self, Failure> {
         let mut row = standing.row.clone();
         let (authority_is_new, decision_is_new) = (kept.authority.is_none(), kept.decision.is_none());
@@ -190,7 +190,7 @@ impl Parts {
     }
 }
 
-fn tell(session: &mut Session<'_>, parts: &Parts, command: &Command, folder: &Path) -> Result<(), Failure> {
+fn report(session: &mut Session<'_>, parts: &NewNode, command: &Command, folder: &Path) -> Result<(), Failure> {
     let made = |is_new: bool| if is_new { "new" } else { "kept" };
     let view = ReplacementView {
         member: parts.row.member.to_string(),

@@ -9,7 +9,7 @@ use comity_core::canonical::{Hex32, SafeInt};
 use comity_core::document::{CustodyEvent, Document, Evidence};
 use comity_core::{RecordId, RecordKind};
 
-use super::{ListOptions, ShareOptions, ensure_kind, get, only_checked};
+use super::{ListOptions, ShareOptions, ensure_kind, get, show_dry_run};
 use crate::draft_file;
 use crate::failure::Failure;
 use crate::session::Session;
@@ -123,7 +123,7 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
             // Validate the description after adding the hash, which it may refer to.
             let document = with_hash(session, described, material.as_deref(), sha256)?;
             if dry_run {
-                return only_checked(session, &document);
+                return show_dry_run(session, &document);
             }
             super::create(session, &document, request_id).await
         }
@@ -132,7 +132,7 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
             let described: Box<Evidence> =
                 draft_file::read_as(&file).map_err(|e| Failure::error(e).next("comity evidence add --example"))?;
             let (now, current) = own(session, id).await?;
-            let document = checked(continued(described, &now))?;
+            let document = checked(with_kept_fields(described, &now))?;
             super::edit(session, id, Some(etag.unwrap_or(current)), &document).await
         }
         EvidenceCommand::Check { id, material } => check(session, id, &material).await,
@@ -168,7 +168,7 @@ fn with_hash(
 }
 
 /// Copies hash, size and custody from the current version if the new description leaves them out.
-fn continued(mut described: Box<Evidence>, now: &Evidence) -> Box<Evidence> {
+fn with_kept_fields(mut described: Box<Evidence>, now: &Evidence) -> Box<Evidence> {
     if described.custody.is_empty() {
         described.custody.clone_from(&now.custody);
     }

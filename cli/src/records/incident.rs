@@ -3,7 +3,7 @@
 use clap::Subcommand;
 use comity_core::{RecordId, RecordKind};
 
-use super::{ListOptions, ShareOptions, ensure_kind, only_checked, read_document};
+use super::{ListOptions, ShareOptions, ensure_kind, read_document, show_dry_run};
 use crate::draft_file;
 use crate::failure::Failure;
 use crate::session::Session;
@@ -67,7 +67,7 @@ pub(crate) async fn run(command: IncidentCommand, session: &mut Session<'_>) -> 
         IncidentCommand::Add { file, dry_run, request_id, .. } => {
             let document = read_document(KIND, file.as_deref().unwrap_or("-"), "add")?;
             if dry_run {
-                return only_checked(session, &document);
+                return show_dry_run(session, &document);
             }
             super::create(session, &document, request_id).await
         }

@@ -6,7 +6,7 @@ use comity_core::list::{Command, EntryId, Motion};
 use comity_core::{RecordId, RecordKind};
 use comity_proto::v1;
 
-use super::{ListOptions, ShareOptions, asked, ensure_kind, get, only_checked, read_document};
+use super::{ListOptions, ShareOptions, asked, ensure_kind, get, read_document, show_dry_run};
 use crate::failure::Failure;
 use crate::session::Session;
 use crate::{approve, draft_file};
@@ -107,7 +107,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
         ProposalCommand::Draft { file, dry_run, request_id, .. } => {
             let document = read_document(KIND, file.as_deref().unwrap_or("-"), "draft")?;
             if dry_run {
-                return only_checked(session, &document);
+                return show_dry_run(session, &document);
             }
             super::create(session, &document, request_id).await
         }
@@ -115,7 +115,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
             ensure_kind(KIND, id)?;
             let document = read_document(KIND, &file, "draft")?;
             if dry_run {
-                return only_checked(session, &document);
+                return show_dry_run(session, &document);
             }
             super::edit(session, id, etag, &document).await
         }
@@ -131,12 +131,12 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
         ProposalCommand::Show { id, document: false } => super::show(session, KIND, id).await,
         ProposalCommand::List(options) => super::list(session, KIND, None, &options).await,
         ProposalCommand::Share(options) => super::share(session, KIND, options).await,
-        ProposalCommand::Table { id, amends } => table_it(session, id, amends).await,
+        ProposalCommand::Table { id, amends } => table_proposal(session, id, amends).await,
         ProposalCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
     }
 }
 
-async fn table_it(session: &mut Session<'_>, id: RecordId, amends: Option<EntryId>) -> Result<(), Failure> {
+async fn table_proposal(session: &mut Session<'_>, id: RecordId, amends: Option<EntryId>) -> Result<(), Failure> {
     ensure_kind(KIND, id)?;
     let node = session.node().await?;
     let record = get(&node, id).await?;

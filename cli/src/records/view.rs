@@ -44,13 +44,13 @@ fn shared(share: &Share, record: &Record, now: Timestamp) -> String {
     let until = if until.is_empty() { until } else { format!(" until {until}") };
     let onward = if share.grant.is_empty() { String::new() } else { format!(", onward by {}", share.grant) };
     let is_over = share.until.is_some_and(|until| until <= now);
-    let blind = match share.sees_nothing {
+    let why_hidden = match share.sees_nothing {
         false => "",
         true if record.is_taken_back() => ": sees nothing any more, for it was taken back",
         true if is_over => ": sees nothing any more, for that time is over",
         true => ": sees nothing, for no policy for it allows that",
     };
-    format!("{}{until}{onward}{blind}", share.party)
+    format!("{}{until}{onward}{why_hidden}", share.party)
 }
 
 /// A record's state in words. A proposal whose ballot ended without an entry is no longer tabled, and can be tabled
@@ -69,7 +69,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_proposal_without_its_ballot_is_tabled_no_more() {
+    fn a_tabled_proposal_without_a_ballot_is_shown_as_not_adopted() {
         let record = |ballot: &str| {
             let state = v1::RecordState::Tabled.into();
             Record::from(v1::Record { state, ballot: ballot.to_owned(), ..Default::default() })

@@ -20,12 +20,12 @@ use crate::session::Session;
 /// How long to wait after a failure before trying again.
 const TRY_AGAIN_AFTER: Duration = Duration::from_secs(30);
 /// After this long without a message the connection may be dead, and is replaced. INVARIANT: together with the export's
-/// timeout and [`GATHERED_FOR`], this publishes a decision within five minutes.
+/// timeout and [`BATCH_DELAY`], this publishes a decision within five minutes.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(60);
 /// Changes that are agreed within this time are published together.
-const GATHERED_FOR: Duration = Duration::from_secs(5);
+const BATCH_DELAY: Duration = Duration::from_secs(5);
 /// An unchanged list is published again at this interval, to show that the members still confirm it.
-const CONFIRMED_EVERY: Duration = Duration::from_secs(3600);
+const REPUBLISH_INTERVAL: Duration = Duration::from_secs(3600);
 
 /// Publishes now and after each new agreement, until it is interrupted. Temporary failures are retried.
 pub(super) async fn run(
@@ -67,10 +67,10 @@ async fn follow(
     let options = &PublishOptions { replace_edited: false, ..options.clone() };
     while !session.output.is_closed() {
         if let Some((size, at)) = published
-            && at.elapsed() < CONFIRMED_EVERY
+            && at.elapsed() < REPUBLISH_INTERVAL
         {
-            match tokio::time::timeout(IDLE_TIMEOUT, more_than(session, size)).await {
-                Ok(Ok(Ended::Done)) => tokio::time::sleep(GATHERED_FOR).await,
+            match tokio::time::timeout(IDLE_TIMEOUT, wait_for_new_leaf(session, size)).await {
+                Ok(Ok(Ended::Done)) => tokio::time::sleep(BATCH_DELAY).await,
                 Ok(Ok(Ended::Disconnected(failure))) => {
                     wait(session, &failure).await;
                     continue;
@@ -98,7 +98,7 @@ async fn wait(session: &mut Session<'_>, failure: &Failure) {
 }
 
 /// Waits until the agreed log has more than `size` leaves.
-async fn more_than(session: &Session<'_>, size: u64) -> Result<Ended, Failure> {
+async fn wait_for_new_leaf(session: &Session<'_>, size: u64) -> Result<Ended, Failure> {
     let asked = Asked::about("public log", "comity list status");
     let node = match session.node().await {
         Ok(node) => node,
