@@ -1,6 +1,7 @@
 use std::collections::BTreeSet;
 
 use clap::CommandFactory as _;
+use comity_core::{RecordId, RecordKind};
 
 use super::CommandLine;
 use crate::demonstration::no_demonstration;
@@ -90,6 +91,16 @@ fn copied_ids_and_keywords_are_accepted() {
             if is_value { arg } else { text.trim().into() }
         }));
         if let Err(error) = CommandLine::of(args, &ShortIds::default()) {
+            panic!("{line}: {error}");
+        }
+    }
+}
+
+#[test]
+fn the_command_suggested_for_each_kind_of_record_exists() {
+    for kind in RecordKind::ALL {
+        let line = crate::records::show_command(RecordId::new("FR".parse().unwrap(), kind, [0; 10]));
+        if let Err(error) = CommandLine::command().try_get_matches_from(line.split(' ')) {
             panic!("{line}: {error}");
         }
     }

@@ -98,17 +98,23 @@ impl StateFilter {
 /// The command noun for a kind of record.
 fn noun(kind: RecordKind) -> &'static str {
     match kind {
+        RecordKind::Proposal => "proposal",
+        RecordKind::Opinion => "opinion",
+        RecordKind::Incident => "incident",
+        RecordKind::Evidence => "evidence",
         RecordKind::Request | RecordKind::Grant => "release",
-        kind => kind.as_str(),
+        RecordKind::Recall => "recall",
     }
 }
 
-/// The command that shows a record.
+/// The command that shows a record. Not every kind has a verb `show`, so each kind is named here.
 pub(crate) fn show_command(id: RecordId) -> String {
     match id.kind() {
         RecordKind::Request | RecordKind::Grant => "comity release list".to_owned(),
         RecordKind::Recall => format!("comity recall status {id}"),
-        kind => format!("comity {} show {id}", noun(kind)),
+        RecordKind::Proposal | RecordKind::Opinion | RecordKind::Incident | RecordKind::Evidence => {
+            format!("comity {} show {id}", noun(id.kind()))
+        }
     }
 }
 
