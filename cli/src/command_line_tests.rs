@@ -1,6 +1,7 @@
 use std::collections::BTreeSet;
 
 use clap::CommandFactory as _;
+use comity_core::{RecordId, RecordKind};
 
 use super::CommandLine;
 use crate::demonstration::no_demonstration;
@@ -95,6 +96,16 @@ fn copied_ids_and_keywords_are_accepted() {
     }
 }
 
+#[test]
+fn the_command_suggested_for_each_kind_of_record_exists() {
+    for kind in RecordKind::ALL {
+        let line = crate::records::show_command(RecordId::new("FR".parse().unwrap(), kind, [0; 10]));
+        if let Err(error) = CommandLine::command().try_get_matches_from(line.split(' ')) {
+            panic!("{line}: {error}");
+        }
+    }
+}
+
 #[tokio::test]
 async fn help_lists_the_nouns_and_the_exit_codes() {
     let (exit, said) = comity("--help").await;
@@ -169,7 +180,7 @@ async fn misuse_exits_with_2_and_names_the_argument() {
 }
 
 #[tokio::test]
-async fn a_list_that_was_only_to_be_looked_at_is_not_stored_by_the_next_command() {
+async fn the_suggested_import_keeps_the_option_that_prevents_storing() {
     let folder = tempfile::tempdir().unwrap();
     let list = folder.path().join("list.xml");
     std::fs::write(&list, "<CONSOLIDATED_LIST><INDIVIDUALS/></CONSOLIDATED_LIST>").unwrap();
@@ -181,7 +192,7 @@ async fn a_list_that_was_only_to_be_looked_at_is_not_stored_by_the_next_command(
 }
 
 #[tokio::test]
-async fn without_contexts_the_next_command_is_told() {
+async fn without_contexts_adding_one_is_suggested() {
     let folder = tempfile::tempdir().unwrap();
     let config = folder.path().join("contexts.toml");
     let (exit, said) = comity(&format!("--config {} node status", config.display())).await;
@@ -193,7 +204,7 @@ async fn without_contexts_the_next_command_is_told() {
 }
 
 #[tokio::test]
-async fn from_keys_to_a_context_without_any_node() {
+async fn keys_genesis_and_context_are_made_without_a_node() {
     let folder = tempfile::tempdir().unwrap();
     let at = folder.path().display().to_string();
     for (member, port) in [("FR", 7101), ("DE", 7201), ("CA", 7301)] {
@@ -274,7 +285,7 @@ async fn an_invalid_list_is_not_proven() {
     let (exit, said) = comity(&format!("list verify {at}/list.json --genesis {at}/genesis.json")).await;
     assert_eq!(exit, Exit::VerificationFailed, "{}", said.err());
     assert!(said.err().contains("NOT PROVEN"), "{}", said.err());
-    // Nor is it published.
+    // It is not published either.
     let publish = format!("list publish {at}/public --from {at}/list.json --genesis {at}/genesis.json");
     let (exit, said) = comity(&publish).await;
     assert_eq!(exit, Exit::VerificationFailed, "{}", said.err());
@@ -282,7 +293,7 @@ async fn an_invalid_list_is_not_proven() {
 }
 
 #[tokio::test]
-async fn a_bundle_is_written_where_o_names_a_file_and_an_access_is_shown_where_it_names_a_form() {
+async fn audit_commands_accept_a_file_or_a_format_after_o() {
     let folder = tempfile::tempdir().unwrap();
     let config = format!("--config {}/contexts.toml", folder.path().display());
     // These parse, and fail only because there is no node.

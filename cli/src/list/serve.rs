@@ -12,11 +12,11 @@ use serde::Serialize;
 use tokio::net::TcpListener;
 use tower_http::services::ServeDir;
 
-use super::publish::lasting_path;
+use super::publish::stable_path;
 use crate::failure::Failure;
 use crate::session::Session;
 
-/// The site has no other host's content, no inline script and no form that is sent.
+/// The site loads nothing from other hosts, has no inline scripts, and submits no forms.
 const HEADERS: [(HeaderName, &str); 7] = [
     (
         header::CONTENT_SECURITY_POLICY,
@@ -27,12 +27,12 @@ const HEADERS: [(HeaderName, &str); 7] = [
     (header::X_FRAME_OPTIONS, "DENY"),
     (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
     (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
-    // The folder may be renewed at any time: a browser asks whether it has the newest.
+    // The folder can be replaced at any time, so browsers must check for a newer version.
     (header::CACHE_CONTROL, "no-cache"),
 ];
 
 pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAddr) -> Result<(), Failure> {
-    let dir = &lasting_path(dir);
+    let dir = &stable_path(dir);
     let publish = format!("comity list publish {}", dir.display());
     if !dir.join("pages.sha256").is_file() {
         let has_files = dir.join("index.json").is_file();
@@ -71,7 +71,7 @@ async fn guarded(State(dir): State<PathBuf>, request: Request, next: Next) -> Re
         .headers()
         .get(header::CONTENT_TYPE)
         .and_then(|kind| kind.to_str().ok())
-        .filter(|kind| is_bare_text(kind));
+        .filter(|kind| is_text_without_charset(kind));
     if let Some(kind) = kind.and_then(|kind| HeaderValue::from_str(&format!("{kind}; charset=utf-8")).ok()) {
         response.headers_mut().insert(header::CONTENT_TYPE, kind);
     }
@@ -81,7 +81,7 @@ async fn guarded(State(dir): State<PathBuf>, request: Request, next: Next) -> Re
     response
 }
 
-fn is_bare_text(kind: &str) -> bool {
+fn is_text_without_charset(kind: &str) -> bool {
     kind.starts_with("text/") && !kind.contains("charset")
 }
 
@@ -91,7 +91,7 @@ fn is_within(dir: &Path, path: &str) -> bool {
     !path.contains('%') && found.is_ok_and(|found| dir.canonicalize().is_ok_and(|dir| found.starts_with(dir)))
 }
 
-/// Where the folder is shown, as `-o json` writes it.
+/// The address at which the folder is served, as `-o json` writes it.
 #[derive(Debug, Clone, Serialize)]
 struct ServedView {
     address: String,

@@ -44,7 +44,7 @@ async fn prepare(session: &mut Session<'_>, node: &Node, next: u32) -> Result<St
     Ok(suspend)
 }
 
-/// The voting members whose nodes cannot follow a version yet.
+/// The voting members whose nodes do not support a version yet.
 struct Behind<'a>(Vec<&'a Member>);
 
 impl<'a> Behind<'a> {
@@ -70,7 +70,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whoever_votes_and_is_behind_is_named_with_what_its_node_knows() {
+    fn voters_that_do_not_support_the_version_are_named_with_their_versions() {
         let member = |code: &str, status: &str, voting, supports_rules| v1::Member {
             member: code.into(),
             status: status.into(),

@@ -25,28 +25,31 @@ use crate::page::Page;
 use crate::pki::{self, DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
 use crate::session::Session;
 
-/// What `comity member replace-node` takes.
+/// The options of `comity member replace-node`.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct ReplaceNodeOptions {
-    /// An invitation of today, made by another member with `comity member invite`: it says what the members know of this one
+    /// An invitation that another member made today with `comity member invite`; it has this member's current entry in
+    /// the roster
     invite: PathBuf,
-    /// Whose node is lost, by code
+    /// The code of the member whose node is lost
     #[arg(long, value_name = "CODE")]
     member: MemberId,
     /// The member's recovery key, mode 0600
     #[arg(long, value_name = "FILE")]
     recovery_key: PathBuf,
-    /// The federation's name, or at least its first 8 digits, as you were told it by another way [default: you are asked]
+    /// The federation's name, or at least its first 8 digits, as you received it through a separate channel [default:
+    /// you are asked]
     #[arg(long, value_name = "HEX")]
     federation: Option<String>,
-    /// A folder with what is left of the old node's ca.key, ca.pem and signing-decision.key: those are kept. Leave it out where the old
-    /// machine may be in somebody's hands [default: all are made anew]
+    /// A folder with any of the old node's ca.key, ca.pem and signing-decision.key, which are then kept. Leave it out
+    /// if somebody else may have the old machine [default: make new ones]
     #[arg(long, value_name = "DIR")]
     keys: Option<PathBuf>,
-    /// Where the other members reach the new node [default: where they reached the old one]
+    /// Where the other members reach the new node [default: the old node's address]
     #[arg(long, value_name = "HOST:PORT")]
     endpoint: Option<String>,
-    /// The folder for the new node's keys, which must hold none [default: the code in lower case and the node's number, as fr-2]
+    /// The folder for the new node's keys; it must not contain keys yet [default: the code in lower case and the node's
+    /// number, such as fr-2]
     #[arg(long, value_name = "DIR")]
     dir: Option<PathBuf>,
 }
@@ -66,7 +69,7 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
         return Err(Failure::error(message).next("comity member replace-node ... --dir ANOTHER"));
     }
     let kept = LeftOver::find(options.keys.as_deref(), standing)?;
-    let parts = Parts::make(kept, standing, options.endpoint.clone())?;
+    let parts = NewNode::make(kept, standing, options.endpoint.clone())?;
     let command = parts.command(&proven, incarnation)?;
     proven.state.ensure_rules_know(&command).map_err(|refusal| {
         Failure::new(Exit::Conflict, format!("{refusal}; nothing was written")).next(by_ballot(options.member))
@@ -80,7 +83,7 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
     let file = folder.join(COMMAND_FILE);
     write_whole(&file, &envelope.to_bytes())
         .map_err(|e| Failure::error(format!("{}: cannot be written: {e}", file.display())))?;
-    tell(session, &parts, &command, &folder)
+    report(session, &parts, &command, &folder)
 }
 
 /// The member's state in the roster, if its node can be replaced.
@@ -125,19 +128,19 @@ fn by_ballot(member: MemberId) -> String {
     )
 }
 
-/// The new node's authority and keys, kept or made.
-struct Parts {
+/// The new node's authority and keys, each either kept or new.
+struct NewNode {
     authority: Authority,
     decision: SigningKeyFile,
     node: SigningKeyFile,
     authority_is_new: bool,
     decision_is_new: bool,
     endpoint_is_new: bool,
-    /// The member's row as it will be.
+    /// The member's roster row after the replacement.
     row: RosterMember,
 }
 
-impl Parts {
+impl NewNode {
     fn make(kept: LeftOver, standing: &Standing, endpoint: Option<String>) -> Result<Self, Failure> {
         let mut row = standing.row.clone();
         let (authority_is_new, decision_is_new) = (kept.authority.is_none(), kept.decision.is_none());
@@ -187,7 +190,7 @@ impl Parts {
     }
 }
 
-fn tell(session: &mut Session<'_>, parts: &Parts, command: &Command, folder: &Path) -> Result<(), Failure> {
+fn report(session: &mut Session<'_>, parts: &NewNode, command: &Command, folder: &Path) -> Result<(), Failure> {
     let made = |is_new: bool| if is_new { "new" } else { "kept" };
     let view = ReplacementView {
         member: parts.row.member.to_string(),
