@@ -1,7 +1,7 @@
-//! `kill -9` of real nodes while clients hand commands in: nothing acknowledged is lost, nothing invented, and all nodes come to
-//! hold the same.
+//! `kill -9` of real nodes while clients submit commands. Nothing acknowledged is lost, nothing is invented, and all
+//! nodes end with the same state.
 //!
-//! `COMITY_KILLS` says how many processes are killed, `COMITY_SEED` draws a campaign again.
+//! `COMITY_KILLS` is the number of kills, and `COMITY_SEED` repeats a run.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 
 mod support;
@@ -15,12 +15,12 @@ use comity_tests::load::Load;
 use comity_tests::seed::{Dice, Seed};
 use support::{Field, PATIENCE};
 
-/// Processes that are killed where `COMITY_KILLS` does not say.
+/// The default for `COMITY_KILLS`.
 const KILLS: u32 = 20;
 const CLIENTS: usize = 6;
-/// After each command of a client: enough for a log that is checked in seconds.
+/// A client's pause after each command. It keeps the log small enough to be checked in seconds.
 const PAUSE: Duration = Duration::from_millis(50);
-/// After the last node was started again: all nodes hold the same, cosigned. The bound is for a busy machine.
+/// After the last restart, all nodes must have the same cosigned state within this time. It allows for a busy machine.
 const HEALED_WITHIN: Duration = Duration::from_secs(30);
 
 #[tokio::test(flavor = "multi_thread")]
@@ -53,7 +53,7 @@ async fn nothing_acknowledged_is_lost_when_nodes_are_killed() {
     assert!(journal.acknowledged.len() > kills, "clients got little done: {}", journal.acknowledged.len());
 }
 
-/// Mostly one, sometimes two, now and then all, as when the power fails everywhere.
+/// Chooses the nodes to kill: mostly one, sometimes two, and rarely all, as in a general power failure.
 fn victims(seats: usize, dice: &mut Dice) -> Vec<usize> {
     let first = dice.below(seats);
     let count = match dice.below(10) {
@@ -68,7 +68,7 @@ async fn kill_and_start(federation: &mut Federation, victims: &[usize], dice: &m
     victims.iter().for_each(|seat| federation.kill(*seat));
     tokio::time::sleep(Duration::from_millis(dice.below(1_000) as u64)).await;
     victims.iter().for_each(|seat| federation.spawn(*seat).unwrap());
-    // One time in four the next kill meets a node that is still starting.
+    // One time in four, the next kill hits a node that is still starting.
     if !dice.once_in(4) {
         for seat in victims {
             federation.wait_serving(*seat, PATIENCE).await.unwrap();

@@ -1,7 +1,7 @@
-//! Real nodes that are cut off from each other, and processes that stand still, while clients hand commands in: a minority
-//! acknowledges nothing, a majority goes on, and once the lines are mended all nodes come to hold the same.
+//! Real nodes are cut off from each other or paused while clients submit commands. A minority acknowledges nothing, a
+//! majority continues, and all nodes have the same state once they are connected again.
 //!
-//! `COMITY_FAULTS` says how many faults there are, `COMITY_SEED` draws a campaign again.
+//! `COMITY_FAULTS` is the number of faults, and `COMITY_SEED` repeats a run.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 #![allow(clippy::print_stderr, reason = "a campaign says how it went")]
 
@@ -19,17 +19,17 @@ use comity_tests::load::Load;
 use comity_tests::seed::{Dice, Seed};
 use support::{Field, PATIENCE};
 
-/// Faults where `COMITY_FAULTS` does not say.
+/// The default for `COMITY_FAULTS`.
 const FAULTS: u32 = 12;
 const CLIENTS: usize = 6;
-/// As many commands on their way over long lines.
+/// The number of clients with long distances. Each has one command under way.
 const FAR_CLIENTS: usize = 30;
 const ROUND_TRIP: Duration = Duration::from_millis(200);
-/// After each command of a client: enough for a log that is checked in seconds.
+/// A client's pause after each command. It keeps the log small enough to be checked in seconds.
 const PAUSE: Duration = Duration::from_millis(50);
-/// After the last fault: all nodes hold the same, cosigned. The bound is for a busy machine.
+/// After the last fault, all nodes must have the same cosigned state within this time. It allows for a busy machine.
 const HEALED_WITHIN: Duration = Duration::from_secs(30);
-/// While a majority is connected: clients get something done. The bound is for a busy machine.
+/// While a majority is connected, some command must succeed within this time. It allows for a busy machine.
 const GOES_ON_WITHIN: Duration = Duration::from_secs(30);
 /// Longer than an election takes.
 const CUT_OFF: Duration = Duration::from_secs(5);
@@ -40,7 +40,7 @@ async fn nothing_acknowledged_is_lost_when_lines_are_cut_and_processes_stand_sti
     campaign(&field, &net, CLIENTS, &Seed::take().unwrap()).await;
 }
 
-/// Several messages are on their way to each follower then, and are lost, late and sent again.
+/// With long distances, several messages are under way to each follower, and can be lost, late or sent again.
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_acknowledged_is_lost_over_long_lines_either() {
     let seed = Seed::take().unwrap();
@@ -51,7 +51,7 @@ async fn nothing_acknowledged_is_lost_over_long_lines_either() {
     campaign(&field, &net, FAR_CLIENTS, &seed).await;
 }
 
-/// One fault after the other while clients hand commands in.
+/// Causes one fault after the other while clients submit commands.
 async fn campaign(field: &Field, net: &Net, clients: usize, seed: &Seed) {
     let faults = std::env::var("COMITY_FAULTS").map_or(tries(FAULTS) as usize, |n| n.parse().unwrap());
     let mut dice = seed.dice("faults");
@@ -83,7 +83,7 @@ async fn a_minority_acknowledges_nothing_and_a_majority_goes_on() {
     let mut dice = seed.dice("lonely");
     let (field, net) = start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let federation = &field.federation;
-    // The worst that can be cut off is the leader, which does not know it yet.
+    // The worst case is to cut off the leader, which does not know that yet.
     let leader = leader(federation).await.unwrap();
     let seat = federation.seats.iter().position(|seat| seat.member == leader).unwrap();
     net.isolate(&[seat]);
@@ -109,7 +109,7 @@ async fn a_minority_acknowledges_nothing_and_a_majority_goes_on() {
     agreement.keeps(&journal).unwrap();
 }
 
-/// A federation that runs with a proxy before each of its nodes.
+/// Starts a federation with a proxy in front of each node.
 async fn start(members: &[&str], rule: &str) -> (Field, Net) {
     let mut field = Field::laid_out(members, rule);
     let net = Net::lay(&field.federation).await.unwrap();
@@ -120,7 +120,7 @@ async fn start(members: &[&str], rule: &str) -> (Field, Net) {
     (field, net)
 }
 
-/// One fault; always a majority stays that moves and is connected.
+/// Causes one fault. A majority always stays running and connected.
 fn happen(field: &Field, net: &Net, dice: &mut Dice) -> Option<Frozen> {
     let seats = field.federation.seats.len();
     let one = dice.below(seats);

@@ -1,4 +1,5 @@
-//! Chromium follows the link, acts as one person after another with scripts off, and axe-core finds no barrier on any page.
+//! Chromium opens the console's link and acts as several people, with scripts off. axe-core finds no barrier on any
+//! page.
 
 use std::path::PathBuf;
 
@@ -13,7 +14,7 @@ const AXE: &str = "COMITY_TEST_AXE";
 /// Names a folder into which pictures of the pages are written.
 pub const PICTURES: &str = "COMITY_TEST_PICTURES";
 
-/// axe-core's text; nothing where this machine lacks it or a browser.
+/// The source of axe-core. `None` if this machine lacks it or a browser.
 pub fn axe() -> Option<String> {
     let axe = std::env::var_os(AXE).and_then(|file| std::fs::read_to_string(file).ok()).filter(|_| Browser::is_there());
     if axe.is_none() {
@@ -25,13 +26,13 @@ pub fn axe() -> Option<String> {
 /// Checks a page for barriers in each language, width and colour scheme.
 pub fn look(browser: &mut Browser, axe: &str, address: &str, path: &str, name: &str) {
     let from = path.replace('%', "%25").replace('&', "%26").replace('+', "%2B");
-    // The first two ways have both languages, both widths and both colour schemes.
+    // The first two combinations cover both languages, both widths and both colour schemes.
     let ways = [("en", 1200, false), ("fr", 320, true), ("fr", 1200, true), ("en", 320, false)];
     let count = if comity_core::testing::wants_few_tries() { 2 } else { ways.len() };
     for (language, width, is_dark) in ways.into_iter().take(count) {
         browser.look_like(width, 900, is_dark).unwrap();
         browser.open(&format!("http://{address}/language?code={language}&from={from}")).unwrap();
-        // A page that could not be made has no barriers either.
+        // An error page has no barriers either, so check that this is not one by accident.
         let wrong = browser.find("(document.querySelector('main [role=alert]') || {}).textContent || ''").unwrap();
         assert_eq!(wrong == "", name != "nothing", "{path}: {wrong}");
         let barriers = browser.barriers(axe).unwrap();
@@ -44,13 +45,13 @@ pub fn look(browser: &mut Browser, axe: &str, address: &str, path: &str, name: &
     browser.open(&format!("http://{address}/language?code=en&from={from}")).unwrap();
 }
 
-/// The browser goes on as somebody else, from the start page.
+/// Switches the browser to another person, and opens the start page.
 pub fn act_as(browser: &mut Browser, visitor: &Visitor, person: &str) {
     browser.open(&format!("http://{}/people", visitor.address)).unwrap();
     browser.click(&format!(".people button[value='{person}']")).unwrap();
 }
 
-/// Sends the page's form, and gives what the next page says was done.
+/// Submits the page's form, and returns the confirmation on the next page.
 pub fn send(browser: &mut Browser) -> String {
     browser.click("main .confirm button").unwrap();
     let said =
@@ -58,7 +59,7 @@ pub fn send(browser: &mut Browser) -> String {
     said.as_str().unwrap().to_owned()
 }
 
-/// Follows the first thing of a subject that waits for whoever acts, and chooses an answer there.
+/// Opens the first waiting item about a subject, and chooses an answer there.
 pub fn answer(browser: &mut Browser, subject: &str, answer: &str) -> String {
     browser.click(&format!("main table a[href^='/{subject}/']")).unwrap();
     browser.fill(&format!("input[value='{answer}']"), "").unwrap();
@@ -118,7 +119,7 @@ async fn somebody_acts_as_two_people_without_scripts_and_meets_no_barrier() {
     assert_eq!(browser.find("document.querySelector('h1').textContent").unwrap(), "You are signed out");
 }
 
-/// A request that reached a ministry, which another one has to answer.
+/// One ministry registers a delisting request, which another one must answer.
 fn somebody_asks_to_leave_the_list(browser: &mut Browser, axe: &str, address: &str, register: &str) {
     look(browser, axe, address, "/requests", "no-requests");
     look(browser, axe, address, register, "register-request");
@@ -134,7 +135,7 @@ fn somebody_asks_to_leave_the_list(browser: &mut Browser, axe: &str, address: &s
     look(browser, axe, address, "/requests", "requests");
 }
 
-/// The whole story of one designation, and a look at each page on the way.
+/// Goes through all steps of one designation, and checks each page on the way.
 fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str) {
     let address = visitor.address.as_str();
     act_as(browser, visitor, "fr-operator-desk-1");

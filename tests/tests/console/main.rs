@@ -1,4 +1,4 @@
-//! The console: as a browser's user sees it, and as the node's own rules have it.
+//! Tests what users see in the console, and that the node's rules apply there.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 #![allow(unreachable_pub, reason = "the modules of one test")]

@@ -8,7 +8,7 @@ use crate::browser::{act_as, axe, look, path, send, text};
 use crate::support::Field;
 use crate::visitor::Visitor;
 
-/// A proposal of France that its marking lets Germany have.
+/// Drafts a proposal of France whose marking allows Germany to have it.
 async fn proposal(field: &Field, name: &str) -> String {
     let draft = serde_json::json!({
         "title": name,
@@ -35,7 +35,7 @@ fn choose(browser: &mut Browser, visitor: &Visitor, records: &[(&str, bool)]) ->
     text(browser)
 }
 
-/// The newest approval says yes.
+/// Approves the newest waiting approval.
 async fn approve(field: &Field) {
     let waiting = field.ok("FR", Role::Approver, &["approve", "list"]).await;
     let id = waiting["approvals"][0]["id"].as_str().unwrap();
@@ -61,7 +61,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     }
     assert!(text(browser).contains("Germany may see none of our records"));
 
-    // From nothing to proposals, which Germany then reads.
+    // Allow proposals, where nothing was allowed. Germany can then read them.
     let preview = choose(browser, &visitor, &[("proposals", true), ("incidents", true)]);
     assert!(preview.contains("Germany may read our proposals and our reports of attacks"), "{preview}");
     let said = send(browser);
@@ -72,7 +72,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     let read = |found: &Value| found["id"] == id.as_str();
     field.desk.until("the proposal", &reader, &["proposal", "show", &id], read).await.unwrap();
 
-    // Only attacks from now on: the page names what is lost before anybody is asked.
+    // Allow only attacks from now on. The page shows what Germany would lose before an approver is asked.
     for page in ["", "/change"] {
         look(
             browser,
@@ -123,7 +123,7 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
     let asked = browser.find("location.pathname + location.search").unwrap().as_str().unwrap().to_owned();
     look(browser, axe, &visitor.address, &asked, "audit-record-answer");
 
-    // The names of people lead to what they read, and back.
+    // Links lead from a person's name to what they read, and back.
     browser.open(&format!("http://{}{asked}", visitor.address)).unwrap();
     browser.click("main table a[href^='/audit/person']").unwrap();
     assert!(text(browser).contains(id), "{}", text(browser));

@@ -1,4 +1,5 @@
-//! Somebody's own console, as `comity console` has it: a file lets them in once, and their pages show what the manual has pictures of.
+//! One person's console, as `comity console` starts it. They log in once with a file, and their pages show what the
+//! manual's pictures show.
 
 use std::path::PathBuf;
 
@@ -12,11 +13,11 @@ use crate::browser::{PICTURES, text};
 use crate::support::Field;
 use crate::visitor::Visitor;
 
-/// In pixels: as wide as a page of the manual.
+/// The width of a page of the manual, in pixels.
 const WIDTH: u32 = 800;
 const HEIGHT: u32 = 600;
 
-/// Drafts a proposal about an invented person, which may be shown to these.
+/// Drafts a proposal about an invented person, releasable to these parties.
 async fn case(field: &Field, member: &str, names: [&str; 2], releasable_to: &[&str], statement: &str) -> String {
     let draft = serde_json::json!({
         "title": names[0],
@@ -34,7 +35,7 @@ async fn case(field: &Field, member: &str, names: [&str; 2], releasable_to: &[&s
     field.ok(member, Role::Operator, &["proposal", "draft", "-f", &file]).await["id"].as_str().unwrap().to_owned()
 }
 
-/// The browser opens the file with the link of one person's own console. Gives the address of its pages.
+/// Opens the file with the link to one person's console. Returns the address of its pages.
 async fn enter(browser: &mut Browser, field: &Field, person: &str) -> String {
     let person = people(&field.federation).into_iter().find(|known| known.id == person).unwrap();
     let (console, mut files) = Console::for_one(person).await.unwrap();
@@ -47,7 +48,7 @@ async fn enter(browser: &mut Browser, field: &Field, person: &str) -> String {
     browser.find("location.origin").unwrap().as_str().unwrap().to_owned()
 }
 
-/// Opens a page that says this, and leaves a picture of it for the manual where pictures are wanted.
+/// Opens a page and checks that it has these words. Saves a picture for the manual if pictures are wanted.
 fn show(browser: &mut Browser, page: &str, words: &str, name: &str) {
     browser.open(page).unwrap();
     let shown = text(browser);
@@ -91,7 +92,7 @@ async fn a_file_lets_one_person_in_who_finds_what_waits_for_them() {
     let preview = format!("{console}/partners/DE/preview?records=proposals&up_to=confidential&sources=no&until=");
     show(browser, &preview, &ours, "partner");
 
-    // Each answer to a ballot that silence decides.
+    // Each possible answer to a ballot in the silence procedure.
     let (visitor, page) = (Visitor::at(&field).await, format!("/ballots/{ballot}"));
     visitor.act_as(&operator);
     assert!(visitor.get(&page).text.contains("One more state must take notice"));

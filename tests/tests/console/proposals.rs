@@ -1,4 +1,5 @@
-//! What a proposal's author does on the pages beside writing: take back, register evidence, change an entry, answer partners.
+//! What a proposal's author can do in the console besides writing: withdraw, register evidence, amend an entry, answer
+//! partners.
 
 use comity_client::ContextsFile;
 use comity_console::Person;
@@ -12,7 +13,7 @@ use crate::support::Field;
 use crate::visitor::{Visitor, keys};
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
-/// How often a page is opened until it says what the node is still finding out.
+/// How often a page is reloaded while waiting for the node.
 const LOOKS: usize = 300;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -28,7 +29,7 @@ async fn whoever_asked_takes_it_back_and_nobody_decides_it_any_more() {
     let page = format!("/approvals/{id}");
     // An auditor asks for a record by its number.
     assert!(asked.text.contains(&format!(">{proposal}<")), "{}", asked.text);
-    // The proposal's page leads to it, so that nobody asks again.
+    // The proposal's page links to the approval, so that nobody asks again.
     assert!(asked.text.contains(&format!("href=\"{page}\"")), "{}", asked.text);
 
     let start = visitor.get("/").text;
@@ -36,7 +37,7 @@ async fn whoever_asked_takes_it_back_and_nobody_decides_it_any_more() {
     let second = field.draft_of("FR", "DOE, Ada", "Another case.").await;
     assert!(!visitor.get(&format!("/proposals/{second}")).text.contains(&page));
 
-    // Every sentence is French, the title of the node's own making, too.
+    // All text is in French, including the title that the node generates.
     visitor.read_in("fr");
     let shown = visitor.get(&page).text;
     let decided = shown.split("<details>").next().unwrap();
@@ -44,7 +45,7 @@ async fn whoever_asked_takes_it_back_and_nobody_decides_it_any_more() {
     assert!(!decided.contains("public part") && !shown.contains("lay the"), "{decided}");
     assert!(visitor.get("/approvals").text.contains("Soumettre à tous les États le texte sur DOE, Ada"));
 
-    // Only its author is offered to take it back, and only its author can.
+    // Only its author sees the option to withdraw it, and only its author can.
     visitor.act_as("fr-approver-desk-2");
     assert!(!visitor.get(&page).text.contains("take_back"));
     let refused = visitor.send(&page, "approve=take_back");
@@ -57,7 +58,7 @@ async fn whoever_asked_takes_it_back_and_nobody_decides_it_any_more() {
     visitor.act_as("fr-approver-desk-2");
     assert!(!visitor.get(&page).text.contains("name=\"approve\""));
 
-    // The approver learns of a ballot that was opened after the request, and the author reads why the answer was no.
+    // The approver is shown a ballot that was opened after the request. The author is shown the reason for the refusal.
     let again = field.ok("FR", Operator, &["proposal", "table", &proposal]).await;
     field.approved("FR", Operator, &["proposal", "table", &second]).await;
     let page = format!("/approvals/{}", again["id"].as_str().unwrap());
@@ -95,7 +96,7 @@ async fn evidence_is_registered_by_its_hash_and_its_file_goes_nowhere() {
     let content = "a recording\r\n--x\r\n".repeat(10_000);
     let marking = [("marking.tier", "secret"), ("marking.handling", "never"), ("marking.releasable_to", "DE")];
 
-    // What is wrong is said, and the file needs not be chosen again.
+    // The error is shown, and the file need not be chosen again.
     let wrong = with_file(&visitor, &page, &marking, content.as_bytes());
     assert_eq!(wrong.status, 422, "{}", wrong.text);
     let sha256 = Hex32(comity_core::sha256(content.as_bytes())).to_string();
@@ -115,7 +116,7 @@ async fn evidence_is_registered_by_its_hash_and_its_file_goes_nowhere() {
     );
     assert_eq!(document["bytes"].as_u64(), Some(content.len() as u64));
 
-    // The reference is shown to a partner as a proposal is: another person decides it.
+    // Sharing the reference needs another person's approval, as for a proposal.
     let reference = format!("/evidence/{id}");
     assert!(shown.contains(&format!("href=\"{reference}\"")), "{shown}");
     let page = visitor.get(&reference).text;
@@ -260,7 +261,7 @@ async fn a_request_to_leave_the_list_is_answered_by_laying_that_before_all_state
     let visitor = Visitor::at(&field).await;
     let request = "received=3+February+2026&due=3+May+2026&from=A+lawyer&note=";
 
-    // Germany has no policy for France, so what it registers does not get there.
+    // Germany has no policy for France, so what it registers does not reach France.
     let german = field.context("DE", Operator);
     field.desk.until("the entry", &german, &["list", "show", &entry], |_| true).await.unwrap();
     visitor.act_as(&german);
@@ -325,7 +326,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     let proposal = field.draft_of("FR", "DOE, Ada", "The longer case for publication.").await;
     let lay = format!("/proposals/{proposal}/lay");
     assert!(visitor.get(&lay).text.contains(&format!("What would change in {entry}")));
-    // Whoever approves a new entry reads that there seems to be one already.
+    // The approver of a new entry is warned that one seems to exist already.
     let twice = visitor.send(&lay, "amends=new").text;
     let page = format!("/approvals/{}", twice.split("/approvals/").nth(1).unwrap().split('"').next().unwrap());
     visitor.act_as("fr-approver-desk-2");
@@ -342,7 +343,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     let shown = visitor.get(&page).text;
     assert!(shown.contains("What changes") && shown.contains("Your own key signs with a yes"), "{shown}");
     assert!(shown.contains("<mark>The longer</mark> case for publication."), "{shown}");
-    // A key signs what its owner was shown: another digest than the page's is another text.
+    // A key signs only what its owner was shown. A digest other than the page's means another text.
     let digest = shown.split("name=\"signs\" value=\"").nth(1).unwrap().split('"').next().unwrap();
     let other = keys(&shown, &page).replace(digest, &"0".repeat(64));
     let refused = visitor.ask("POST", &page, &format!("{other}&approve=yes"));
@@ -370,7 +371,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     assert!(form.contains("name=\"measure.programme\" value=\"CW\""), "the state's programme is offered: {form}");
 }
 
-/// An official list in the UN's format, all of it invented.
+/// An invented official list in the UN's format.
 const OFFICIAL: &str = "<CONSOLIDATED_LIST dateGenerated=\"2026-01-01T00:00:00Z\"><INDIVIDUALS><INDIVIDUAL><FIRST_NAME>BAHUR</FIRST_NAME>\
     <SECOND_NAME>QASRELI</SECOND_NAME><UN_LIST_TYPE>CHEM</UN_LIST_TYPE><REFERENCE_NUMBER>12</REFERENCE_NUMBER>\
     <LISTED_ON>2014-07-09</LISTED_ON><COMMENTS1>He signed for the precursors of the munitions of 4 April.</COMMENTS1>\
@@ -379,7 +380,7 @@ const OFFICIAL: &str = "<CONSOLIDATED_LIST dateGenerated=\"2026-01-01T00:00:00Z\
     <REFERENCE_NUMBER>11</REFERENCE_NUMBER><LISTED_ON>2014-07-09</LISTED_ON></ENTITY></ENTITIES></CONSOLIDATED_LIST>";
 const SCOPE: &str = "[[include]]\nprogramme = { authority = \"UN-SC\", code = \"CHEM\" }\nbecause = \"the regime on chemical weapons\"\n";
 
-/// The start page, once the node has compared the lists: the page does not wait for that.
+/// Reloads the start page until the node has compared the lists. The page itself does not wait for that.
 fn compared(browser: &mut Browser, address: &str) -> String {
     for _ in 0..LOOKS {
         browser.open(&format!("http://{address}/")).unwrap();
@@ -408,7 +409,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barrie
     let address = visitor.address.as_str();
     let open = |browser: &mut Browser, path: &str| browser.open(&format!("http://{address}{path}")).unwrap();
 
-    // From the gap to a draft that says what the list says.
+    // Make a draft from the gap, with the contents of the official list.
     act_as(browser, &visitor, "fr-operator-desk-1");
     let waiting = "See whom official lists have and the agreed list lacks: 1";
     let start = compared(browser, address);
@@ -455,7 +456,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barrie
     let start = compared(browser, address);
     assert!(!start.contains(waiting), "somebody writes a proposal on them: {start}");
 
-    // Somebody on a list who is no gap is found in another spelling.
+    // A person on an official list who is not a gap is found with another spelling.
     open(browser, "/proposals/official?name=telban");
     assert!(text(browser).contains("TELLBAN MUNITIONS FACTORY"));
     look(browser, &axe, address, "/proposals/official?name=munitions", "official");
@@ -466,7 +467,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barrie
         "TELLBAN MUNITIONS FACTORY"
     );
 
-    // The states adopt it, and then a new text of it.
+    // The states adopt it, and then an amendment.
     for is_amendment in [false, true] {
         let page = if is_amendment {
             open(browser, "/list?name=qasreli");

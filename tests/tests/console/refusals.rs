@@ -16,7 +16,7 @@ const ROLES: [(Role, &str); 5] = [
     (Role::Admin, "ops-1"),
 ];
 
-/// Something of the shape that an address asks for, which nobody has.
+/// Fills a path with ids of the right form that do not exist.
 fn example(path: &str) -> String {
     let id = match path {
         path if path.starts_with("/approvals") => "A-7K3M9QXT",
@@ -75,19 +75,19 @@ async fn a_form_does_one_thing_for_one_person() {
     assert!(shown.text.contains("&#60;b&#62;DOE&#60;/b&#62;, Ada") && !shown.text.contains("<b>"), "{}", shown.text);
     let keys = keys(&shown.text, &page);
 
-    // What is wrong is said at its field, and what was typed is still there.
+    // The error is shown at its field, and the input is kept.
     let wrong = visitor.ask("POST", &page, &format!("{keys}&approve=maybe&reason=not+yet"));
     assert_eq!(wrong.status, 422);
     assert!(wrong.text.contains("Choose yes or no") && wrong.text.contains("not yet</textarea>"), "{}", wrong.text);
 
-    // A form that was opened as one person does nothing for another one, and keeps what was typed.
+    // A form that was opened as one person does nothing for another one, and keeps the input.
     visitor.act_as("fr-operator-desk-1");
     let other = visitor.ask("POST", &page, &format!("{keys}&approve=yes"));
     assert_eq!(other.status, 409);
     assert!(other.text.contains("opened before you last signed in, or as somebody else"), "{}", other.text);
     assert_eq!(field.ok("FR", Role::Approver, &["approve", "show", id]).await["state"], "pending");
 
-    // Sent twice, it does one thing, and says so both times.
+    // A form that is sent twice is carried out once, and confirmed both times.
     visitor.act_as("fr-approver-desk-2");
     for _ in 0..2 {
         let sent = visitor.ask("POST", &page, &format!("{keys}&approve=yes"));

@@ -1,4 +1,4 @@
-//! Somebody who looks at pages without a browser.
+//! A client that opens the console's pages without a browser.
 
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
@@ -25,14 +25,14 @@ impl Drop for Visitor {
 
 pub struct Answer {
     pub status: u16,
-    /// The address to which it leads.
+    /// The address to which the answer redirects.
     pub goes_on: Option<String>,
     pub headers: String,
     pub text: String,
 }
 
 impl Visitor {
-    /// A console for all people of a federation, and somebody who came in by its link.
+    /// Starts a console for all people of a federation, and logs in with its link.
     pub async fn at(field: &Field) -> Self {
         Self::of(people(&field.federation)).await
     }
@@ -76,7 +76,7 @@ impl Visitor {
         self.cookie.push_str(&format!("; comity-language={language}"));
     }
 
-    /// Opens a page and sends its form with these fields; gives the page to which it leads, or its own with what is wrong.
+    /// Opens a page and submits its form with these fields. Returns the next page, or the same one with its errors.
     pub fn send(&self, page: &str, fields: &str) -> Answer {
         let shown = self.get(page);
         assert_eq!(shown.status, 200, "{page}: {}", shown.text);
@@ -92,7 +92,7 @@ impl Visitor {
         self.ask("GET", path, "")
     }
 
-    /// Acts as this person from now on: a context's name.
+    /// Acts as this person from now on. `person` is the name of a context.
     pub fn act_as(&self, person: &str) {
         let keys = keys(&self.get("/people").text, "/people");
         let chosen = self.ask("POST", "/people", &format!("{keys}&person={person}"));
@@ -102,7 +102,7 @@ impl Visitor {
 
 /// The hidden fields of a page's form, encoded.
 pub fn keys(page: &str, action: &str) -> String {
-    // The content's own form is the last: the next step of the story may stand before it.
+    // The page's own form is the last one. The form for the demonstration's next step may come before it.
     let form = page.rsplit_once(&format!("action=\"{action}\"")).unwrap_or_else(|| panic!("no form in {page}")).1;
     let form = form.split("</form>").next().unwrap();
     let hidden = form.split("<input type=\"hidden\" name=\"").skip(1).map(|field| {

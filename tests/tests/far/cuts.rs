@@ -1,5 +1,5 @@
-//! Lines that are cut so that the leader cannot go on, and still some majority of the members reach one another: they decide within
-//! a minute, each at its own node.
+//! Connections are cut so that the leader cannot continue, but a majority of the members still reach each other. Each
+//! of them can decide at its own node within a minute.
 
 use std::time::{Duration, Instant};
 
@@ -13,7 +13,7 @@ use crate::Far;
 
 const MEMBERS: [&str; 5] = ["CA", "FR", "KE", "JP", "AU"];
 const WITHIN: Duration = Duration::from_secs(60);
-/// How long a line that comes and goes is there, and how long it is not: longer than an election takes, and shorter.
+/// How long an unstable connection is up and down: both longer and shorter than an election takes.
 const COMES_AND_GOES: [Duration; 4] =
     [Duration::from_millis(700), Duration::from_secs(2), Duration::from_secs(4), Duration::from_millis(300)];
 
@@ -35,7 +35,7 @@ impl Seats {
 struct Cut {
     what: &'static str,
     cut: fn(&Net, &Seats),
-    /// Who reaches enough to go on.
+    /// The members that reach enough others to continue.
     go_on: fn(&Seats) -> Vec<usize>,
 }
 
@@ -81,7 +81,7 @@ const CUTS: [Cut; 6] = [
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_reaches_a_connected_majority_reads_and_decides_within_a_minute() {
     let far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
-    // Asked for while all lines are whole: then only decisions are left.
+    // Make the requests before any cut, so that only the approvals are left.
     let mut waiting = Vec::new();
     for _ in 0..=CUTS.len() {
         waiting.push(approvals(&far).await);
@@ -99,7 +99,8 @@ async fn whoever_reaches_a_connected_majority_reads_and_decides_within_a_minute(
     }
 }
 
-/// Three members reach one another all the time; the leader and the fifth reach now everybody, now only one of the three.
+/// Three members always reach each other. The leader and the fifth member alternate between reaching everybody and only
+/// one of the three.
 async fn come_and_go(net: &Net, seats: &Seats) {
     for length in COMES_AND_GOES.iter().cycle() {
         for one in [seats.leader, seats.others[3]] {
@@ -111,7 +112,7 @@ async fn come_and_go(net: &Net, seats: &Seats) {
     }
 }
 
-/// For each seat a proposal that only has to be approved to be laid before the members.
+/// For each member, a request to table a proposal that only needs its approval.
 async fn approvals(far: &Far) -> Vec<String> {
     let mut approvals = Vec::new();
     for member in MEMBERS {
@@ -128,7 +129,7 @@ async fn all_go_on(far: &Far, seats: &[usize], approvals: &[String], what: &str)
     eprintln!("{:>6.1} s  {what}", begin.elapsed().as_secs_f64());
 }
 
-/// A member reads what is current, and has a command decided.
+/// A member reads current data, and gets a command committed.
 async fn goes_on(far: &Far, member: &str, approval: &str, what: &str) {
     let begin = Instant::now();
     for (role, command) in [(Operator, ["ballot", "list", "--open"]), (Approver, ["approve", "yes", approval])] {
@@ -136,7 +137,7 @@ async fn goes_on(far: &Far, member: &str, approval: &str, what: &str) {
             let answer = far.field.run(member, role, &command).await;
             match answer.exit {
                 Exit::Ok => break,
-                // "Already": an attempt that brought no answer was committed after all.
+                // "Already": an attempt that got no answer was committed after all.
                 Exit::Conflict if role == Approver => break,
                 _ => assert!(begin.elapsed() < WITHIN, "{what}: {member}: {}", answer.err),
             }

@@ -1,4 +1,4 @@
-//! How long a federation does without a leader when it is killed. `COMITY_KILLS` says how often.
+//! How long a federation has no leader after its leader is killed. `COMITY_KILLS` is the number of kills.
 
 use std::time::{Duration, Instant};
 
@@ -10,14 +10,14 @@ use comity_tests::seed::{Dice, Seed};
 use crate::Far;
 use crate::support::{Field, PATIENCE};
 
-/// Leaders that are killed where `COMITY_KILLS` does not say.
+/// The default for `COMITY_KILLS`.
 const KILLS: usize = 3;
 const MEMBERS: [&str; 5] = ["CA", "FR", "KE", "JP", "AU"];
 /// The longest round trip between two members.
 const FARTHEST: Duration = Duration::from_millis(400);
-/// How long a leader that is there is looked at.
+/// How long a running leader is observed.
 const QUIET: Duration = Duration::from_secs(30);
-/// The bound is for a busy machine; the times that are printed are what counts.
+/// A generous limit for busy machines. The printed times are the real result.
 const WITHIN: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread")]
@@ -32,7 +32,7 @@ async fn a_killed_leader_is_replaced_over_long_lines() {
     replaced(&mut far.field, "over long lines").await;
 }
 
-/// As far from each other as members are, while connections break: nobody takes a leader for lost that is there.
+/// With real distances and connections that break, no node treats a running leader as lost.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_that_is_there_is_not_replaced() {
     let far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
@@ -46,7 +46,7 @@ async fn a_leader_that_is_there_is_not_replaced() {
     tokio::time::sleep(QUIET).await;
     let after = term().await;
     eprintln!("400 ms apart, connections breaking, for {} s: {before:?}, then {after:?}", QUIET.as_secs());
-    // One election is forgiven: on a busy machine each heartbeat may be late.
+    // One election is tolerated, because on a busy machine every heartbeat may be late.
     assert!(after.1 <= before.1 + 1, "{before:?}, then {after:?}");
 }
 

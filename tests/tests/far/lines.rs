@@ -1,4 +1,4 @@
-//! The lines themselves, between this process, which calls, and itself, which answers with what it is sent.
+//! Tests the simulated connections themselves. This process is both the caller and an echo server.
 
 use std::io;
 use std::path::Path;
@@ -16,7 +16,7 @@ const ROUND_TRIP: Duration = Duration::from_millis(200);
 const A_WHILE: Duration = Duration::from_millis(300);
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// A net with a node that echoes; the address at which others reach it.
+/// A network with an echo server, and the address at which others reach it.
 async fn echo() -> (Net, String) {
     let mut net = Net::default();
     // This process has its own path on its command line.
@@ -84,7 +84,7 @@ async fn what_crosses_a_cut_line_arrives_once_it_is_mended() {
         net.mend();
         timeout(PATIENCE, line.read_u8()).await.unwrap().unwrap();
     }
-    // Only who opens connections is cut off.
+    // A cut in the other direction does not affect the connections that the caller opens.
     net.cut_one_way(CALLED, CALLER);
     timeout(PATIENCE, ask(&mut line)).await.unwrap().unwrap();
 }

@@ -1,7 +1,7 @@
-//! Federations whose members are as far from each other as Ottawa, Paris, Nairobi, Tokyo and Canberra, under the default
-//! configuration: what they do, what they do when lines are cut, and how soon a lost leader is replaced.
+//! Federations whose members are as far from each other as Ottawa, Paris, Nairobi, Tokyo and Canberra, with the default
+//! configuration: normal work, cut connections, and how soon a lost leader is replaced.
 //!
-//! `COMITY_DISTANCE_PERCENT` makes the lines shorter or longer, 100 where it does not say; `COMITY_SEED` draws the same again.
+//! `COMITY_DISTANCE_PERCENT` scales the distances (default 100), and `COMITY_SEED` repeats a run.
 #![allow(clippy::print_stderr, reason = "tells how long things took")]
 #![allow(missing_docs, reason = "the modules of one test")]
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
@@ -22,17 +22,17 @@ use comity_tests::federation::plan;
 use comity_tests::seed::Seed;
 use support::{Field, PATIENCE, distance_percent, program};
 
-/// Each second one open connection in so many breaks.
+/// Each second, one in this many open connections breaks.
 const BROKEN_ONE_IN: u64 = 100;
 
-/// A federation over long lines.
+/// A federation with long distances between its nodes.
 pub struct Far {
     pub field: Field,
     pub net: Net,
 }
 
 impl Far {
-    /// Starts nodes with the default settings, and these beside.
+    /// Starts nodes with the default settings and these additional ones.
     pub async fn start(members: &[&str], rule: &str, settings: &str) -> Self {
         let plan = Plan { settings: settings.to_owned(), ..plan(members, rule).unwrap() };
         let mut field =
@@ -43,7 +43,7 @@ impl Far {
         Self { field, net }
     }
 
-    /// Connections break by chance from now on.
+    /// Connections break at random from now on.
     pub fn break_connections(&self, seed: &Seed) {
         let seed = seed.dice("connections").number();
         self.net.leave_to(Chance { seed, broken_one_in: BROKEN_ONE_IN, lost_one_in: 0 });

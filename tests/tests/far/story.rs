@@ -1,4 +1,4 @@
-//! The demonstration over long lines, as a user runs it.
+//! The demonstration with long distances, as a user runs it.
 
 use std::process::{Command, Stdio};
 

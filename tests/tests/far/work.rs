@@ -12,13 +12,13 @@ use crate::Far;
 use crate::support::{Field, Joined, distance_percent};
 
 const MEMBERS: [&str; 7] = ["CA", "FR", "KE", "JP", "AU", "BR", "NZ"];
-/// As many as the rule asks for, from as many continents.
+/// As many voters as the rule requires, each on another continent.
 const VOTERS: [&str; 4] = ["CA", "KE", "JP", "BR"];
-/// Heads of access logs are offered to the others each second, so that a test need not wait for a minute.
+/// Ask for cosignatures of the access log each second, so that a test need not wait for a minute.
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\n";
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource) when { resource.tier <= 4 };"#;
 
-/// Says how long each thing took.
+/// Prints how long each step took.
 struct Clock(Instant);
 
 impl Clock {
@@ -56,7 +56,7 @@ async fn seven_members_do_everything_over_long_lines_that_break() {
     assert_eq!(received["title"], "The quiet title");
     clock.say("exchanged: a partner reads a record");
 
-    // Germany joins, over lines of its own.
+    // Germany joins, with its own long distances to the others.
     field.agreed("FR").await;
     let invite = field.file_at("invite.json").display().to_string();
     field.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;

@@ -1,4 +1,4 @@
-//! A standard gRPC client reaches a node: the example of `docs/writing-a-client.md`, taken out of the page and run as it stands there.
+//! A standard gRPC client can call a node. The test runs the example of `docs/writing-a-client.md` unchanged.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::ffi::OsString;
@@ -13,7 +13,7 @@ use comity_core::Role::{Admin, Operator};
 /// Names a Python that has the packages grpcio-tools and grpcio-status.
 const PYTHON: &str = "COMITY_TEST_PYTHON";
 
-/// The one block of the page in a language.
+/// The page's only code block in this language.
 fn block(language: &str) -> String {
     let page = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/writing-a-client.md")).unwrap();
     let (_, rest) = page.split_once(&format!("\n```{language}\n")).unwrap();
@@ -44,7 +44,7 @@ impl Client {
         Command::new("sh").args(["-c", command]).current_dir(&self.folder).env("PATH", &self.path).output().unwrap()
     }
 
-    /// Runs the example; what it printed, and what it failed with.
+    /// Runs the example, and returns its output and its errors.
     fn run(&self, address: &str, people: &Path) -> (String, String) {
         let output = self.shell(&format!("python3 client.py {address} '{}'", people.display()));
         (String::from_utf8_lossy(&output.stdout).into_owned(), String::from_utf8_lossy(&output.stderr).into_owned())
@@ -95,7 +95,7 @@ async fn the_pages_example_runs_as_it_stands_there() {
         assert!(lines.get(line).is_some_and(|said| said.starts_with(begins.as_str())), "{begins}\n{said}{failed}");
     }
 
-    // comity's own client goes on as before, and a node without names is not known to a standard one.
+    // comity's own client still works. A standard client does not accept a node without DNS names.
     field.ok("FR", Operator, &["list", "status"]).await;
     let other = field.federation.seat("DE").unwrap().clone();
     let (_, port) = other.operator.rsplit_once(':').unwrap();

@@ -1,4 +1,4 @@
-//! Calls that are made again, since their first answer was lost: they are carried out once, and answered alike.
+//! Calls that are repeated because their first answer was lost are carried out once, and get the same answer.
 
 use crate::support::Field;
 use comity_core::{RecordId, Role};
@@ -18,7 +18,7 @@ async fn what_is_asked_again_is_done_once() {
     let draft = staff.draft(v1::RecordKind::Proposal, DRAFT).await.unwrap();
     let id: RecordId = draft.id.parse().unwrap();
 
-    // Without the id the second one comes too late: the version that it replaces is gone.
+    // Without the request id the second call would fail, because the version that it replaces is gone.
     let revise = v1::UpdateRecordRequest {
         id: draft.id.clone(),
         etag: draft.etag,
@@ -48,7 +48,8 @@ async fn what_is_asked_again_is_done_once() {
     assert!(staff.records().withdraw_record(again).await.is_err(), "it is withdrawn");
 }
 
-/// An answer that goes into headers is cut to what clients take of them: nobody is left with a broken connection and no reason.
+/// An error is sent in headers, so it is cut to a size that clients accept. Otherwise the connection would break
+/// without a reason.
 #[tokio::test(flavor = "multi_thread")]
 async fn however_much_is_wrong_with_a_document_its_author_is_told() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
@@ -78,7 +79,7 @@ fn designations(names: &[&str]) -> Vec<Vec<u8>> {
     names.iter().zip(1..).map(designation).collect()
 }
 
-/// What makes two lists one is what they say, and not how they were cut into messages.
+/// Two lists are the same if their contents are, no matter how they were split into messages.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_list_that_is_sent_again_is_taken_once_and_another_under_its_id_is_refused() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;

@@ -1,4 +1,4 @@
-//! What an administrator can do to the log on disk, and how an auditor finds it.
+//! How an administrator can tamper with the access log on disk, and how an auditor detects it.
 
 use std::path::PathBuf;
 use std::time::Duration;
@@ -14,10 +14,10 @@ use sqlx::Row as _;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePool};
 
 const FR: usize = 0;
-/// Large records of an access log.
+/// The number of large records in the access log.
 const LARGE: usize = 220;
 
-/// Lets the administrator at the database of a stopped node, then starts it again.
+/// Stops the node, changes its database as an administrator could, and starts it again.
 async fn tamper<F, O>(field: &mut Field, change: F) -> Result<(), String>
 where
     F: FnOnce(SqlitePool) -> O,
@@ -43,7 +43,7 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     field.draft("FR", &[]).await;
     field.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
 
-    // An edit: one record says something else.
+    // An edit: one record is changed.
     let find = "SELECT n, record FROM access_leaf WHERE instr(record, 'RecordService/CreateRecord') ORDER BY n LIMIT 1";
     let mut original = None;
     tamper(&mut field, async |pool| {
@@ -62,7 +62,7 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     .unwrap();
     field.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["EDIT"]).await;
 
-    // Put back, it verifies; then a leaf is gone.
+    // With the edit undone, the log verifies. Then a leaf is removed.
     let (n, record) = original.unwrap();
     tamper(&mut field, async |pool| {
         sqlx::query("UPDATE access_leaf SET record = $1 WHERE n = $2")
@@ -75,7 +75,7 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     .await
     .unwrap();
     field.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
-    // Only what leaves are searched by is changed: the leaves hold, a search would miss some.
+    // Only the search index is changed: the leaves are valid, but a search would miss some.
     tamper(&mut field, async |pool| {
         sqlx::query("INSERT INTO access_run (first, stop) VALUES (0, $1)").bind(n + 1).execute(&pool).await.unwrap();
     })
@@ -100,9 +100,8 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     .unwrap();
     field.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["REMOVAL"]).await;
 
-    // A rewrite: the removed leaf comes back as another, every hash is computed anew, old checkpoints are dropped, the other members
-    // were brought to forget what they cosigned, and the node itself signs the result. Only who holds an older checkpoint can tell, and
-    // does.
+    // A rewrite: the removed leaf is replaced, all hashes are computed again, old checkpoints are dropped, the other
+    // members lose what they cosigned, and the node signs the result. Only an older checkpoint reveals this.
     for seat in [1, 2] {
         field.federation.stop(seat, Duration::from_secs(20)).await;
         let data = field.federation.seats[seat].folder.join("data");
@@ -115,7 +114,7 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
             pool.close().await;
         }
     }
-    // Started at one time with FR: each waits for the others.
+    // Start them together with FR, because each waits for the others.
     field.federation.stop(FR, Duration::from_secs(20)).await;
     for seat in [1, 2] {
         field.federation.spawn(seat).unwrap();
@@ -149,7 +148,7 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     field
         .refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify", "--against", &old], &["REWRITE"])
         .await;
-    // What this auditor's own machine remembers is enough, too.
+    // The checkpoint that the auditor's own machine has stored reveals it, too.
     field.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["REWRITE"]).await;
 }
 
@@ -158,7 +157,7 @@ async fn a_log_of_large_records_is_read_and_proved() {
     let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     let fr = "FR".parse().unwrap();
     let store = comity_tests::stores::open(&field.federation, fr).await.unwrap();
-    // As many and as large as the pages of a great exchange have them: together more than one answer holds.
+    // As many and as large as the records of a big exchange. Together they do not fit into one answer.
     let touched = |n: usize| Touched { because: vec!["w".repeat(16_000); 10], ..Touched::resource(format!("R-{n}")) };
     for n in 0..LARGE {
         let now = Timestamp::from_jiff(jiff::Timestamp::now());

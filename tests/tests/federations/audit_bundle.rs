@@ -1,4 +1,4 @@
-//! Bundles of the access log, from the node that writes them to a reader who calls none.
+//! Bundles of the access log are exported from a node, and verified without any node.
 
 use std::os::unix::fs::PermissionsExt as _;
 use std::time::Duration;
@@ -7,7 +7,7 @@ use crate::support::{Field, PATIENCE};
 use comity_cli::Exit;
 use comity_core::Role::{self, Auditor, Operator};
 
-/// Heads are offered each second, so that a test need not wait for a minute.
+/// Ask for cosignatures each second, so that a test need not wait for a minute.
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\n";
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
@@ -18,13 +18,13 @@ async fn start() -> Field {
     field
 }
 
-/// Waits until the others have cosigned all that a member's log holds by now.
+/// Waits until the others have cosigned all leaves that a member's log has now.
 async fn all_witnessed(field: &Field, member: &str) {
     let size = field.log_size(member).await;
     field.witnessed(member, size).await;
 }
 
-/// France and Germany have shown one another a proposal each.
+/// France and Germany share one proposal each with the other.
 async fn exchanged(field: &Field) -> (String, String) {
     for (of, party) in [("FR", "DE"), ("DE", "FR")] {
         let file = field.file(&format!("{of}-{party}.cedar"), READS);
@@ -45,7 +45,7 @@ fn at(field: &Field, name: &str) -> String {
     field.file_at(name).display().to_string()
 }
 
-/// By the genesis alone, and only what enough of the others cosigned.
+/// The command that verifies a bundle with the genesis alone, and accepts only what enough others cosigned.
 fn verify<'a>(bundle: &'a str, genesis: &'a str) -> Vec<&'a str> {
     vec!["audit", "verify", bundle, "--genesis", genesis]
 }
@@ -62,7 +62,7 @@ async fn what_was_exported_is_proved_without_any_node_and_reconciled() {
     all_witnessed(&field, "FR").await;
     all_witnessed(&field, "DE").await;
 
-    // All of it; what went to one partner; one access; and the end of it.
+    // Exports of the whole log, of what went to one partner, of one access, and of the last leaves.
     let whole = field.ok("FR", Auditor, &["audit", "export", "-O", &fr, "--against", &old]).await;
     assert_eq!((&whole["shape"], &whole["first_leaf"], &whole["member"]), (&"range".into(), &0.into(), &"FR".into()));
     assert_eq!(whole["continues"].as_array().map(Vec::len), Some(2), "{whole}");
@@ -77,14 +77,14 @@ async fn what_was_exported_is_proved_without_any_node_and_reconciled() {
     let page = field.read("FR", Auditor, &["audit", "prove", &leaf]).await;
     assert!(page.contains("PROVEN") && page.contains(&from_fr), "{page}");
     field.ok("FR", Auditor, &["audit", "export", "--since", "10m", "--until", "0s", "-O", &late]).await;
-    // Who took what away stands in the log.
+    // The log records who exported what.
     let asked = field.ok("DE", Auditor, &["audit", "log", "--action", "AuditService/ExportAccessLog"]).await;
     assert!(asked.to_string().contains("for=FR"), "{asked}");
 
-    // What is there already stays, and what does not exist is told.
+    // An existing file is not overwritten, and asking for something that does not exist is an error.
     field.refused(Exit::Error, "FR", Auditor, &["audit", "export", "-O", &fr], &["exists already"]).await;
     field.refused(Exit::NotFound, "FR", Auditor, &["audit", "prove", "99999999"], &[]).await;
-    // That nothing was exchanged can be shown, too.
+    // Bundles can also prove that nothing was exchanged.
     let [for_ca, for_fr] = ["fr-for-ca.bundle", "ca-for-fr.bundle"].map(|name| at(&field, name));
     for (member, party, bundle) in [("FR", "CA", &for_ca), ("CA", "FR", &for_fr)] {
         let written = field.ok(member, Auditor, &["audit", "export", "--for", party, "-O", bundle]).await;
@@ -107,7 +107,7 @@ async fn what_was_exported_is_proved_without_any_node_and_reconciled() {
     let against = [verify(&fr, &genesis), vec!["--against", &old]].concat();
     let proved = field.ok("CA", Operator, &against).await;
     assert!(proved["continues"].as_array().is_some_and(|c| !c.is_empty()), "{proved}");
-    // The whole of Germany's log names what decided; what France is given does not.
+    // Germany's whole log names the policy that decided. The bundle for France does not.
     let text = |bundle: &str| String::from_utf8_lossy(&std::fs::read(bundle).unwrap()).into_owned();
     assert!(text(&de).contains("\"reads\"") && !text(&de_for_fr).contains("\"reads\""));
     assert!(text(&de_for_fr).contains(&from_de) && !text(&de_for_fr).contains("desk-"), "only what was exchanged");
@@ -126,7 +126,7 @@ async fn what_was_exported_is_proved_without_any_node_and_reconciled() {
     refuses_what_was_changed(&field, &fr, &genesis).await;
 }
 
-/// What a person is told of a bundle that was tampered with.
+/// Checks the errors for a bundle that was tampered with.
 async fn refuses_what_was_changed(field: &Field, bundle: &str, genesis: &str) {
     let bytes = std::fs::read(bundle).unwrap();
     let bent = at(field, "bent.bundle");
@@ -174,7 +174,7 @@ async fn a_log_that_was_rolled_back_or_grew_elsewhere_is_told_from_one_that_grew
     field.refused(Exit::VerificationFailed, "FR", Auditor, &rolled_back, &["REMOVAL"]).await;
     let grown = against(&now);
     field.ok("FR", Auditor, &grown.iter().map(String::as_str).collect::<Vec<_>>()).await;
-    // Another member's checkpoint is of another log.
+    // Another member's checkpoint belongs to another log.
     field.run("DE", Auditor, &["audit", "checkpoint", "-O", &at(&field, "de.checkpoint")]).await;
     let other = [&grown[..grown.len() - 1], &[at(&field, "de.checkpoint")]].concat();
     let other: Vec<&str> = other.iter().map(String::as_str).collect();

@@ -1,4 +1,4 @@
-//! Old leaves are moved into files that prove them; what is left in the store proves what it did.
+//! Old leaves are archived in files with their proofs. The rest of the log in the store can still be verified.
 
 use std::time::Duration;
 
@@ -17,7 +17,7 @@ async fn old_leaves_lie_in_files_that_prove_them() {
     field.ok("FR", Role::Auditor, &["audit", "verify", "--save", &old]).await;
     let leaves = field.ok("FR", Role::Auditor, &["audit", "log", "--record", &draft]).await;
     let leaf = leaves["records"][0]["leaf"].as_u64().unwrap();
-    // Nothing is moved that others have not seen.
+    // Only leaves that others have cosigned are archived.
     let witnessed = loop {
         let status = field.ok("FR", Role::Admin, &["node", "status"]).await;
         let witnessed = status["access_log_witnessed"].as_u64().unwrap();
@@ -31,10 +31,10 @@ async fn old_leaves_lie_in_files_that_prove_them() {
     let moved = field.ok("FR", Role::Admin, &["node", "archive", "--before", "0s"]).await;
     let segment = &moved["segments"][0];
     assert_eq!(segment["first"], 0, "{moved}");
-    // The last leaf that is signed over stays.
+    // The last cosigned leaf stays in the store.
     assert!(segment["last"].as_u64().unwrap() + 2 >= witnessed, "{segment} {witnessed}");
 
-    // Again, until there are three files and the leaf that names the first one is archived, too.
+    // Repeat until there are three files, and the leaf that names the first one is archived, too.
     let mut files = 1;
     let named_by = segment["last"].as_u64().unwrap() + 1;
     loop {
@@ -49,7 +49,7 @@ async fn old_leaves_lie_in_files_that_prove_them() {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 
-    // The log is proved as before, from older checkpoints, too; what is searched says what it leaves out.
+    // The log still verifies, also against older checkpoints. A search says which leaves it leaves out.
     let verified = field.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
     assert!(verified["archived"].as_u64().unwrap() > leaf, "{verified}");
     let answer = field.run("FR", Role::Auditor, &["audit", "log", "--record", &draft, "-o", "json"]).await;
@@ -60,7 +60,7 @@ async fn old_leaves_lie_in_files_that_prove_them() {
     field
         .refused(Exit::Conflict, "FR", Role::Auditor, &["audit", "prove", &n, "-O", &out], &["LEAF_ARCHIVED", file])
         .await;
-    // The file proves them, without any node, and says what the draft's leaf said.
+    // The file can be verified without any node, and contains the draft's leaf.
     let path = field.federation.seats[0].folder.join("data").join("access-archive").join(file);
     let path = path.display().to_string();
     field.ok("FR", Role::Auditor, &["audit", "verify", &path]).await;
@@ -74,7 +74,7 @@ async fn old_leaves_lie_in_files_that_prove_them() {
         (&segment["sha256"], &true.into())
     );
 
-    // What is exported from here on begins where the archive ends; the node starts again as it is.
+    // Later exports begin where the archive ends. The node restarts normally.
     field.federation.stop(0, Duration::from_secs(20)).await;
     field.federation.spawn(0).unwrap();
     field.federation.wait_serving(0, PATIENCE).await.unwrap();
@@ -82,7 +82,7 @@ async fn old_leaves_lie_in_files_that_prove_them() {
     let rest = field.file_at("rest.bundle").display().to_string();
     field.ok("FR", Role::Auditor, &["audit", "export", "-O", &rest]).await;
     field.ok("FR", Role::Auditor, &["audit", "verify", &rest, "--accept-uncosigned"]).await;
-    // A file that is gone is told.
+    // A missing file is reported.
     std::fs::remove_file(&path).unwrap();
     let segments = field.ok("FR", Role::Auditor, &["audit", "segments"]).await;
     assert_eq!(segments["segments"][0]["is_there"], false);

@@ -1,4 +1,4 @@
-//! Reviewing the access log: who saw what, what somebody did, what deserves a second look; and that each look is in it.
+//! Reviewing the access log: who saw what, what a person did, and anomalies. Each review is recorded in the log, too.
 
 use std::process::Stdio;
 use std::time::Duration;
@@ -18,7 +18,7 @@ use serde_json::Value;
 use tonic::Code;
 use tonic::transport::Channel;
 
-/// All that France shares, up to secret, without its sources.
+/// Allows reading everything that France shares, up to secret, without its sources.
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
 const VOTES: &str = "quorum(2/3)";
@@ -32,7 +32,7 @@ async fn apply(field: &Field, party: &str) {
     field.approved("FR", Policy, &["policy", "apply", "--party", party, &file]).await;
 }
 
-/// France's proposal, shared with Germany, which has it.
+/// Shares a proposal of France with Germany, and waits until it has arrived.
 async fn shared(field: &Field) -> String {
     let record = field.draft("FR", &["DE"]).await;
     field.approved("FR", Operator, &["proposal", "share", &record, "--with", "DE"]).await;
@@ -67,7 +67,7 @@ async fn who_saw_names_party_person_version_and_policy_and_each_look_is_in_the_l
     apply(&field, "DE").await;
     let record = shared(&field).await;
     let version = field.ok("FR", Operator, &["proposal", "show", &record]).await["etag"].as_str().unwrap().to_owned();
-    // An auditor reads the log and not what it is about.
+    // An auditor can read the log, but not the records that it names.
     field.refused(Exit::RoleMayNot, "FR", Auditor, &["proposal", "show", &record], &["operator"]).await;
 
     let saw = field.ok("FR", Auditor, &["audit", "who-saw", &record]).await;
@@ -78,7 +78,7 @@ async fn who_saw_names_party_person_version_and_policy_and_each_look_is_in_the_l
     let read = people.iter().find(|row| row["action"] == "RecordService/GetRecord").unwrap();
     assert_eq!(read["version"], version.as_str(), "{saw}");
     assert!(read["who"].as_str().unwrap().ends_with("/operator/desk-1"), "{saw}");
-    // The approver saw it, too, where it was to be approved.
+    // The approver saw it, too, as part of the approval.
     let approver = people.iter().find(|row| row["action"] == "ApprovalService/GetApproval").unwrap();
     assert!(approver["who"].as_str().unwrap().ends_with("/approver/desk-2"), "{saw}");
     let page = field.read("FR", Auditor, &["audit", "who-saw", &record]).await;
@@ -110,7 +110,7 @@ async fn who_saw_names_party_person_version_and_policy_and_each_look_is_in_the_l
         assert!(text.contains("Each day in") && text.contains("#"), "{text}");
     }
 
-    // Each look says what was looked for, when it began and when it ended, and how much was shown.
+    // Each search is recorded with its filter, its beginning and end, and how much was shown.
     let looks = log(&field, &["--action", "AuditService/WatchAccessRecords*", "--oldest-first"]).await;
     let first = looks.iter().find(|look| look["touched"][0]["view"] == format!("record={record}").as_str()).unwrap();
     assert_eq!((first["outcome"].as_str(), first["role"].as_str()), (Some("allowed"), Some("auditor")));
@@ -144,7 +144,7 @@ async fn filters_find_by_person_role_partner_action_outcome_and_time() {
     all(&log(&field, &["--outcome", "denied"]).await, "outcome", "denied");
     let pages = log(&field, &["--action", "PeerService/Exchange p*", "--record", &record]).await;
     all(&pages, "action", "PeerService/Exchange page");
-    // Both ends of a stretch belong to it.
+    // A time range includes both of its ends.
     let instant = pages[0]["time"].as_str().unwrap();
     let found = log(&field, &["--since", instant, "--until", instant]).await;
     assert!(found.iter().any(|r| r["leaf"] == pages[0]["leaf"]), "{found:?}");
@@ -153,7 +153,7 @@ async fn filters_find_by_person_role_partner_action_outcome_and_time() {
     let mut oldest = leaves(&log(&field, &["--until", instant, "--oldest-first"]).await);
     oldest.reverse();
     assert_eq!(newest, oldest);
-    // For people, the zone is stated.
+    // The output for people names the time zone.
     let text = field.read("FR", Auditor, &["audit", "log", "--limit", "3"]).await;
     let line = text.lines().nth(1).unwrap();
     assert!(line.contains("+00:00") || line.contains("-0") || line.contains("+0") || line.contains("+1"), "{text}");
@@ -173,7 +173,7 @@ async fn a_follower_is_shown_what_happens_later_once_each_through_a_restart() {
         ["audit", "log", "-f", "--action", "RecordService/*", "--limit", "6", "--patience-s", "60", "-o", "json"];
     let follower =
         field.process("FR", Auditor, &command).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    // Its own record says that it has begun, and from then on nothing is left out.
+    // The follower's own access record shows that it has begun. From then on it misses nothing.
     let auditor = field.context("FR", Auditor);
     let began = ["audit", "log", "--action", "AuditService/WatchAccessRecords"];
     let is_there = |found: &Value| !found["records"].as_array().unwrap().is_empty();
@@ -196,7 +196,7 @@ async fn a_follower_is_shown_what_happens_later_once_each_through_a_restart() {
     let drafted = log(&field, &["--action", "RecordService/*", "--oldest-first"]).await;
     assert_eq!(drafted.len(), 7);
     assert_eq!(leaves(&followed), leaves(&drafted[1..]));
-    // An orderly end is followed through, too; and what lasted is recorded with how much was shown.
+    // It also continues after an orderly shutdown. The stream that ended is recorded with how much it showed.
     let command =
         ["audit", "log", "-f", "--since", "1d", "--action", "RecordService/*", "--limit", "8", "--patience-s", "60"];
     let follower =
@@ -264,7 +264,7 @@ async fn hostile_words_are_one_record_each_and_drive_no_terminal() {
     assert!(large.len() > 1_000_000);
     let mut audit = AuditServiceClient::new(channel(&field, Auditor, "audit-1").await);
     let mut records = RecordServiceClient::new(channel(&field, Operator, "desk-1").await);
-    // Nodes write there, too, whenever they have something to say to each other.
+    // Calls between nodes are recorded, too, at any time. So only those of people are counted.
     let of_people = |records: &[Value]| {
         let who = |record: &Value| record["who"].as_str().unwrap_or_default().to_owned();
         records.iter().filter(|record| ["/desk-1", "/audit-1"].iter().any(|name| who(record).ends_with(name))).count()
@@ -285,7 +285,7 @@ async fn hostile_words_are_one_record_each_and_drive_no_terminal() {
         let refused = records.get_record(v1::GetRecordRequest { id: id.into() }).await.unwrap_err();
         assert_eq!(refused.code(), Code::InvalidArgument, "{refused:?}");
     }
-    // A call that there is none of, by a path that would say much.
+    // A call that does not exist, with a very long path that has control characters.
     let path = format!("/comity.v1.Nothing/%1b[2J%0a{}", "x".repeat(4_000));
     let mut grpc = tonic::client::Grpc::new(channel(&field, Operator, "desk-1").await);
     grpc.ready().await.unwrap();
@@ -294,14 +294,14 @@ async fn hostile_words_are_one_record_each_and_drive_no_terminal() {
     let refused = grpc.unary(request, path.parse().unwrap(), codec).await.unwrap_err();
     assert_eq!(refused.code(), Code::Unimplemented, "{refused:?}");
 
-    // One record for each of the seven, and one for the look before.
+    // One record for each of the seven calls, and one for the earlier search.
     let after = log(&field, &[]).await;
     assert_eq!(of_people(&after), before + 8, "{after:?}");
     assert!(after.iter().all(|record| record.to_string().len() < 2_000), "{after:?}");
     let words = |record: &Value| record["touched"][0]["view"].as_str().unwrap_or_default().to_owned();
     assert!(after.iter().any(|record| words(record) == format!("record={hostile} action={hostile}")));
     assert_eq!(after.iter().filter(|record| words(record).contains("sha256")).count(), 3);
-    // As many as there are: a follower would wait for more.
+    // Ask for exactly as many as there are, because a follower would wait for more.
     let all = after.len().to_string();
     for arguments in [
         vec!["audit", "log", "--limit", "30"],
@@ -369,7 +369,7 @@ async fn anomalies_that_were_planted_are_found_by_the_rules_that_are_meant_for_t
     assert_eq!(denied[0]["leaves"], serde_json::json!(refusals));
     let page = field.read("FR", Auditor, &["audit", "anomalies", "--rules", &rules]).await;
     assert!(page.contains("denial_run  ") && page.contains("  leaves  "), "{page}");
-    // Nobody but an auditor is told; and of rules that are off nothing is.
+    // Only auditors can see findings. Rules that are switched off find nothing.
     field.refused(Exit::RoleMayNot, "FR", Approver, &["audit", "anomalies"], &["auditor"]).await;
     let off = ["first_time_reader", "out_of_hours", "denial_run", "mass_export", "policy_change_then_reads"];
     let off = field.file("off.toml", &off.map(|rule| format!("[{rule}]\nenabled = false\n")).concat());

@@ -1,4 +1,4 @@
-//! A log that shows its witnesses different histories, or goes back: nobody cosigns the second, whatever is killed in between.
+//! A node shows its witnesses a fork of its access log, or an older head. No witness cosigns that, even after a kill.
 
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -20,11 +20,11 @@ use tonic::transport::Channel;
 
 const DE: usize = 1;
 const CA: usize = 2;
-/// Heads that are offered at one time, and how often their witness is killed meanwhile.
+/// How many heads are offered concurrently, and how often the witness is killed meanwhile.
 const OFFERS: u64 = 100;
 const KILLS: u64 = 8;
 
-/// What passes for the access log of FR, whose node does not run.
+/// A fake access log of FR, whose node does not run.
 #[derive(Clone)]
 struct Log {
     federation: Hex32,
@@ -41,7 +41,7 @@ impl Log {
         Self { federation, key, leaves, tree: MerkleLog::default() }.forked(0)
     }
 
-    /// The same up to a leaf, and others from there on.
+    /// A fork: the same leaves before `at`, and different ones from there on.
     fn forked(&self, at: usize) -> Self {
         let mut leaves: Vec<Hex32> = self.leaves.iter().take(at).copied().collect();
         let last = self.leaves.last().map_or([0; 32], |leaf| leaf.0);
@@ -83,7 +83,7 @@ async fn witnesses() -> Field {
     field
 }
 
-/// Whether a head was cosigned; and if not, up to where one was.
+/// Offers a head. Returns the cosignature, or else the size that the witness has already cosigned.
 async fn offer(channel: &Channel, request: v1::AddCheckpointRequest) -> Result<(Vec<u8>, Option<u64>), tonic::Status> {
     let answer = WitnessServiceClient::new(channel.clone()).add_checkpoint(request).await?.into_inner();
     let known = SignedCheckpoint::from_bytes(&answer.known).ok().map(|note| note.checkpoint.size);
@@ -98,16 +98,17 @@ async fn of_two_histories_of_one_length_one_is_cosigned_whoever_is_shown_which()
     let (de, ca) = (line(&field, DE), line(&field, CA));
     let cosigned = async |channel: &Channel, request| offer(channel, request).await.unwrap();
     assert!(!cosigned(&de, one.offers(50, 0)).await.0.is_empty());
-    // Another witness is shown another one: it asks the first before it lets its cosignature go.
+    // A second witness is offered the fork. It asks the first one before it gives out its cosignature.
     assert_eq!(cosigned(&ca, other.offers(50, 0)).await, (Vec::new(), None));
-    // The other history of the same length, and a longer one; one that goes back; and what is honest still, by whoever refused the other.
+    // Refused: the fork at the same length, a longer fork, and an older head. The true log is still cosigned, also by
+    // the witness that refused the fork.
     assert_eq!(cosigned(&de, other.offers(50, 50)).await, (Vec::new(), Some(50)));
     assert_eq!(cosigned(&de, other.offers(60, 50)).await, (Vec::new(), Some(50)));
     assert_eq!(cosigned(&de, one.offers(40, 40)).await, (Vec::new(), Some(50)));
     for (witness, old_size) in [(&de, 50), (&ca, 0)] {
         assert!(!cosigned(witness, one.offers(60, old_size)).await.0.is_empty());
     }
-    // At one time: whoever asks last is told.
+    // Both are offered at the same time: the witness that asks last learns of the conflict.
     let mut agreed = one.clone();
     for size in 61..80 {
         let forked = agreed.forked(size as usize - 1);
@@ -118,7 +119,7 @@ async fn of_two_histories_of_one_length_one_is_cosigned_whoever_is_shown_which()
         if !answers[1].0.is_empty() {
             agreed = forked;
         }
-        // Whatever was refused is let go: both go on with the one that was cosigned, or with either where none was.
+        // A refused head blocks nothing: both continue with the history that was cosigned, or with either if none was.
         for witness in [&de, &ca] {
             assert!(!cosigned(witness, agreed.offers(size, size - 1)).await.0.is_empty(), "{size}");
         }
@@ -131,7 +132,7 @@ async fn of_two_histories_of_one_length_one_is_cosigned_whoever_is_shown_which()
                 && (&conflict["why"], &conflict["known_size"], &conflict["offered_size"])
                     == (&why.into(), &known.into(), &offered.into())
         };
-        // Who was asked answers first, and keeps it then.
+        // A witness that is asked answers first, and stores the conflict afterwards.
         let until = Instant::now() + PATIENCE;
         let evidence = loop {
             let found = field.ok(member, Role::Auditor, &["audit", "conflicts"]).await;
@@ -140,13 +141,13 @@ async fn of_two_histories_of_one_length_one_is_cosigned_whoever_is_shown_which()
             }
             assert!(Instant::now() < until, "{member} has no {why}: {found}");
         };
-        // It convinces anybody who has FR's key: both notes are FR's own.
+        // Anybody with FR's public key can check the evidence: FR signed both notes.
         for side in ["known", "offered"] {
             let note = SignedCheckpoint::from_bytes(evidence[side].as_str().unwrap().as_bytes()).unwrap();
             note.verify(&note.checkpoint.origin, &one.key.verifying_key()).unwrap();
         }
     }
-    // A head that FR did not sign, of another log, or no note at all is none.
+    // Refused: a head that FR did not sign, a head of another log, and something that is not a note.
     let mut forged = one.offers(90, 79);
     forged.note = {
         let mut note = SignedCheckpoint::unsigned(SignedCheckpoint::from_bytes(&forged.note).unwrap().checkpoint);
@@ -162,7 +163,7 @@ async fn of_two_histories_of_one_length_one_is_cosigned_whoever_is_shown_which()
     }
 }
 
-/// A cosignature that came: of what size, when the head was offered, when the answer was here, and the time within.
+/// A received cosignature: the size, when the head was offered, when the answer came, and the time in the signature.
 struct Cosigned {
     size: u64,
     asked: Instant,
@@ -193,10 +194,10 @@ async fn no_older_head_is_cosigned_after_a_newer_one_whatever_is_killed() {
                         let seconds = note.verify_cosigner(&voter, &key.0).unwrap();
                         return Some(Cosigned { size, asked, answered: Instant::now(), seconds });
                     }
-                    // Somebody was faster with a longer one.
+                    // A longer head was cosigned first.
                     Ok((_, Some(known))) if known >= size => return None,
                     Ok((_, known)) => old_size = known.unwrap_or(0),
-                    // Its witness was killed: whether it had signed is not known, and it is asked again.
+                    // The witness was killed. It may or may not have signed, so ask again.
                     Err(_) => tokio::time::sleep(Duration::from_millis(50)).await,
                 }
             }
@@ -216,7 +217,7 @@ async fn no_older_head_is_cosigned_after_a_newer_one_whatever_is_killed() {
             assert!(older.seconds <= newer.seconds, "{} is dated after {}", older.size, newer.size);
         }
     }
-    // The longest that anybody holds a cosignature of is what the witness remembers, or it remembers more.
+    // The witness remembers at least the longest head for which it gave out a cosignature.
     let longest = cosigned.iter().map(|cosigned| cosigned.size).max().unwrap();
     let request = v1::GetWitnessedRequest { federation: log.federation.0.to_vec() };
     let told = WitnessServiceClient::new(channel.clone()).get_witnessed(request).await.unwrap().into_inner();

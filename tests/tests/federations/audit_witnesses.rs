@@ -1,5 +1,5 @@
-//! What other members see of an access log: they cosign what continues, keep what does not, and a node that is behind what they saw
-//! serves nothing until the newer store is back or the loss is declared.
+//! Members cosign each other's access logs if they continue, and keep evidence if they do not. A node whose log is
+//! shorter than what they saw serves nothing until the newer store is back or the loss is declared.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -18,7 +18,7 @@ use tonic_health::pb::health_client::HealthClient;
 
 const FR: usize = 0;
 const STOP: Duration = Duration::from_secs(20);
-/// Heads are offered each second, so that a test need not wait for a minute.
+/// Ask for cosignatures each second, so that a test need not wait for a minute.
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\n";
 
 async fn start() -> Field {
@@ -35,7 +35,7 @@ async fn status(field: &Field) -> Value {
     field.ok("FR", Role::Admin, &["node", "status"]).await
 }
 
-/// Waits until FR's node says that it stands so.
+/// Waits until FR's node reports this standing.
 async fn stands(field: &Field, standing: &str) -> Value {
     for _ in 0..600 {
         let answer = field.run("FR", Role::Admin, &["node", "status", "-o", "json"]).await;
@@ -73,7 +73,8 @@ pub(crate) fn cosigned_of(witnesses: &Value, member: &str) -> u64 {
     others.map(|other| other["size"].as_u64().unwrap()).max().unwrap_or(0)
 }
 
-/// A federation in which the others have seen all of FR's access log, a copy of FR's data from before the last of it, and how long it is.
+/// Returns a federation in which the others have seen all of FR's access log, an older copy of FR's data, and the size
+/// of the log.
 async fn grown() -> (Field, PathBuf, u64) {
     let mut field = start().await;
     field.draft("FR", &[]).await;
@@ -90,7 +91,7 @@ async fn grown() -> (Field, PathBuf, u64) {
     (field, older, size)
 }
 
-/// Puts an older copy of the national store in the place of the newer, as a backup or an administrator would.
+/// Replaces the national store with an older copy, as a restore or an administrator would.
 fn put_back(field: &Field, copy_of: &Path) {
     for name in ["national.db", "national.db-wal", "national.db-shm"] {
         let (old, now) = (copy_of.join(name), data(field).join(name));
@@ -110,7 +111,7 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     let newer = field.federation.folder.join("newer");
     copy(&data(&field), &newer);
 
-    // Rolled back: it says what is missing, to its administrator alone, and does nothing else.
+    // Rolled back: the node tells only its administrator what is missing, and refuses everything else.
     put_back(&field, &older);
     field.federation.spawn(FR).unwrap();
     let behind = stands(&field, "behind").await;
@@ -139,7 +140,7 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
         )
         .await;
 
-    // The newer store again: nothing is lost.
+    // With the newer store back, nothing is lost.
     field.federation.stop(FR, STOP).await;
     put_back(&field, &newer);
     field.federation.spawn(FR).unwrap();
@@ -166,10 +167,10 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     let size = field.log_size("FR").await;
     let seen = field.witnessed("FR", size).await;
     assert_eq!(seen["incarnation"], 2);
-    // What it cosigned of others' logs it has not forgotten with the store.
+    // It still knows what it cosigned of the others' logs, although the store was rolled back.
     let remembered = cosigned_of(&witnesses(&field, "FR").await, "DE");
     assert!(known > 0 && remembered >= known, "{remembered} of {known}");
-    // Whoever verified it before is told what was lost, and goes on from there.
+    // An auditor who verified the log before is told what was lost, and continues from there.
     let proven = field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
     let lost = &proven["losses"][0];
     assert!(proven["origin"].as_str().unwrap().ends_with("/access-log/2"), "{proven}");
@@ -177,19 +178,19 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     assert_eq!((&lost["reason"], proven["given_up"].as_array().unwrap().len()), (&reason.into(), 1), "{proven}");
     assert!(!proven["cosigned"]["cosigners"].as_array().unwrap().is_empty(), "{proven}");
     field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
-    // The others keep what they saw of the first, and hold nothing against the second.
+    // The others keep what they saw of the first incarnation, and record no conflict for the second.
     for member in ["DE", "CA"] {
         let theirs = witnesses(&field, member).await;
         let of_fr: Vec<_> = theirs["others"].as_array().unwrap().iter().filter(|o| o["member"] == "FR").collect();
         assert_eq!(of_fr.len(), 2, "{theirs}");
         assert_eq!(theirs["conflicts"], 0, "{theirs}");
     }
-    // And it starts again as it is.
+    // It restarts normally.
     field.federation.stop(FR, STOP).await;
     field.federation.spawn(FR).unwrap();
     field.federation.wait_serving(FR, PATIENCE).await.unwrap();
     assert_eq!(status(&field).await["access_log_incarnation"], 2);
-    // What went back once is not forgotten: the first store does not pass for the log any more.
+    // The rollback is remembered: the first store is not accepted as the log any more.
     field.federation.stop(FR, STOP).await;
     put_back(&field, &newer);
     field.federation.spawn(FR).unwrap();
@@ -215,7 +216,7 @@ async fn a_node_that_nobody_answers_waits_or_starts_on_a_persons_word() {
         .await;
     field.run("FR", Role::Admin, &["node", "start-unconfirmed", "--reason", "the line is cut", "--yes"]).await;
     let unconfirmed = stands(&field, "serving").await;
-    // For as long as nobody has confirmed it, everybody who looks sees on whose word it serves.
+    // Until the log is confirmed, the status names the person who started the node without confirmation.
     let by = &unconfirmed["unconfirmed_by"];
     assert!(by.as_str().unwrap().ends_with("/admin/ops-1"), "{unconfirmed}");
     assert_eq!((&unconfirmed["witnesses_heard"], &unconfirmed["witnesses_asked"]), (&0.into(), &1.into()));
@@ -230,7 +231,7 @@ async fn a_node_that_nobody_answers_waits_or_starts_on_a_persons_word() {
     let said = said.unwrap();
     assert_eq!(said["touched"][0]["view"], "the line is cut", "{said}");
     assert!(said["who"].as_str().unwrap().contains("/admin/"), "{said}");
-    // The others come back: one answer is enough for each, and the head that nobody cosigned is.
+    // The others come back. Each needs only one answer to start, and FR's newest head gets cosigned.
     field.federation.spawn(1).unwrap();
     field.federation.wait_serving(1, PATIENCE).await.unwrap();
     field.federation.spawn(2).unwrap();
@@ -246,7 +247,7 @@ async fn a_node_that_nobody_answers_waits_or_starts_on_a_persons_word() {
     assert!(said.contains("/admin/ops-1"), "{log}");
 }
 
-/// Whether FR's health says that its access log is what others saw of it.
+/// Whether FR's health says that the others have confirmed its access log.
 async fn confirmed(field: &Field) -> ServingStatus {
     let address = format!("http://{}", field.federation.seats[FR].health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.unwrap();
@@ -256,7 +257,7 @@ async fn confirmed(field: &Field) -> ServingStatus {
 
 const DATABASES: [&str; 3] = ["national.db", "consensus.db", "checkpoints.db"];
 
-/// Puts these databases in the place of FR's own, or takes those away that are not there.
+/// Replaces these databases of FR with those in `folder`. One that is missing there is removed.
 fn replace(field: &Field, folder: &Path, names: &[&str]) {
     for name in names.iter().flat_map(|name| ["", "-wal", "-shm"].map(|ending| format!("{name}{ending}"))) {
         let (old, now) = (folder.join(&name), data(field).join(&name));
@@ -267,7 +268,7 @@ fn replace(field: &Field, folder: &Path, names: &[&str]) {
     }
 }
 
-/// Raft's vote and log are never restored: not with everything else, not alone; and a file that is gone is no new one.
+/// Raft's vote and log are never restored, neither alone nor with the other files. A missing file is not created anew.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_consensus_log_that_was_put_back_is_never_used() {
     let (mut field, older, _) = grown().await;
@@ -288,13 +289,13 @@ async fn a_consensus_log_that_was_put_back_is_never_used() {
         field.federation.stop(FR, STOP).await;
         replace(&field, &newer, &DATABASES);
     }
-    // The newer files again: nothing is lost.
+    // With the newer files back, nothing is lost.
     field.federation.spawn(FR).unwrap();
     field.federation.wait_serving(FR, PATIENCE).await.unwrap();
     field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
-/// Where there is only the copy, the member's records are taken out of it, and its node takes part as another.
+/// If only the backup is left, the member's records are taken from it, and its node takes part with a new number.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_records_of_a_folder_that_was_put_back_are_used_by_the_next_node() {
     let (mut field, older, _) = grown().await;
@@ -310,7 +311,7 @@ async fn the_records_of_a_folder_that_was_put_back_are_used_by_the_next_node() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_that_falls_behind_while_it_serves_stops() {
     let (mut field, older, _) = grown().await;
-    // Rolled back, and started on somebody's word while nobody could say otherwise.
+    // Rolled back, and started without confirmation while the others are down.
     for seat in [FR, 1, 2] {
         field.federation.stop(seat, STOP).await;
     }
@@ -319,7 +320,7 @@ async fn a_log_that_falls_behind_while_it_serves_stops() {
     stands(&field, "waiting").await;
     field.run("FR", Role::Admin, &["node", "start-unconfirmed", "--reason", "all is well", "--yes"]).await;
     stands(&field, "serving").await;
-    // It goes on until the first of the others is there.
+    // It serves until the first of the others is back.
     field.federation.spawn(1).unwrap();
     let ended = async {
         loop {

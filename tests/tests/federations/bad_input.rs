@@ -1,4 +1,4 @@
-//! Bad input, as people and machines give it: a clear error that names the field or the reason, and nothing half-written.
+//! Bad input from people and machines gets a clear error that names the field or the reason. Nothing is half-written.
 
 use std::process::Command as Process;
 use std::time::Duration;
@@ -37,7 +37,7 @@ async fn drafts_that_are_not_as_they_must_be() {
         let path = field.file("draft.yaml", &text);
         field.refused(Exit::Error, "FR", Role::Operator, &["proposal", "draft", "-f", &path], &words).await;
     }
-    // Nothing of it was written, and a good one still is.
+    // None of them was stored, and a valid draft is still accepted.
     assert_eq!(
         field.ok("FR", Role::Operator, &["proposal", "list"]).await["records"].as_array().map(Vec::len),
         Some(0)
@@ -102,7 +102,7 @@ async fn commands_that_no_node_accepts() {
             sender: Some(v1::ConsensusSender { federation: federation.0.to_vec(), node_id: 2 }),
             command: Some(v1::RaftCommand { envelope, public_text: None }),
         };
-        // Turned away at once, or ordered and refused by every node's apply: either way no leaf.
+        // It is refused at once, or committed and then refused by every node. In both cases it gets no leaf.
         let _ = client.submit(request).await.map_err(|status| assert!(!status.message().is_empty(), "{what}"));
     }
     for member in ["FR", "DE", "CA"] {
@@ -110,9 +110,9 @@ async fn commands_that_no_node_accepts() {
         assert_eq!(shown["votes"].as_array().map(Vec::len), Some(1), "{member}: {shown}");
     }
     let after = field.ok("FR", Role::Admin, &["list", "status"]).await["commands"].as_u64().unwrap();
-    // Attestations of time may have come in between; forged votes have not.
+    // Attestations of time may have been added meanwhile, but no forged votes.
     assert!(after - before <= 3, "{before} to {after}");
-    // The federation goes on.
+    // The federation still works.
     field.vote("DE", &ballot).await;
     field.vote("CA", &ballot).await;
     let shown = field.ok("CA", Role::Operator, &["ballot", "show", &ballot]).await;
@@ -200,7 +200,7 @@ async fn a_policy_changed_by_hand_and_another_genesis_keep_a_node_from_serving()
     field.federation.spawn(0).unwrap();
     let error = field.federation.wait_serving(0, PATIENCE).await.unwrap_err().to_string();
     assert!(error.contains("federation") && error.contains("genesis"), "{error}");
-    // With an empty store it starts, and its peers tell it that it is not of their federation.
+    // With an empty store it starts, and its peers tell it that it belongs to another federation.
     std::fs::rename(seat.folder.join("data"), seat.folder.join("data.old")).unwrap();
     std::fs::remove_file(&applied).unwrap();
     field.federation.spawn(0).unwrap();
@@ -211,7 +211,7 @@ async fn a_policy_changed_by_hand_and_another_genesis_keep_a_node_from_serving()
     assert!(waited.contains("did not serve"), "{waited}");
     assert!(log.contains("federation"), "{log}");
     field.federation.kill(0);
-    // The others never minded.
+    // The others were not affected.
     field.ok("DE", Role::Operator, &["list", "status"]).await;
 
     std::fs::write(seat.folder.join("genesis.json"), genesis).unwrap();
@@ -220,6 +220,6 @@ async fn a_policy_changed_by_hand_and_another_genesis_keep_a_node_from_serving()
     field.federation.spawn(0).unwrap();
     field.federation.wait_serving(0, PATIENCE).await.unwrap();
     field.ok("FR", Role::Policy, &["policy", "show", "--party", "DE"]).await;
-    // The officer's copy that was gone is written anew.
+    // The officer's missing copy of the policy is written again.
     assert_eq!(std::fs::read_to_string(&applied).unwrap(), approved);
 }

@@ -1,5 +1,6 @@
-//! Words planted in everything that is above public, looked for wherever they must not be: what nodes print at their most talkative,
-//! what they say of their health, what partners and strangers are told, every file of every node. And what a recall leaves behind.
+//! Canaries (marker words) are put into everything that is above public. They must not appear in the nodes' most
+//! verbose logs, in health answers, in answers to partners and strangers, or in any node's files. Also tests what a
+//! recall leaves behind.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -21,7 +22,7 @@ const READS: &str = r#"@id("reads") permit (principal, action, resource) when { 
 const MEMBERS: [&str; 4] = ["FR", "DE", "CA", "GB"];
 const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n[access_log]\ncheckpoint_interval_s = 1\n";
 
-/// Nodes that print all that they can.
+/// Starts nodes with the most verbose logging.
 async fn start() -> Field {
     let mut plan = plan(&MEMBERS, "quorum(1/2)").unwrap();
     plan.settings.push_str(BRISK);
@@ -40,7 +41,7 @@ async fn start() -> Field {
     field
 }
 
-/// The member's policy lets these read, and says so in a comment that names the canary of what is not secret.
+/// Applies policies that let these partners read. A comment in each contains the public canary.
 async fn policies(field: &Field, pairs: &[(&str, &str)], known: &Canary) {
     for (of, party) in pairs {
         let text = format!("// {}\n{READS}", known.planted("policy"));
@@ -78,7 +79,7 @@ fn proposal(secret: &Canary, title: &str) -> Value {
     })
 }
 
-/// What FR has that is secret, planted everywhere: the ids of the proposal and of the evidence, both shared with DE.
+/// FR drafts a proposal and evidence with secret canaries in all texts, and shares both with DE. Returns their ids.
 async fn plant(field: &Field, secret: &Canary) -> (String, String) {
     let p = |place: &str| secret.planted(place);
     let operator = Role::Operator;
@@ -116,7 +117,7 @@ async fn plant(field: &Field, secret: &Canary) -> (String, String) {
     (drafted, evidence)
 }
 
-/// What follows: an opinion, requests, a grant and a refusal, each with words of its own; and what fails.
+/// Adds an opinion, requests, a grant and a refusal, each with its own canaries, and some commands that fail.
 async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &str) {
     let p = |place: &str| secret.planted(place);
     let operator = Role::Operator;
@@ -146,7 +147,7 @@ async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &s
     let answered = |l: &Value| l.to_string().contains(&because);
     field.desk.until("the refusal", &context("DE"), &["release", "list"], answered).await.unwrap();
 
-    // What is refused, and what another person has still to look at.
+    // Drafts that are refused, and actions that still wait for approval.
     let mut bad: Value =
         serde_json::from_str(&std::fs::read_to_string(field.file_at("revised.json")).unwrap()).unwrap();
     bad["marking"]["tier"] = "top_secret".into();
@@ -168,7 +169,7 @@ async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &s
     field.run("FR", Role::Policy, &["policy", "simulate", "--party", "DE", &narrow]).await;
 }
 
-/// What people who have no business with it are told, and what partners' nodes are.
+/// Collects the answers to people who may not see the proposal, and to partners' nodes.
 async fn said(field: &Field, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let mut said = Vec::new();
     let log: [&[&str]; 3] = [&["audit", "log", "--limit", "1000"], &["audit", "verify"], &["audit", "checkpoint"]];
@@ -221,14 +222,14 @@ async fn said(field: &Field, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
 async fn health(field: &Field, member: &str) -> Vec<u8> {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     let mut line = tokio::net::TcpStream::connect(&field.federation.seat(member).unwrap().health).await.unwrap();
-    // Whatever it says to one who asks for metrics as a browser does.
+    // Also its answer to a plain HTTP request for metrics.
     line.write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n").await.unwrap();
     let mut said = Vec::new();
     let _ = tokio::time::timeout(Duration::from_secs(2), line.read_to_end(&mut said)).await;
     said
 }
 
-/// Every file of every node, and what the command keeps of its own.
+/// Searches every file of every node, and the files that the `comity` command keeps.
 fn nowhere_in_files(field: &Field, secret: &Canary, when: &str) {
     let mut folders: Vec<PathBuf> = field.federation.seats.iter().map(|seat| seat.folder.clone()).collect();
     folders.push(field.federation.folder.join("state"));
@@ -253,7 +254,7 @@ async fn what_is_secret_turns_up_nowhere() {
     policies(&field, &[("FR", "DE"), ("FR", "CA"), ("DE", "FR"), ("CA", "FR")], &known).await;
     let (proposal, evidence) = plant(&field, &secret).await;
     correspond(&field, &secret, &proposal, &evidence).await;
-    // The search sees what there is to see: what people are shown, what they wrote for it, what is public.
+    // The search works: it finds the canaries in what people are shown, in what they wrote, and in what is public.
     let shown = field.run("DE", Role::Operator, &["proposal", "show", &proposal, "-o", "json"]).await;
     assert!(!secret.sightings(Path::new("shown"), shown.out.as_bytes()).is_empty());
     assert!(secret.sightings_in(&field.federation.folder).unwrap().iter().any(|s| s.place.ends_with("evidence.json")));
@@ -273,7 +274,7 @@ async fn what_is_secret_turns_up_nowhere() {
 
     nowhere(&field, &secret, &proposal, "while all is shared").await;
     field.ok("FR", Role::Admin, &["node", "rotate-store-key"]).await;
-    // Killed, a node leaves its write-ahead log as it is.
+    // A killed node leaves its write-ahead log on disk.
     for seat in 0..MEMBERS.len() {
         field.federation.kill(seat);
     }
@@ -292,7 +293,7 @@ async fn what_is_secret_turns_up_nowhere() {
     nowhere_in_files(&field, &secret, "once stopped");
 }
 
-/// Tables a proposal whose public part names the canary of what is not secret.
+/// Tables a proposal whose public part contains the public canary.
 async fn publish(field: &Field, known: &Canary) -> String {
     let draft = json!({
         "title": "Public", "marking": { "tier": "official", "releasable_to": [] },
@@ -318,7 +319,7 @@ async fn sealed(federation: &Federation, member: &str, record: &str) -> Option<(
     row.map(|row| (row.get(0), row.get(1)))
 }
 
-/// Whether bytes stand in any file of a folder.
+/// Whether any file in a folder contains these bytes.
 fn stands_in(folder: &Path, needle: &[u8]) -> bool {
     std::fs::read_dir(folder).unwrap().any(|entry| {
         let bytes = std::fs::read(entry.unwrap().path()).unwrap_or_default();
@@ -352,7 +353,7 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     let mut before = Vec::new();
     for record in &records {
         let (key, text) = sealed(&field.federation, "DE", record).await.unwrap();
-        // Of the sealed text one piece is enough, which one page of the database holds.
+        // Search for a piece of the sealed text that is small enough to lie in one page of the database.
         let piece = text[200..232].to_vec();
         assert!(stands_in(&data, &key) && stands_in(&data, &piece), "the search sees what is there");
         before.push((key, piece));
@@ -366,14 +367,14 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     assert_eq!(sealed(&field.federation, "DE", &recalled).await, None);
     let (key, piece) = &before[0];
     let begin = Instant::now();
-    // Whoever reads the database meanwhile keeps a little of its log; and answers when it is gone.
+    // A concurrent reader of the database can keep part of the write-ahead log for a moment, so wait.
     while stands_in(&data, key) || stands_in(&data, piece) {
         assert!(begin.elapsed() < PATIENCE, "what was destroyed is on the disk still");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     let (key, piece) = &before[1];
     assert!(stands_in(&data, key) && stands_in(&data, piece), "what is kept is there still");
-    // Nor does it come back, by itself or from a copy of the database that was made before.
+    // The record does not come back, neither by itself nor from an earlier copy of the database.
     let de = field.seat_of("DE");
     field.federation.stop(de, Duration::from_secs(20)).await;
     assert!(!stands_in(&data, &before[0].0) && !stands_in(&data, &before[0].1));

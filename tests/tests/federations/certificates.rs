@@ -1,5 +1,5 @@
-//! Certificates beside the node's own: that with DNS names is renewed while the node runs, and people are warned before theirs end. And whom the node
-//! answers on its own machine without one.
+//! The certificate with DNS names is renewed while the node runs, and people are warned before their own certificates
+//! end. Also tests which local users the node answers without a certificate.
 #![allow(clippy::print_stderr, reason = "says what was skipped")]
 
 use std::fs::{self, Permissions};
@@ -23,14 +23,15 @@ use tokio_rustls::TlsConnector;
 
 const NAME: &str = "node.fr.example";
 const DAY: Duration = Duration::from_secs(86_400);
-/// The user that owns nothing.
+/// The user `nobody`, who owns no files.
 const NOBODY: u32 = 65_534;
 
 fn leaf_of(path: &Path) -> [u8; 32] {
     sha256(&CertificateDer::from_pem_file(path).unwrap())
 }
 
-/// What the operator port shows to a standard client, which asks for a name and knows the authority.
+/// The certificate that the operator port shows to a standard client, which asks for a DNS name and trusts the
+/// authority.
 async fn shown_to_a_standard_client(folder: &Path, address: &str) -> [u8; 32] {
     let mut roots = RootCertStore::empty();
     roots.add(CertificateDer::from_pem_file(folder.join("ca.pem")).unwrap()).unwrap();
@@ -79,7 +80,7 @@ async fn people_are_told_before_their_own_certificate_ends_what_brings_another()
     let folder = field.federation.seat("FR").unwrap().folder.clone();
     let told = field.run("FR", Admin, &["node", "status"]).await;
     assert!(told.exit == Exit::Ok && !told.err.contains("your certificate"), "{}", told.err);
-    // Of a week, one day and a bit is left.
+    // The certificate is valid for a week, of which a little more than a day is left.
     let begins = Timestamp::from_jiff(jiff::Timestamp::now() - jiff::SignedDuration::from_hours(6 * 24 - 2));
     let ending = Authority::load(&folder).unwrap().issue(Role::Admin, "ops-1", begins, 7 * DAY).unwrap();
     ending.save(&folder, true).unwrap();

@@ -1,4 +1,4 @@
-//! The client as a program uses it that is no command: contexts, a connection, answers in types, refusals by reason.
+//! The client as a library for other programs: contexts, a connection, typed answers, and refusals with their reasons.
 
 use comity_client::answer::{Ballot, WrongBallot};
 use comity_client::{
@@ -51,7 +51,7 @@ async fn a_program_is_told_apart_a_refusal_and_a_node_that_is_not_reached() {
     let CallError::Refused(refusal) = CallError::from(status) else { panic!("the node was reached") };
     assert_eq!((refusal.code, refusal.reason.as_str()), (Code::PermissionDenied, "ROLE_NOT_ALLOWED"));
 
-    // The port is another member's: its node is not taken for the own one.
+    // This is another member's port. Its node is not accepted as the member's own.
     let elsewhere = Context { endpoint: context(&field, "DE").endpoint, ..french.clone() };
     let Err(NotConnected::Unreachable(Unreachable { cause, .. })) = connect(&elsewhere).await else {
         panic!("DE's node was taken for FR's")

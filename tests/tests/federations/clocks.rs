@@ -1,4 +1,4 @@
-//! A node whose clock is far from the others' says so, and they do.
+//! If a node's clock is far from the others', it warns of that, and so do they.
 #![allow(clippy::print_stderr, reason = "says what was skipped")]
 
 #[path = "../released/clock.rs"]
@@ -55,7 +55,7 @@ async fn a_clock_that_is_a_day_ahead_is_said_to_be_by_everybody() {
     field.federation.stop(seat, Duration::from_secs(15)).await;
     field.federation.set_program(seat, clock.node(&program()));
     field.federation.spawn(seat).unwrap();
-    // By the certificates and clocks of the others it goes on: what is wrong is said, not cut off.
+    // The wrong clock causes warnings, but the node is not cut off.
     let own = warning(&field, "FR", "CLOCK_WRONG").await;
     assert!(own.contains("this node's clock is 24 h ahead of those of most other members' nodes"), "{own}");
     let others = warning(&field, "DE", "PARTNER_CLOCK_WRONG").await;

@@ -1,4 +1,4 @@
-//! Where the public writes to a member: changed by its own people, refused where it is no address, and published with the list.
+//! A member's public contact address is changed by its own people, checked, and published with the list.
 
 use std::fs;
 
@@ -28,7 +28,7 @@ async fn the_public_is_told_where_to_write_to_a_member() {
     field.refused(Exit::Usage, "FR", Admin, &["member", "contact"], &["--email"]).await;
     let street = "1 Example Street, 75007 Paris, France";
     field.approved("FR", Admin, &["member", "contact", "--email", "list@fr.example", "--post", street]).await;
-    // What is not named stays; what is given as nothing goes.
+    // A field that is not given stays. An empty one is removed.
     field.approved("FR", Admin, &["member", "contact", "--web", "https://fr.example/list", "--post", ""]).await;
     let contact = json!({ "email": "list@fr.example", "web": "https://fr.example/list" });
     let known = |shown: &Value| shown["contact"] == contact;
@@ -42,7 +42,7 @@ async fn the_public_is_told_where_to_write_to_a_member() {
     let read = || serde_json::from_slice::<Value>(&fs::read(folder.join("contacts.json")).unwrap()).unwrap();
     assert_eq!(read(), json!([{ "member": "FR", "email": "list@fr.example", "web": "https://fr.example/list" }]));
     field.ok("DE", Operator, &["list", "verify", &dir, "--genesis", &genesis]).await;
-    // Nobody has the public write elsewhere.
+    // A forged address in the published folder is detected.
     let forged = fs::read_to_string(folder.join("contacts.json")).unwrap().replace("list@fr", "list@other");
     fs::write(folder.join("contacts.json"), forged).unwrap();
     let verify = ["list", "verify", dir.as_str(), "--genesis", &genesis];
@@ -56,7 +56,7 @@ async fn under_version_one_it_is_refused_before_anybody_is_asked() {
     let words = ["RULES_TOO_OLD", "needs version 2 of the rules", "comity member raise-version"];
     field.refused(Exit::Conflict, "FR", Admin, &contact, &words).await;
 
-    // A lost node, too, comes back by ballot there.
+    // Under version 1, a lost node can only be replaced by ballot, too.
     let (invite, seat) = (field.file_at("invite.json").display().to_string(), field.federation.seat("FR").unwrap());
     field.agreed("DE").await;
     field.ok("DE", Admin, &["member", "invite", "-O", &invite]).await;

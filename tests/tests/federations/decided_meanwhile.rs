@@ -1,5 +1,5 @@
-//! What people are shown of what can't be done any more, and how they find it: nothing says that it still waits, changes something, or is in
-//! force when it is not.
+//! How actions that cannot be carried out any more are shown and found. They are never shown as waiting, as changing
+//! something, or as in force.
 
 use std::process::Command;
 
@@ -35,14 +35,14 @@ async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_appro
     field.approved("DE", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
     field.ballot("CA", &ballot, |ballot| ballot["state"] == "rejected").await;
 
-    // Its text is erased: that is no change of the entry.
+    // Its text is erased. That must not be shown as a change of the entry.
     let shown = field.ok("CA", Approver, &["approve", "show", late]).await;
     assert_eq!(shown["details"]["ballot_closed"], "rejected by the votes", "{shown}");
     assert_eq!(shown["details"]["change"], Value::Null);
     let page = flat(&field.read("CA", Approver, &["approve", "show", late]).await);
     assert!(page.contains("Cannot be approved any more Its ballot is closed: rejected by the votes."), "{page}");
 
-    // It is still found by whom it was about, and the proposal by how it ended.
+    // The ballot is still found by its subject's name, and the proposal by its outcome.
     let named = field.ok("CA", Operator, &["ballot", "list", "--name", "doe"]).await;
     assert!(ids(&named, "ballots").contains(&ballot.as_str()), "{named}");
     let open = field.ok("FR", Operator, &["proposal", "list", "--stands", "not-adopted"]).await;
@@ -93,7 +93,7 @@ async fn approvals_are_found_by_the_beginning_of_their_ids_by_name_and_by_how_th
     assert_eq!(ids(&named, "approvals"), [ben.as_str()]);
 }
 
-/// Types what stands behind `next:`, up to where a sentence goes on; it must succeed.
+/// Runs the command after `next:`, without the rest of the sentence. It must succeed.
 fn follow(field: &Field, role: Role, said: &str) {
     let next = said.lines().find_map(|line| line.strip_prefix("next:  comity ")).unwrap_or_else(|| panic!("{said}"));
     let mut command = Command::new(program());

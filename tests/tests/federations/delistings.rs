@@ -1,4 +1,5 @@
-//! Somebody asks to be taken off the list: whichever member they wrote to registers it, and the one that proposed the entry answers.
+//! Somebody asks to be taken off the list. The member that they wrote to registers the request, and the member that
+//! proposed the entry answers it.
 
 use comity_cli::Exit;
 use comity_core::Role::{self, Approver, Operator};
@@ -66,7 +67,7 @@ async fn a_request_waits_with_the_proposer_until_it_is_answered_and_who_wrote_st
     }
     field.refused(Exit::Conflict, "FR", Operator, &refuse, &["answered already"]).await;
 
-    // A motion to delist answers a request, too. One that came to the proposer itself concerns nobody else.
+    // A motion to delist also answers a request. A request that the proposer itself received involves no other member.
     let own = field.ok("FR", Operator, &register).await["id"].as_str().unwrap().to_owned();
     assert_eq!(until(&field, "FR", &own, "waiting").await["from"], from);
     let delist = ["list", "delist", &entry, "--ground", "other", "--statement", "It ends."];

@@ -15,7 +15,7 @@ fn the_demo_tells_its_story_and_leaves_nothing_behind() {
     for word in ["CW-2", "agreed", "exit code 8", "Germany's node pulled it"] {
         assert!(told.contains(word), "{word} in:\n{told}");
     }
-    // No node of this federation runs on: each has its configuration's path on its command line.
+    // No node of this federation is still running. Each would have its configuration's path on its command line.
     let path = keep.canonicalize().unwrap().display().to_string();
     let left = std::fs::read_dir("/proc").unwrap().filter_map(|entry| {
         let line = std::fs::read(entry.ok()?.path().join("cmdline")).ok()?;

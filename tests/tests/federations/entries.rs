@@ -1,4 +1,4 @@
-//! What becomes of entries: amended, measured, reviewed, merged, delisted; and how operators read what happened.
+//! Entries are amended, given measures, reviewed, merged and delisted, and operators read their history.
 
 use crate::support::{Field, assert_fit_to_print, flat};
 use comity_cli::Exit;
@@ -13,7 +13,7 @@ fn attach<'a>(entry: &'a str, id: &'a str) -> Vec<&'a str> {
     [["measure", "attach", entry, "--id", id, "--imposes", "asset_freeze,travel_ban"].as_slice(), &act].concat()
 }
 
-/// The members decide a motion of one of them.
+/// One member tables a motion, and the members decide it.
 async fn decided(field: &Field, member: &str, motion: &[&str], state: &str) -> Value {
     let ballot = field.moved(member, motion).await;
     for voter in VOTERS {
@@ -28,7 +28,7 @@ async fn an_entry_is_amended_measured_reviewed_and_its_history_told() {
     let entry = field.listed("FR", &VOTERS, "DOE, Ada").await;
     let before = field.export("CA", "before.json", &[]).await;
 
-    // Another text, tabled as a proposal of any member's.
+    // An amendment: any member can table a new text as a proposal.
     let proposal = field.draft_of("DE", "DOE, Ada", "The case, with what was found since.").await;
     field.approved("DE", Operator, &["proposal", "table", &proposal, "--amends", &entry]).await;
     let shown = field.ok("DE", Operator, &["proposal", "show", &proposal]).await;
@@ -38,7 +38,8 @@ async fn an_entry_is_amended_measured_reviewed_and_its_history_told() {
     }
     field.ballot("DE", ballot, |b| b["state"] == "adopted").await;
 
-    // Measures are each state's own: no ballot; no name twice; nobody ends another's.
+    // Each state attaches its own measures, without a ballot. It cannot use an id twice, or end another state's
+    // measure.
     field.approved("CA", Operator, &attach(&entry, "CA-1")).await;
     field.approved("FR", Operator, &attach(&entry, "FR-1")).await;
     field.refused(Exit::Conflict, "CA", Operator, &attach(&entry, "CA-1"), &["MEASURE_ID_USED"]).await;
@@ -71,7 +72,7 @@ async fn an_entry_is_amended_measured_reviewed_and_its_history_told() {
     }
     assert!(told.iter().all(|words| history.contains(words)), "{history}");
 
-    // The list at two positions, of files and of a node.
+    // Compare the list at two positions, from files and from a node.
     let after = field.export("CA", "after.json", &[]).await;
     for (a, b) in [(before.as_str(), after.as_str()), ("@1", "@agreed"), (&before, "@agreed")] {
         let diff = ["list", "diff", a, b, "--exit-code"];
@@ -105,7 +106,7 @@ async fn two_entries_become_one_and_a_redirect_stays() {
     assert_eq!(one["measures"][0]["id"], "CA-1");
     let listed = field.ok("DE", Operator, &["list", "list"]).await;
     assert_eq!(listed["entries"].as_array().unwrap().len(), 1);
-    // What is off the list changes no more, and is told in both histories.
+    // The merged entry cannot be changed any more. Both histories show the merge.
     field.refused(Exit::Conflict, "FR", Operator, &attach(&gives_way, "FR-1"), &["ENTRY_OFF_THE_LIST"]).await;
     for entry in [&stays, &gives_way] {
         let history = field.read("DE", Operator, &["list", "history", entry]).await;
@@ -135,7 +136,7 @@ async fn an_entry_leaves_the_list_by_time_or_by_ballot() {
     let kept = field.ballot("FR", &kept, |b| b["state"] == "rejected").await;
     assert_eq!(kept["outcome"], "rejected: all others voted to keep the entry");
     let again = field.moved("FR", &delist("death")).await;
-    // Nor does it take its whole time where most members agree.
+    // It is adopted early if most members agree.
     field.vote("DE", &again).await;
     let shown = field.ballot("FR", &again, |b| b["votes"][0]["member"] == "DE").await;
     assert!(shown["next"].as_str().unwrap().contains("or at once with 1 more yes"), "{shown}");
@@ -145,7 +146,8 @@ async fn an_entry_leaves_the_list_by_time_or_by_ballot() {
     assert!(tombstone.contains("delisted on ") && tombstone.contains(": death"), "{tombstone}");
     assert!(tombstone.contains("DOE, Ada"), "the dead are not erased:\n{tombstone}");
 
-    // Another member's motion is a ballot; a mistaken identity is erased everywhere, and the list still proves itself.
+    // Another member's motion needs votes. After a mistaken identity the texts are erased everywhere, and the list
+    // still verifies.
     let motion = ["list", "delist", &mistaken, "--ground", "mistaken_identity", "--statement", "It was her sister."];
     decided(&field, "DE", &motion, "adopted").await;
     let approvals = field.ok("DE", Operator, &["approve", "list", "--all"]).await.to_string();
@@ -179,7 +181,7 @@ async fn what_others_wrote_drives_no_terminal() {
     let delist = ["list", "delist", &entry, "--ground", "other", "--statement", statement];
     let refused = field.refused(Exit::Error, "DE", Operator, &delist, &["FIELD_INVALID", "statement"]).await;
     assert!(!refused.contains('\u{1b}'), "{refused}");
-    // Marks that nobody sees are left out of a document when it is read.
+    // Invisible characters are removed from a document when it is read.
     let proposal = field.draft_of("DE", "DOE, \u{200f}Ada", "The case for publication.").await;
     let ballot = field.table("DE", &proposal).await;
     for told in [["ballot", "list"].as_slice(), &["ballot", "show", &ballot], &["proposal", "list"]] {

@@ -1,5 +1,5 @@
-//! What a partner's node could ask that it must not have, of the node that releases: nothing is given for it, nothing is lost by it,
-//! and what is denied is answered as what is not there.
+//! Invalid requests of a partner's node to the node that releases records. They get no data and lose none, and a denied
+//! record gets the same answer as a missing one.
 #![allow(
     clippy::unwrap_used,
     clippy::expect_used,
@@ -35,23 +35,23 @@ use tonic_types::StatusExt as _;
 
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
-/// More than the pages that may be on their way.
+/// Enough for more pages than may be sent without a receipt.
 const RECORDS: usize = 2_200;
 const RECORD_BYTES: usize = 2_000;
 const MESSAGE_MAX_BYTES: usize = 8 * 1024 * 1024;
-/// What the node that releases lets be open at one time for one partner.
+/// How many streams one partner may have open at a time.
 const STREAMS: usize = 4;
-/// What it lets be on its way.
+/// How many pages may be sent without a receipt.
 const PAGES: usize = 16;
 
-/// What is made of an answer before it is signed.
+/// Changes an answer before it is signed.
 type Forge<'a> = &'a dyn Fn(&mut AnswerStatement);
 
 fn member(code: &str) -> MemberId {
     code.parse().unwrap()
 }
 
-/// A partner's node, as far as FR's can tell.
+/// A fake partner node, which FR's node cannot distinguish from the real one.
 pub(crate) struct Partner {
     member: MemberId,
     key: SigningKey,
@@ -67,7 +67,7 @@ pub(crate) enum Next {
     End,
 }
 
-/// A stream that it has open.
+/// An open stream of the partner.
 pub(crate) struct Stream {
     asks: mpsc::Sender<v1::ExchangeRequest>,
     answers: Streaming<v1::ExchangeResponse>,
@@ -80,7 +80,7 @@ impl Partner {
         Self::over(federation, code, dial(federation, &fr.peer, fr.member, &path).await.unwrap())
     }
 
-    /// One that takes little before it reads.
+    /// A partner that buffers only a little data until it reads.
     async fn narrow(federation: &Federation, code: &str) -> Self {
         let fr = federation.seat("FR").unwrap();
         let path = certificate(federation, code, Role::Node, "node-1");
@@ -114,7 +114,7 @@ impl Partner {
         self.say_first(self.opening(cursor)).await
     }
 
-    /// A stream where there is room for one: those that were left are noticed a little later.
+    /// Retries until a stream can be opened, because the node notices abandoned streams a little later.
     async fn open_in_time(&self, cursor: &[u8]) -> Stream {
         let begin = Instant::now();
         loop {
@@ -131,7 +131,7 @@ impl Partner {
         sign_receipt(&self.receipt(page), &self.key).to_bytes()
     }
 
-    /// What it would sign for a page.
+    /// The statement of the receipt for a page, not signed yet.
     fn receipt(&self, page: &v1::Page) -> ReceiptStatement {
         let page: PageStatement =
             canonical::from_slice(&Envelope::from_bytes(&page.envelope).unwrap().payload).unwrap();
@@ -166,7 +166,7 @@ impl Stream {
         next.await.expect("the stream stands still")
     }
 
-    /// The page that comes next.
+    /// The next page.
     async fn page(&mut self) -> v1::Page {
         match self.next().await.unwrap() {
             Next::Page(page) => page,
@@ -174,7 +174,7 @@ impl Stream {
         }
     }
 
-    /// The next notice, whatever pages come before.
+    /// The next notice. Pages before it are skipped.
     async fn notice(&mut self) -> v1::ExchangeNotice {
         let notice = async {
             loop {
@@ -186,7 +186,7 @@ impl Stream {
         tokio::time::timeout(PATIENCE, notice).await.expect("nothing is said of a recall")
     }
 
-    /// How it ends, whatever comes before.
+    /// How the stream ends. Messages before that are skipped.
     async fn end(&mut self) -> Result<(), Status> {
         let end = async {
             while self.answers.message().await?.is_some() {}
@@ -200,7 +200,7 @@ pub(crate) fn items(page: &v1::Page) -> Vec<PageItem> {
     page.items.iter().map(|sealed| canonical::from_slice(&sealed.item).unwrap()).collect()
 }
 
-/// What a caller can tell two answers apart by.
+/// The parts of a status by which a caller could distinguish two answers.
 fn told(status: &Status) -> (Code, String, Vec<u8>) {
     (status.code(), status.message().to_owned(), status.details().to_vec())
 }
@@ -214,7 +214,7 @@ fn reason(status: &Status) -> String {
     status.get_error_details().error_info().map(|info| info.reason.clone()).unwrap_or_default()
 }
 
-/// FR shares with DE and CA, whose nodes are down and whose part is played here. Others make the quorum.
+/// FR shares records with DE and CA. Their nodes are down, and the test acts as them. Other members form the quorum.
 async fn start(settings: &str, records: usize) -> (Field, Vec<RecordId>) {
     let mut field = Field::laid_out_with(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)", settings);
     let stock = Stock {
@@ -241,7 +241,7 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
     let (de, ca) = (Partner::of(&field.federation, "DE").await, Partner::of(&field.federation, "CA").await);
     let staff = Staff::of(&field.federation, member("FR")).unwrap();
 
-    // What comes first must open, in this federation.
+    // The first message must be `Open`, for this federation.
     for first in [Ask::Receipt(b"{}".to_vec()), Ask::Receipt(Vec::new())] {
         let refused = de.say_first(v1::ExchangeRequest { message: Some(first) }).await.err().unwrap();
         assert_eq!((refused.code(), violated(&refused).as_str()), (Code::InvalidArgument, "open"));
@@ -254,7 +254,7 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
         assert_eq!(reason(&refused), "OTHER_FEDERATION");
     }
 
-    // One cursor of each partner; each other's, and forged ones, are one answer.
+    // Each partner has its own cursor. Another partner's cursor and a forged one get the same answer.
     staff.apply_policy(member("CA"), READS).await.unwrap();
     let words = incident(Tier::Restricted, &[member("CA")], "For Canada.");
     let for_ca: RecordId = staff.draft(v1::RecordKind::Incident, &words).await.unwrap().id.parse().unwrap();
@@ -288,7 +288,7 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
         assert_eq!(told(answer), told(&answers[0]));
     }
 
-    // Receipts. Each is refused, ends its stream, and leaves everything unacknowledged.
+    // Invalid receipts. Each is refused, ends its stream, and acknowledges nothing.
     let good = de.receipt(&page);
     let forged = |change: &dyn Fn(&mut ReceiptStatement), key: &SigningKey| {
         let mut statement = good.clone();
@@ -319,7 +319,8 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
     for (what, receipt) in receipts {
         let mut stream = de.open_in_time(&[]).await;
         let sent = stream.page().await;
-        // It is as of this very page wherever it is not forged in the root, so that what is forged is what is refused.
+        // Unless the root is what is forged, make the receipt for this stream's page, so that only the forged part
+        // causes the refusal.
         let receipt = match Envelope::from_bytes(&receipt) {
             Ok(envelope) if what != "another root" => resigned(&envelope, &de.receipt(&sent), what, &de, &ca),
             _ => receipt,
@@ -338,7 +339,7 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
     stream.asks.send(de.opening(&[])).await.unwrap();
     assert_eq!(violated(&stream.end().await.unwrap_err()), "message", "opened twice");
 
-    // The right one is taken.
+    // The valid receipt is accepted.
     let mut stream = de.open_in_time(&[]).await;
     let page = stream.page().await;
     stream.say(Ask::Receipt(sign_receipt(&de.receipt(&page), &de.key).to_bytes())).await;
@@ -349,11 +350,11 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
     }
     let numbers: Vec<u64> = items(&page).iter().map(|item| item.number).collect();
     assert_eq!(numbers, [1, 2, 3], "what was asked in vain took numbers");
-    // Two of the four others are played here, and cosign nothing.
+    // The test acts as two of the four other members, and they cosign nothing.
     field.ok("FR", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
 }
 
-/// The forged receipt, about the page that its stream brought: salts, and with them roots, differ from page to page.
+/// Makes the forged receipt again for the page of its own stream, because salts and roots differ from page to page.
 fn resigned(forged: &Envelope, page: &ReceiptStatement, what: &str, de: &Partner, ca: &Partner) -> Vec<u8> {
     let Ok(mut statement) = serde_json::from_slice::<serde_json::Value>(&forged.payload) else {
         return forged.to_bytes();
@@ -371,7 +372,7 @@ fn resigned(forged: &Envelope, page: &ReceiptStatement, what: &str, de: &Partner
 async fn a_receiver_that_never_acknowledges_is_left_and_loses_nothing() {
     let (field, ids) = start("[exchange]\nreceipt_timeout_ms = 2000\n", 2 * RECORDS).await;
     let de = Partner::of(&field.federation, "DE").await;
-    // It reads and says nothing: so many pages and no more, then the stream ends.
+    // The partner reads but sends no receipts: it gets a limited number of pages, and then the stream ends.
     let mut stream = de.open(&[]).await.unwrap();
     let (mut taken, mut pages) = (BTreeMap::new(), 0);
     while let Next::Page(page) = stream.next().await.unwrap() {
@@ -381,26 +382,26 @@ async fn a_receiver_that_never_acknowledges_is_left_and_loses_nothing() {
     assert_eq!(pages, PAGES);
     assert!(stream.answers.message().await.unwrap().is_none(), "the stream goes on");
 
-    // It does not even read: so many streams and no more, until they are given up.
+    // The partner does not even read: it can open a limited number of streams, until the node ends them.
     let (silent, mut streams) = (Partner::narrow(&field.federation, "DE").await, Vec::new());
     for _ in 0..STREAMS {
         streams.push(silent.open(&[]).await.unwrap());
     }
     let refused = de.open(&[]).await.err().unwrap();
     assert_eq!((refused.code(), reason(&refused).as_str()), (Code::ResourceExhausted, "TOO_MANY_STREAMS"));
-    // Another partner has streams of its own.
+    // The limit is per partner.
     Partner::of(&field.federation, "CA").await.open(&[]).await.unwrap();
     drop(de.open_in_time(&[]).await);
     drop(streams);
 
-    // What it had not acknowledged comes again, under the same numbers; what it does acknowledge does not.
+    // Pages that it had not acknowledged are sent again with the same numbers. Acknowledged ones are not.
     let (mut given, mut cursor) = (BTreeMap::new(), Vec::new());
     let mut stream = de.open_in_time(&cursor).await;
     loop {
         match stream.next().await.unwrap() {
             Next::Page(page) => {
                 let receipt = sign_receipt(&de.receipt(&page), &de.key).to_bytes();
-                // On a machine that is so busy that this comes too late, the next stream goes on from here.
+                // If the machine is so busy that the receipt is too late, the next stream continues from here.
                 let receipt = v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)) };
                 let _ = stream.asks.send(receipt).await;
                 for item in items(&page) {
@@ -419,7 +420,7 @@ async fn a_receiver_that_never_acknowledges_is_left_and_loses_nothing() {
     drop(stream);
     let after = de.open_in_time(&cursor).await.next().await.unwrap();
     assert!(matches!(after, Next::NothingNew), "what was acknowledged comes again: {after:?}");
-    // Two of the four others are played here, and cosign nothing.
+    // The test acts as two of the four other members, and they cosign nothing.
     field.ok("FR", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
 }
 
@@ -436,7 +437,7 @@ async fn an_answer_to_a_recall_of_others_is_one_to_none() {
     of_ca.page().await;
     let id = for_ca.to_string();
     field.approved("FR", Role::Operator, &["recall", "start", &id, "--reason", "A reason.", "--yes"]).await;
-    // Whoever has a stream open is told at once that there is one, and nobody else is.
+    // The partner that the recall is for is notified at once on its open stream. No other partner is.
     while !matches!(of_ca.notice().await, v1::ExchangeNotice { recalls: true, .. }) {}
     let words = incident(Tier::Restricted, &[member("DE")], "For Germany.");
     let for_de: RecordId = staff.draft(v1::RecordKind::Incident, &words).await.unwrap().id.parse().unwrap();
@@ -476,12 +477,12 @@ async fn an_answer_to_a_recall_of_others_is_one_to_none() {
         let mut client = partner.client.clone();
         async move { client.answer_recall(request).await.map(drop) }
     };
-    // DE was asked for nothing: what CA was asked for, and what nobody was, are one answer.
+    // There is no recall for DE. It gets the same error for CA's recall as for one that does not exist.
     let hidden = answer(&de, &de.key, recall, &|_| {}).await.unwrap_err();
     let missing = answer(&de, &de.key, absent, &|_| {}).await.unwrap_err();
     assert_eq!(hidden.code(), Code::NotFound);
     assert_eq!(told(&hidden), told(&missing));
-    // CA's own answer is CA's alone to give, about what it was asked for.
+    // Only CA can give its answer, and only about what was recalled from it.
     let long = |a: &mut AnswerStatement| a.because = Some("w".repeat(1_001));
     let cases: [(&str, &Partner, &SigningKey, Forge<'_>); 5] = [
         ("by another", &de, &de.key, &|a| a.to = member("CA")),
@@ -506,7 +507,7 @@ async fn an_answer_to_a_recall_of_others_is_one_to_none() {
 
 /// Messages as a later version might write them.
 mod later {
-    /// What opens, with more in it.
+    /// `Open` with an additional field.
     #[derive(Clone, PartialEq, prost::Message)]
     pub(super) struct Request {
         #[prost(message, optional, tag = "1")]
@@ -546,7 +547,7 @@ async fn what_a_node_does_not_know_in_a_message_gives_nothing() {
     };
     let alone = say(later::Request { open: None, more: b"everything".to_vec() }).await.err().unwrap();
     assert_eq!((alone.code(), violated(&alone).as_str()), (Code::InvalidArgument, "open"));
-    // Beside what it knows it changes nothing: the caller is who its certificate says.
+    // Unknown fields beside known ones have no effect: the certificate says who the caller is.
     let open = later::Open { federation: de.federation.0.to_vec(), cursor: Vec::new(), party: "CA".into() };
     let (_asks, answers) = say(later::Request { open: Some(open), more: b"everything".to_vec() }).await.unwrap();
     let first = answers.into_inner().message().await.unwrap().unwrap();

@@ -1,5 +1,5 @@
-//! More than a page, and more than what waits in memory: what is told, taken back, told again and refused in great numbers. Sockets
-//! have no part in it.
+//! Releases, retractions, repeated releases and refusals of more records than fit into a page or wait in memory. These
+//! tests use no sockets.
 
 use std::collections::BTreeSet;
 
@@ -23,14 +23,14 @@ const PUBLIC: &str = r#"@id("public") permit (principal, action in [Action::"dis
 struct Field {
     opened: Opened,
     partner: MemberId,
-    /// Those of each tier.
+    /// The records of each tier.
     ids: Vec<BTreeSet<RecordId>>,
     sent: u64,
     _folder: tempfile::TempDir,
 }
 
 impl Field {
-    /// With so many records of each of these tiers.
+    /// Stores many records of each of these tiers.
     async fn stocked(policy: &'static str, tiers: &[Tier]) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let members = plan(&["FR", "DE", "CA"], "quorum(2/3)").unwrap();
@@ -56,7 +56,7 @@ impl Field {
         node.approvals.decide(&person("approver/desk-2"), &asked.approval.id, Decided::Yes(None)).await.unwrap();
     }
 
-    /// Pulls until there is nothing more: what is told, and what is taken back. Numbers follow one another.
+    /// Pulls all pages, and checks that their numbers have no gaps. Returns the released and the retracted records.
     async fn pull(&mut self) -> (BTreeSet<RecordId>, BTreeSet<RecordId>) {
         let (mut told, mut taken_back) = (BTreeSet::new(), BTreeSet::new());
         while let Some(page) = self.opened.node.exchange.next_page(self.partner, self.sent).await.unwrap() {

@@ -1,8 +1,8 @@
-//! Either side of an exchange is killed at any moment, and the line between them is cut, while records are drafted, revised and
-//! withdrawn and the policy narrows and widens: in the end the receiver holds what it may, no more and no less, and nothing that
-//! ever reached it lacks its record at the sender, made before.
+//! Either side of an exchange is killed at random, and their connection is cut, while records are drafted, revised and
+//! withdrawn and the policy changes. In the end the receiver has exactly what it may have, and the sender recorded
+//! every release before it arrived.
 //!
-//! `COMITY_KILLS` says how many processes are killed, `COMITY_SEED` draws a campaign again.
+//! `COMITY_KILLS` is the number of kills, and `COMITY_SEED` repeats a run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -28,17 +28,17 @@ use comity_tests::stock::{Stock, incident};
 use comity_tests::stores;
 use serde_json::Value;
 
-/// Processes that are killed where `COMITY_KILLS` does not say.
+/// The default for `COMITY_KILLS`.
 const KILLS: usize = 10;
-/// Records of each tier that are there at the beginning.
+/// The number of records of each tier at the start.
 const RECORDS: usize = 1_200;
 const FR: usize = 0;
 const DE: usize = 1;
-/// Streams are opened again soon, so that many are cut.
+/// Reopen streams quickly, so that many are cut.
 const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n";
 const PAUSE: Duration = Duration::from_millis(100);
 
-/// How much of a record the policies below give.
+/// How much of a record the policies below release.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Level {
     Nothing,
@@ -46,7 +46,7 @@ enum Level {
     Read,
 }
 
-/// Policies that are put into force, and what each gives of restricted and of confidential records.
+/// The policies to apply, and how much each releases of restricted and of confidential records.
 const POLICIES: [(&str, Level, Level); 3] = [
     (
         r#"@id("all") permit (principal, action in [Action::"discover", Action::"read"], resource) when { resource.tier <= 4 };"#,
@@ -94,7 +94,7 @@ async fn a_receiver_holds_in_the_end_what_it_may_whichever_side_is_killed() {
     field.federation.start(PATIENCE).await.unwrap();
     over.store(true, Ordering::Relaxed);
     let acknowledged = changes.await.unwrap();
-    // The last word, which everything comes before.
+    // A last policy and a last record. When these have arrived, everything before them has, too.
     let (last_policy, ..) = POLICIES[dice.below(POLICIES.len())];
     let de: MemberId = "DE".parse().unwrap();
     until_ok("the last policy", async || staff.apply_policy(de, last_policy).await).await;
@@ -122,7 +122,7 @@ async fn a_receiver_holds_in_the_end_what_it_may_whichever_side_is_killed() {
     assert!(arrived > RECORDS, "little arrived: {arrived}");
 }
 
-/// A federation with a proxy before each node, FR's store full of what it shares with DE.
+/// A federation with a proxy in front of each node. FR's store has many records that it shares with DE.
 async fn start() -> (Field, Net, Vec<RecordId>) {
     let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
     let net = Net::lay(&field.federation).await.unwrap();
@@ -139,8 +139,8 @@ async fn start() -> (Field, Net, Vec<RecordId>) {
     (field, net, records)
 }
 
-/// What happens once: a side or both are killed and come back, the line is cut meanwhile, or a side stands still. Returns how many
-/// processes were killed.
+/// One fault: one or both sides are killed and restarted, perhaps with the connection cut meanwhile, or one side is
+/// paused. Returns how many processes were killed.
 async fn happen(field: &mut Field, net: &Net, dice: &mut Dice) -> usize {
     let side = [FR, DE][dice.below(2)];
     let victims: &[usize] = match dice.below(6) {
@@ -162,7 +162,7 @@ async fn happen(field: &mut Field, net: &Net, dice: &mut Dice) -> usize {
     tokio::time::sleep(Duration::from_millis(dice.below(500) as u64)).await;
     victims.iter().for_each(|seat| field.federation.spawn(*seat).unwrap());
     net.mend();
-    // One time in four the next kill meets a node that is still starting.
+    // One time in four, the next kill hits a node that is still starting.
     if !dice.once_in(4) {
         for seat in victims {
             field.federation.wait_serving(*seat, PATIENCE).await.unwrap();
@@ -171,7 +171,7 @@ async fn happen(field: &mut Field, net: &Net, dice: &mut Dice) -> usize {
     victims.len()
 }
 
-/// FR's people work until it is over, whatever happens to their node.
+/// FR's people keep changing records until `over` is set, whatever happens to their node.
 async fn change(staff: Staff, mut records: Vec<RecordId>, mut dice: Dice, over: Arc<AtomicBool>) -> Acknowledged {
     let de = "DE".parse().unwrap();
     let mut done = Acknowledged::default();
@@ -199,7 +199,7 @@ async fn change(staff: Staff, mut records: Vec<RecordId>, mut dice: Dice, over: 
     done
 }
 
-/// Says something else in a record and shares it anew. Its tier is what it was, as its words say.
+/// Changes the text of a record and shares it again. It keeps the tier of its marking.
 async fn revise(staff: &Staff, record: RecordId, done: &mut Acknowledged) -> Result<(), tonic::Status> {
     let de: MemberId = "DE".parse().unwrap();
     done.revised.remove(&record);
@@ -227,7 +227,7 @@ async fn until_ok(what: &str, attempt: impl AsyncFn() -> Result<(), tonic::Statu
     }
 }
 
-/// Waits until the partner has signed for everything that it is to have.
+/// Waits until the partner has signed receipts for everything that it should have.
 async fn until_told_all(staff: &Staff, partner: MemberId) {
     let begin = Instant::now();
     loop {
@@ -240,10 +240,10 @@ async fn until_told_all(staff: &Staff, partner: MemberId) {
     }
 }
 
-/// Record, version and view of what crossed, and when it was recorded, first to last.
+/// For each record, version and view that was exchanged: the times at which that was recorded, in order.
 type Crossed = BTreeMap<(String, String, String), Vec<Timestamp>>;
 
-/// What a member's auditor reads of what crossed.
+/// The exchanged records in a member's access log, as its auditor reads them.
 async fn log_of(field: &Field, member: &str, action: &str, partner: &str) -> Crossed {
     let command =
         ["audit", "log", "--action", action, "--member", partner, "--outcome", "allowed", "--limit", "1000000"];
@@ -260,7 +260,7 @@ async fn log_of(field: &Field, member: &str, action: &str, partner: &str) -> Cro
     crossed
 }
 
-/// Each arrival has a release of its own that was recorded before it.
+/// Checks that each arrival has its own release, which was recorded earlier.
 fn nothing_arrived_unrecorded(sent: &Crossed, received: &Crossed) {
     for (what, arrivals) in received {
         let releases = sent.get(what).map(Vec::as_slice).unwrap_or_default();
@@ -285,8 +285,8 @@ async fn nothing_acknowledged_is_lost(sender: &NationalStore, acknowledged: &Ack
     }
 }
 
-/// The receiver's copies are those that the sender's records, shares and policy let it have, each of the version that holds, under
-/// the number that it was last given, and proves its origin. Returns how many.
+/// Checks that the receiver has exactly the copies that the sender's records, shares and policy allow. Each has the
+/// current version, its latest number and a valid proof of origin. Returns how many there are.
 async fn holds_what_it_may(field: &Field, sender: &NationalStore, receiver: &NationalStore) -> usize {
     let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());
     let policy = sender.policies().current(de).await.unwrap().unwrap().text;
@@ -340,7 +340,8 @@ fn proves_its_origin(copy: &StoredCopy, key: &PublicKey) {
     assert_eq!(page.first_number + copy.leaf_index, copy.item.number);
 }
 
-/// What the sender keeps as signed for is: by the receiver's node key, about numbers that were given, the last of them too.
+/// Checks the receipts that the sender has stored: the receiver's node key signed each, with the stored number and
+/// root, and the last one is for the last number that was sent.
 async fn receipts_verify(field: &Field, sender: &NationalStore) {
     let de: MemberId = "DE".parse().unwrap();
     let key = field.federation.genesis.member(de).unwrap().node_key;

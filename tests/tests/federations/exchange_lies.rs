@@ -1,5 +1,5 @@
-//! What a partner's node could say that is not so, to a node that takes it for the partner's: nothing of it is kept, it is said what
-//! was wrong, and what is right is taken afterwards.
+//! A fake partner node sends invalid data. The receiver stores none of it, reports what was wrong, and accepts valid
+//! data afterwards.
 
 use std::time::Duration;
 
@@ -24,7 +24,7 @@ use serde_json::{Value, json};
 
 const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n";
 
-/// The member in whose name lies are told, to DE; and its node key.
+/// The member in whose name invalid data is sent to DE, and its node key.
 struct Teller {
     key: SigningKey,
     federation: Hex32,
@@ -50,7 +50,7 @@ impl Teller {
         RecordId::new(member(originator), RecordKind::Incident, self.dice.bytes())
     }
 
-    /// An item as an honest node makes it, of a record that DE may read, as JSON that can be bent.
+    /// A valid item for a record that DE may read, as JSON that a test can change.
     fn item(&mut self, number: u64, record: RecordId) -> Value {
         let document = json!({
             "title": "A title of FR", "marking": { "tier": "restricted", "releasable_to": ["DE"] },
@@ -67,7 +67,7 @@ impl Teller {
         items.iter().map(|i| SealedItem { salt: Hex32(self.dice.bytes()), bytes: i.to_string().into_bytes() }).collect()
     }
 
-    /// What is signed for sealed items from number 1 on.
+    /// The statement to sign for sealed items that begin at number 1.
     fn statement(&self, items: &[SealedItem]) -> PageStatement {
         PageStatement {
             federation: self.federation,
@@ -80,14 +80,14 @@ impl Teller {
         }
     }
 
-    /// A page from number 1 on, signed.
+    /// A signed page that begins at number 1.
     fn page(&mut self, items: &[Value]) -> v1::ExchangeResponse {
         let sealed = self.sealed(items);
         let statement = self.statement(&sealed);
         page(sign_page(&statement, &self.key).to_bytes(), &sealed)
     }
 
-    /// A page whose statement is bent before it is signed.
+    /// A page whose statement is changed before it is signed.
     fn bent(&mut self, items: &[Value], bend: impl FnOnce(&mut PageStatement)) -> v1::ExchangeResponse {
         let sealed = self.sealed(items);
         let mut statement = self.statement(&sealed);
@@ -116,7 +116,7 @@ fn with(mut item: Value, change: impl FnOnce(&mut Value)) -> Value {
     item
 }
 
-/// Each lie, and a word of what is said of it.
+/// Each invalid answer, and a word of the error that it must cause.
 fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'static str, v1::ExchangeResponse)> {
     let record = teller.id("FR");
     let good = teller.item(1, record);
@@ -164,7 +164,7 @@ fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'s
     lies.push(("number", teller.page(&[with(good.clone(), |i| i["number"] = (-1).into())])));
     lies.push(("number", teller.page(&[with(good.clone(), |i| i["number"] = 1.5.into())])));
 
-    // What is another's. The last hides it behind an item of the sender's own.
+    // Records of other members. The last case puts one after an item of the sender's own.
     for foreign in [own, teller.id("DE"), teller.id("CA")] {
         let item = teller.item(1, foreign);
         lies.push(("is not the sender's", teller.page(&[item])));
@@ -182,7 +182,7 @@ fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'s
     let kind = with_document(good.clone(), 0, |d| d["kind"] = "proposal".into());
     lies.push(("not this record's discover view", teller.page(&[kind])));
 
-    // What restricts it.
+    // Markings.
     let marking = |change: fn(&mut Value)| with_document(good.clone(), 0, |d| change(&mut d["marking"]));
     lies.push(("marking", {
         let none = with_document(good.clone(), 0, |d| drop(d.as_object_mut().unwrap().remove("marking")));
@@ -216,7 +216,7 @@ fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'s
         lies.push((word, teller.page(&[item])));
     }
 
-    // Too much.
+    // Limits.
     let large = with_document(good.clone(), 1, |d| d["body"]["incident"]["description"] = "w".repeat(5 << 20).into());
     lies.push(("expected at most", teller.page(&[large])));
     let tiny: Vec<Value> = (1..=20_000)
@@ -226,7 +226,7 @@ fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'s
     lies
 }
 
-/// DE's and CA's nodes run, a liar stands in the place of FR's.
+/// DE's and CA's nodes run. A fake node replaces FR's.
 async fn start() -> (Field, Liar) {
     let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
     let liar = Liar::in_place_of(&field.federation, member("FR"), member("DE")).await.unwrap();
@@ -239,7 +239,7 @@ async fn start() -> (Field, Liar) {
     (field, liar)
 }
 
-/// Hears until it is as wanted.
+/// Waits until the fake node receives the wanted message.
 async fn hear(liar: &mut Liar, what: &str, wanted: impl Fn(&Heard) -> bool) -> Heard {
     let heard = async {
         loop {
@@ -269,7 +269,7 @@ async fn nothing_of_a_page_that_is_not_as_it_must_be_is_kept() {
         let opened = hear(&mut liar, word, |heard| matches!(heard, Heard::Opened(_))).await;
         assert_eq!(opened, Heard::Opened(Vec::new()), "something was kept before `{word}`");
         hear(&mut liar, word, |heard| *heard == Heard::Left).await;
-        // It is said while the next stream is not opened yet, which says something else.
+        // The status shows the problem only until the next stream is opened.
         let status = until_problem(&staff, word).await;
         assert_eq!(status.copies, 0, "{word}: {status:?}");
     }
@@ -279,7 +279,7 @@ async fn nothing_of_a_page_that_is_not_as_it_must_be_is_kept() {
     assert_eq!(staff.get(own.id.parse().unwrap()).await.unwrap(), own);
     field.ok("DE", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
 
-    // What is right is taken, and signed for; what comes again under its number changes nothing.
+    // A valid page is stored and gets a receipt. Sending its number again changes nothing.
     let record = teller.id("FR");
     let first = teller.item(1, record);
     let first = teller.page(&[first]);
@@ -298,13 +298,13 @@ async fn nothing_of_a_page_that_is_not_as_it_must_be_is_kept() {
     liar.say(again);
     hear(&mut liar, "again", |heard| matches!(heard, Heard::Receipt(_))).await;
     assert_eq!(staff.get(record).await.unwrap(), taken);
-    // The next stream goes on from there.
+    // The next stream continues from there.
     liar.say(v1::ExchangeResponse { message: None });
     let opened = hear(&mut liar, "the next stream", |heard| matches!(heard, Heard::Opened(_))).await;
     assert_eq!(opened, Heard::Opened(b"a cursor".to_vec()));
 }
 
-/// What the node says of what broke the exchange off, once it names the word.
+/// Waits until the node's status says that the exchange failed with this word, and returns that status.
 async fn until_problem(staff: &Staff, word: &str) -> v1::PeerStatus {
     let begin = std::time::Instant::now();
     loop {
@@ -348,7 +348,7 @@ async fn nobody_but_its_originator_has_a_record_given_back() {
     for lie in [&statement, &of_ca, &elsewhere, &stolen] {
         liar.recall(vec![sign_recall(lie, &fr).to_bytes()]);
         liar.forget();
-        // Asked for a third time, whatever was asked before had this answer, and the answer has been looked at.
+        // When the node asks for the third time, it has received and processed this answer at least once.
         for _ in 0..3 {
             liar.say(recalls());
             hear(&mut liar, "recalls", |heard| *heard == Heard::AskedForRecalls).await;
@@ -358,12 +358,12 @@ async fn nobody_but_its_originator_has_a_record_given_back() {
     let received = field.ok("DE", Role::Operator, &["recall", "list"]).await;
     assert_eq!(received["received"].as_array().map(Vec::len), Some(0), "{received}");
 
-    // No notice is on its way any more.
+    // Wait until no notice is on its way any more.
     while tokio::time::timeout(Duration::from_millis(1_500), liar.hear()).await.is_ok() {}
-    // What is the sender's own to recall is answered, whether or not a copy is here.
+    // A recall of the sender's own record is answered, whether or not the node has a copy.
     let right = RecallStatement { record: own, ..statement };
     liar.recall(vec![sign_recall(&right, &fr).to_bytes()]);
-    // Nobody says again that there are some: what could not be carried out is asked for again all the same.
+    // Without a new notice, the node asks again for recalls that it could not carry out.
     hear(&mut liar, "an answer", |heard| matches!(heard, Heard::AnsweredRecall(_))).await;
     field.refused(Exit::NotFound, "DE", Role::Operator, &["incident", "show", &own.to_string()], &[]).await;
     assert!(de.get(record).await.is_ok());

@@ -1,5 +1,5 @@
-//! The coalition's list is held against official lists: what it lacks is named, drafted in one command, voted on or dismissed, until
-//! nothing is left.
+//! The agreed list is compared with official lists. Its gaps are reported, drafted with one command, and voted on or
+//! dismissed until none is left.
 
 use std::path::{Path, PathBuf};
 
@@ -12,7 +12,7 @@ use serde_json::Value;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "AU"];
 
-/// A list in the UN's format, all of it invented.
+/// An invented list in the UN's format.
 fn list(records: &[&str]) -> String {
     let of = |kind: &str| records.iter().filter(|r| r.starts_with(&format!("<{kind}>"))).copied().collect::<String>();
     let (people, bodies) = (of("INDIVIDUAL"), of("ENTITY"));
@@ -40,7 +40,7 @@ const BYSTANDER: &str = "<INDIVIDUAL><FIRST_NAME>ADA</FIRST_NAME><SECOND_NAME>DO
 
 const SCOPE: &str = "[[include]]\nprogramme = { authority = \"UN-SC\", code = \"CHEM\" }\nbecause = \"the regime on chemical weapons\"\n";
 
-/// Tables a draft as its line says, and has it adopted.
+/// Tables a draft with the command that is printed for it, and adopts it.
 async fn adopt(field: &Field, draft: &Value) {
     let proposal = draft["proposal"].as_str().unwrap();
     let next: Vec<&str> = draft["next"].as_str().unwrap().split(' ').skip(1).collect();
@@ -84,13 +84,13 @@ async fn what_the_list_lacks_is_named_drafted_voted_on_or_dismissed() {
     }
     assert_eq!(field.ok("FR", Operator, &us).await["unchanged"], true);
 
-    // The list has the centre alone, as one state has it.
+    // At first the list has only the centre, imported from one state's list.
     let record = [&us[..5], &["--record", "10", "--tier", "official", "--draft"]].concat();
     let draft = field.ok("FR", Operator, &record).await;
     let draft = serde_json::json!({ "proposal": draft["id"], "next": format!("comity proposal table {}", draft["id"].as_str().unwrap()) });
     adopt(&field, &draft).await;
 
-    // A person knows what no number shows, and brings in whom no rule finds.
+    // A person links records that share no number, and includes a subject that no rule finds.
     let gaps = field.ok("FR", Operator, &["gaps"]).await;
     assert_eq!(
         lines(&gaps, "missing_entry"),
@@ -121,7 +121,7 @@ async fn what_the_list_lacks_is_named_drafted_voted_on_or_dismissed() {
         1
     );
 
-    // One command drafts the lot; again, it drafts nothing twice.
+    // One command drafts all of them. Repeating it drafts nothing twice.
     let apply = ["gaps", "--apply", "drafts", "--tier", "official"];
     let drafted = field.ok("FR", Operator, &apply).await;
     let drafts = drafted["drafts"].as_array().unwrap();
@@ -142,7 +142,7 @@ async fn what_the_list_lacks_is_named_drafted_voted_on_or_dismissed() {
         field.ok("AU", Approver, &["approve", "yes", approval]).await;
     }
 
-    // What is left is dismissed, with the reason; then nothing is.
+    // The remaining gaps are dismissed with a reason. Then none is left.
     let fr = field.context("FR", Operator);
     let only_members_are_left = |gaps: &Value| lines(gaps, "missing_measure").is_empty();
     let left = field.desk.until("Australia's measures", &fr, &["gaps"], only_members_are_left).await.unwrap();
@@ -173,7 +173,7 @@ async fn what_the_list_lacks_is_named_drafted_voted_on_or_dismissed() {
     }
 }
 
-/// A record of an official list one of whose subject's names has these words.
+/// The record of an official list whose subject has a name with these words.
 fn record_of(format: &str, files: &str, words: &[&str]) -> String {
     let format: Format = format.parse().unwrap();
     let mut found = None;
@@ -189,8 +189,8 @@ fn record_of(format: &str, files: &str, words: &[&str]) -> String {
     found.unwrap_or_else(|| panic!("{words:?} in {files:?}")).to_string()
 }
 
-/// What is said of the coalition's present list: it has the research centre, and misses the factory, al-Hassan, Armanazi, and what Australia
-/// and Canada did. The factory is on the list of the United States alone.
+/// The coalition's present list is said to have the research centre, and to lack the factory, al-Hassan, Armanazi, and
+/// the measures of Australia and Canada. The factory is only on the list of the United States.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_official_lists_show_what_the_present_list_misses() {
     let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/lists"));
@@ -221,7 +221,8 @@ async fn the_official_lists_show_what_the_present_list_misses() {
     }
     field.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await;
 
-    // What people know and no number shows: who is who, and that al-Hassan and Armanazi belong here.
+    // People add what no number shows: which records are the same subject, and that al-Hassan and Armanazi are in
+    // scope.
     for (id, others) in [
         ("9352", vec![(gb, vec!["scientific studies"]), (au, vec!["scientific studies"])]),
         ("16235", vec![(gb, vec!["hassan", "bassam"]), (au, vec!["hassan", "bassam"]), (ca, vec!["hassan", "bassam"])]),
@@ -259,7 +260,8 @@ async fn the_official_lists_show_what_the_present_list_misses() {
     assert!(lines(&gaps, "missing_measure").iter().any(|line| line.contains("no measure of AU")), "{gaps}");
     assert!(lines(&gaps, "missing_detail").iter().any(|line| line.contains("Barzeh")), "{gaps}");
 
-    // One command drafts the lot; three of them and the centre's fuller text are voted on, the rest is refused with a reason.
+    // One command drafts all of them. Three of them and the centre's fuller text are voted on. The rest is refused with
+    // a reason.
     let drafted = field.ok("FR", Operator, &["gaps", "--apply", "drafts", "--tier", "official"]).await;
     let drafts = drafted["drafts"].as_array().unwrap();
     let is_voted_on = |draft: &&Value| draft["entry"] != "" || missed.iter().any(|gap| draft["gaps"][0] == gap["id"]);
@@ -284,7 +286,7 @@ async fn the_official_lists_show_what_the_present_list_misses() {
         field.ok("FR", Operator, &["gaps", "dismiss", gap, "--because", "no case of its own yet"]).await;
     }
 
-    // Australia and Canada attach what their own lists have.
+    // Australia and Canada attach the measures that their own lists have.
     for member in ["AU", "CA"] {
         let apply = ["gaps", "--apply", "drafts", "--kind", "missing_measure", "--tier", "official"];
         let asked = field.ok(member, Operator, &apply).await;

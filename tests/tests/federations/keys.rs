@@ -13,7 +13,7 @@ use comity_tests::seed::Dice;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
-/// The new key file of this purpose in a folder.
+/// The new key file for this purpose in a folder.
 fn fresh_key(folder: &std::path::Path, purpose: &str) -> PathBuf {
     let begins = format!("signing-{purpose}-");
     let mut files = std::fs::read_dir(folder).unwrap().map(|file| file.unwrap().path());
@@ -50,7 +50,7 @@ async fn keys_are_rotated_and_the_old_ones_decide_nothing() {
     let proposal = field.draft_of("DE", "DOE, Ada", "The case for publication.").await;
     let ballot = field.table("DE", &proposal).await;
     field.ballot("FR", &ballot, |_| true).await;
-    // What the old decision key signs is put in order and then refused by every node: the vote that counts is still to come.
+    // A vote signed with the old decision key is committed and then refused by every node. The valid vote follows.
     let old = authors.vote(0, ballot.parse().unwrap(), Choice::No, &mut Dice::fresh().unwrap()).unwrap();
     commit(&field.federation, &old).await.unwrap();
     field.vote("FR", &ballot).await;
@@ -61,12 +61,12 @@ async fn keys_are_rotated_and_the_old_ones_decide_nothing() {
     let ca = field.context("CA", Operator);
     field.desk.until("a cosignature by the new key", &ca, &["list", "status"], cosigns).await.unwrap();
     field.verified("CA").await;
-    // Its access log goes on under the new key, from what was signed with the old.
+    // Its access log continues with the new key, from the checkpoint that the old key signed.
     let proven = field.ok("FR", Auditor, &["audit", "verify", "--against", &kept]).await;
     assert_eq!(proven["against"].as_array().unwrap().len(), 2, "{proven}");
     let bundle = field.federation.folder.join("fr.bundle").display().to_string();
     field.ok("FR", Auditor, &["audit", "export", "--against", &kept, "-O", &bundle]).await;
-    // And others' logs are cosigned with it.
+    // The new key also cosigns the others' logs.
     field.ok("DE", Auditor, &["audit", "verify"]).await;
 }
 
@@ -74,7 +74,7 @@ async fn keys_are_rotated_and_the_old_ones_decide_nothing() {
 async fn stolen_keys_are_revoked_at_once_and_replaced_by_ballot() {
     let mut field = Field::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
     let entry = field.listed("DE", &["DE", "FR"], "DOE, Ada").await;
-    // The others have seen how far its access log had come, so that the loss of its machine is to be declared.
+    // The others have cosigned its access log, so a loss must be declared when its machine is lost.
     field.ok("DE", Auditor, &["audit", "verify"]).await;
     let de = field.federation.seat("DE").unwrap().clone();
     let recovery = de.folder.join("signing-recovery.key").display().to_string();
@@ -86,14 +86,15 @@ async fn stolen_keys_are_revoked_at_once_and_replaced_by_ballot() {
     let shown = field.read("FR", Operator, &["member", "show", "DE"]).await;
     assert_eq!(shown.matches("(revoked)").count(), 2, "{shown}");
 
-    // From here on they sign nothing.
+    // From now on, signatures of the revoked keys are refused.
     let proposal = field.draft_of("FR", "ROE, Rita", "The case for publication.").await;
     let ballot = field.table("FR", &proposal).await;
     field.ballot("DE", &ballot, |_| true).await;
     let vote = ["ballot", "vote", &ballot, "yes"];
     field.not_carried_out(Exit::Conflict, "DE", Operator, &vote, &["KEY_REVOKED"]).await;
 
-    // The machine is lost, too. Others keys, made elsewhere, by ballot; then it comes back as another node.
+    // The machine is lost, too. A ballot accepts new keys that were made elsewhere, and the member returns with a new
+    // node.
     let seat = field.seat_of("DE");
     field.federation.kill(seat);
     let folder = field.federation.folder.join("anew");
@@ -141,7 +142,7 @@ async fn a_member_moves_to_another_authority_while_both_are_trusted() {
     field.approved("FR", Admin, &["member", "rotate-keys", "--root", &old, "--root", &root]).await;
     let shown = field.ok("DE", Operator, &["member", "show", "FR"]).await;
     assert_eq!(shown["roots"].as_array().map(Vec::len), Some(2), "{shown}");
-    // The node takes the certificate of the next authority, and the others hear it.
+    // The node uses a certificate of the new authority, and the others accept it.
     let seat = field.seat_of("FR");
     field.federation.stop(seat, Duration::from_secs(15)).await;
     for ending in ["pem", "key"] {
@@ -150,7 +151,7 @@ async fn a_member_moves_to_another_authority_while_both_are_trusted() {
     }
     field.federation.spawn(seat).unwrap();
     field.federation.wait_serving(seat, PATIENCE).await.unwrap();
-    // Its own people are told so, and tell their CLI which authority their node has now.
+    // Its own people get an error that says so, and configure their CLI with the new authority.
     let unknown = ["--stale-ok", "list", "status"];
     field.refused(Exit::NotAuthenticated, "FR", Operator, &unknown, &["not signed by it", "--member FILE"]).await;
     let (contexts, named) = (field.federation.contexts(), next.join("fr").join("member.json").display().to_string());
@@ -161,7 +162,7 @@ async fn a_member_moves_to_another_authority_while_both_are_trusted() {
     };
     std::fs::write(&contexts, text.lines().map(with_member).collect::<String>()).unwrap();
     let ca = field.seat_of("CA");
-    // With one of three away FR is needed.
+    // With one of the three members down, FR is needed for a quorum.
     field.federation.stop(ca, Duration::from_secs(15)).await;
     let proposal = field.draft_of("DE", "DOE, Ada", "The case for publication.").await;
     let ballot = field.table("DE", &proposal).await;
@@ -170,7 +171,7 @@ async fn a_member_moves_to_another_authority_while_both_are_trusted() {
     field.vote("DE", &ballot).await;
     field.ballot("FR", &ballot, |b| b["state"] == "adopted").await;
 
-    // Once the former one is left out, the node alone has moved: a certificate of the former authority opens nothing elsewhere.
+    // The former authority is removed from the roster, so other nodes do not accept its certificates any more.
     field.approved("FR", Admin, &["member", "rotate-keys", "--root", &root]).await;
     let shown = field.ok("DE", Operator, &["member", "show", "FR"]).await;
     assert_eq!(shown["roots"].as_array().map(Vec::len), Some(1), "{shown}");

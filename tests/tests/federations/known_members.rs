@@ -1,5 +1,5 @@
-//! A healthy node is restarted after the others changed keys, authorities and addresses: it knows them by the newest roster that any of its files
-//! still holds, and where none does it says what to get from whom.
+//! A healthy node is restarted after the others changed keys, authorities and addresses. It uses the newest roster in
+//! any of its files. If none is new enough, it says what to get from whom.
 
 use std::fs;
 use std::process::Command;
@@ -13,7 +13,7 @@ use serde_json::Value;
 
 const STOP: Duration = Duration::from_secs(20);
 
-/// Waits until a member's node says so to its own people while it serves nothing.
+/// Waits until the status of a member's node is as wanted, while the node serves nothing else.
 async fn until_status(field: &Field, member: &str, wanted: impl Fn(&Value) -> bool) -> Value {
     let admin = field.context(member, Admin);
     field.desk.until("the node's status as wanted", &admin, &["node", "status"], wanted).await.unwrap()
@@ -36,7 +36,8 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
     field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     field.ok("FR", Auditor, &["audit", "verify"]).await;
 
-    // FR moves as well, and then loses its list. What it kept beside it still leads to the others and lets its own people in.
+    // FR changes them as well, and then loses its list. With the roster file it still reaches the others and accepts
+    // its own people.
     renew(&mut field, "FR").await;
     let size = field.log_size("FR").await;
     field.witnessed("FR", size).await;
@@ -48,7 +49,7 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
     field.federation.spawn(fr).unwrap();
     until_status(&field, "FR", |status| status["standing"] == "put-back").await;
 
-    // Without that file, too, it goes by the genesis: its own key is not the one that stands there, and the message says what to get.
+    // Without that file it uses the genesis, which has another key for it. The message says what to get.
     field.federation.stop(fr, STOP).await;
     forget(&list);
     forget(&["roster.json", "roster-row.json"]);
@@ -58,7 +59,7 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
     let said = flat(&String::from_utf8(checked.stderr).unwrap());
     assert!(said.contains("bootstrap = \"list.json\"") && said.contains("comity list export --commands"), "{said}");
 
-    // It does what it says.
+    // Follow that advice.
     let exported = field.export("DE", "exported.json", &["--commands"]).await;
     fs::copy(exported, field.federation.seats[fr].folder.join("list.json")).unwrap();
     let text = fs::read_to_string(&config).unwrap();
@@ -107,7 +108,7 @@ async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
     }
 }
 
-/// The file helps where the log is gone. Where the log is there, nothing hangs on it.
+/// The roster file is needed only if the log is gone.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_kept_roster_that_is_half_written_or_another_federations_is_passed_over_and_written_anew() {
     let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;

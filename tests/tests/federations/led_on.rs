@@ -1,4 +1,4 @@
-//! What a person is told to type after a refusal works as it stands, in the state that led to the refusal.
+//! The command that a refusal suggests works unchanged, in the state that caused the refusal.
 
 use std::path::Path;
 use std::process::Command;
@@ -10,7 +10,7 @@ use comity_core::Role::{self, Admin, Approver, Auditor, Operator, Policy};
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
-/// The first command behind `next:`, as its words.
+/// The words of the first command after `next:`.
 fn next(said: &str) -> Vec<String> {
     let line =
         said.lines().find_map(|line| line.strip_prefix("next:  ")).unwrap_or_else(|| panic!("nothing next:\n{said}"));
@@ -27,7 +27,7 @@ fn next(said: &str) -> Vec<String> {
     words
 }
 
-/// Types the next command as it stands, as the person of that role; it must succeed. Gives what it printed.
+/// Runs the suggested command unchanged, as the person with that role. It must succeed. Returns its output.
 fn follow(field: &Field, role: Role, said: &str, config: Option<&Path>) -> String {
     let words = next(said);
     let mut command = Command::new(program());
@@ -105,7 +105,7 @@ async fn what_is_to_be_typed_next_works_where_it_is_said() {
     };
     follow(&field, Operator, &said, None);
 
-    // The access log cannot be written: nobody is answered, not even who asks why.
+    // The access log cannot be written, so every call is refused, even `node status`.
     let seat = field.federation.seat("FR").unwrap().folder.clone();
     let store = seat.join("data").join("national.db");
     let aside = store.with_extension("aside");
@@ -141,7 +141,7 @@ async fn an_expelled_members_node_is_not_told_to_get_a_certificate() {
     assert!(!status.contains("for a new certificate") && status.contains("comity member admit"), "{status}");
 }
 
-/// Errors name a key by its id; the commands that show keys show the ids.
+/// Errors name a key by its id, so the commands that show keys must show the ids.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_id_of_a_key_is_found_where_keys_are_shown() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;

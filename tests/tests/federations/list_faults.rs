@@ -1,4 +1,5 @@
-//! The disk under `consensus.db` fails once, the node is started again, and later the power fails: what it acknowledged in between is there.
+//! The disk with `consensus.db` fails once, the node is restarted, and later the power fails. What the node
+//! acknowledged in between is not lost.
 #![allow(clippy::print_stderr, reason = "says what was skipped")]
 
 use std::fs;
@@ -20,11 +21,11 @@ fn write_ahead_log(data: &Path) -> PathBuf {
     data.join("consensus.db-wal")
 }
 
-/// The last entry and the term of the vote that a folder's log has, as a process finds it that opens a copy.
+/// The last entry and the term of the vote in a folder's Raft log, read from a copy of its files.
 async fn held(data: &Path) -> (i64, i64) {
     let copy = tempfile::tempdir().unwrap();
     for name in ["consensus.db", "consensus.db-wal"] {
-        // The log is gone where the last process closed it.
+        // There is no write-ahead log if the last process closed the database.
         if data.join(name).exists() {
             fs::copy(data.join(name), copy.path().join(name)).unwrap();
         }
@@ -50,13 +51,13 @@ async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
     let synced = fs::read(&log).unwrap().len();
     let failing = Injected::into(field.federation.process_id(FR).unwrap(), &log, "fsync,fdatasync:error=EIO").await;
     let begin = Instant::now();
-    // Whatever is decided next is written there, and does not arrive.
+    // The next decision is written to the log, but does not reach the disk.
     field.listed("DE", &["DE", "CA"], "ROE, Rita").await;
     while !fs::read_to_string(field.federation.seats[FR].log()).unwrap().contains("consensus.db cannot be written") {
         assert!(begin.elapsed() < PATIENCE, "nothing was written to it");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    // It is out of the list until it is started again, and says so to whoever asks how it is.
+    // The node takes no part in the list until it is restarted, and its status says so.
     let warned = |status: &Value| {
         let warnings = status["warnings"].as_array().unwrap();
         warnings.iter().any(|it| it["reason"] == "LIST_STOPPED" && it["message"].as_str().unwrap().contains("disk I/O"))
@@ -68,14 +69,14 @@ async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
     let before = fs::read(&log).unwrap();
     assert!(before.len() > synced, "the system has what the disk has not");
 
-    // It goes on, and answers for what it is sent.
+    // After the restart it acknowledges new entries.
     field.federation.start(PATIENCE).await.unwrap();
     field.listed("FR", &["FR", "CA"], "POE, Edgar").await;
     field.agreed("FR").await;
     field.federation.kill(FR);
     let acknowledged = held(&data).await;
 
-    // The power fails: what never arrived is not on the disk, unless the log has begun anew since.
+    // The power fails: the data that never reached the disk is lost, unless the write-ahead log has begun anew since.
     let mut left = fs::read(&log).unwrap();
     if left[..HEADER_BYTES] == before[..HEADER_BYTES] {
         left[synced..before.len()].fill(0);

@@ -1,7 +1,7 @@
-//! The disk of the access log fails while a node runs: nothing is answered that is not recorded, the reason is told, health says so,
-//! and the node goes on by itself when the cause is gone.
+//! The disk of the access log fails while a node runs. The node answers no call that it cannot record, gives the
+//! reason, and shows it in its health. It recovers by itself when the cause is gone.
 //!
-//! What strace and mount are needed for is left out where they are missing, and says so on stderr.
+//! Parts that need strace or mount are skipped without them, with a message on stderr.
 #![allow(clippy::print_stderr, reason = "says what was skipped")]
 
 use std::path::{Path, PathBuf};
@@ -28,7 +28,7 @@ use tonic_health::pb::health_client::HealthClient;
 
 const FR: usize = 0;
 
-/// A file that lies elsewhere meanwhile.
+/// A file that is moved away until this is dropped.
 struct Moved {
     from: PathBuf,
     to: PathBuf,
@@ -48,7 +48,7 @@ impl Drop for Moved {
     }
 }
 
-/// A small file system of its own for the national store, and a file that fills it.
+/// A small separate file system for the national store, and a file that fills it.
 struct SmallDisk(PathBuf);
 
 impl SmallDisk {
@@ -63,7 +63,7 @@ impl SmallDisk {
         self.0.join("ballast")
     }
 
-    /// Nothing more goes in.
+    /// Uses up all free space.
     fn fill(&self) {
         use std::io::Write as _;
         let mut file = std::fs::File::create(self.ballast()).unwrap();
@@ -114,10 +114,10 @@ fn store_of(field: &Field) -> PathBuf {
     field.federation.seats[FR].folder.join("data").join("national.db")
 }
 
-/// Nothing is answered while it lasts, to anybody; and afterwards everything is as it should be, without anybody's help.
+/// Checks that every call is refused during the fault, and that the node recovers by itself afterwards.
 async fn refused_while<T>(field: &Field, what: &str, why: &str, trouble: T) {
     let list = ["proposal", "list"];
-    // Whoever asks first finds it out.
+    // The first call makes the node notice the fault.
     let begin = Instant::now();
     loop {
         let answer = field.run("FR", Role::Operator, &list).await;
@@ -143,7 +143,7 @@ async fn refused_while<T>(field: &Field, what: &str, why: &str, trouble: T) {
     field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
-/// How often the log says that it was not written for a time.
+/// How many outages of the access log are recorded in it.
 async fn written_again(field: &Field) -> usize {
     let command = ["audit", "log", "--action", LOG_WRITTEN_AGAIN, "--limit", "1000"];
     let log = field.ok("FR", Role::Auditor, &command).await;
@@ -181,7 +181,7 @@ async fn a_log_whose_disk_fails_answers_nothing_until_it_works_again() {
         refused_while(&field, what, why, injected).await;
     }
     assert_eq!(written_again(&field).await, causes.len());
-    // What was half written when it failed is not taken for written by the process after this one.
+    // The next process does not treat a half-written record from the failure as written.
     let process = field.federation.process_id(FR).unwrap();
     let injected = Injected::into(process, &log, "fsync,fdatasync:error=EIO").await;
     let refused = field.run("FR", Role::Operator, &["proposal", "list"]).await;
@@ -224,7 +224,8 @@ async fn a_log_whose_disk_is_full_answers_nothing_until_there_is_room() {
     drop(Full(&disk));
     field.federation.wait_serving(FR, PATIENCE).await.unwrap();
 
-    // A file system is not made read-only while it is written to: the node is stopped, and does not start on it.
+    // A file system that is being written to cannot be made read-only. So stop the node first, and check that it does
+    // not start.
     field.federation.stop(FR, Duration::from_secs(20)).await;
     assert!(disk.is_read_only(true));
     field.federation.spawn(FR).unwrap();
@@ -236,7 +237,7 @@ async fn a_log_whose_disk_is_full_answers_nothing_until_there_is_room() {
     field.federation.stop(FR, Duration::from_secs(20)).await;
 }
 
-/// A folder that nobody may look into.
+/// A folder without any permissions.
 struct Closed(PathBuf);
 
 impl Closed {
@@ -257,7 +258,7 @@ fn mode(path: &Path, mode: u32) {
     std::fs::set_permissions(path, std::fs::Permissions::from_mode(mode)).unwrap();
 }
 
-/// Permissions mean nothing to a process that may override them, as the superuser's do: this one's nodes may not.
+/// A way to start nodes so that file permissions apply to them, even if the test runs as the superuser.
 fn bound_by_permissions() -> Option<NodeProgram> {
     let program = program().display().to_string();
     let is_bound = |prefix: &[&str], file: &Path| {
@@ -287,7 +288,7 @@ async fn a_log_that_may_not_be_opened_answers_nothing_until_it_may() {
         return;
     };
     let mut field = Field::run_by(&plan(&["FR", "DE", "CA"], "quorum(2/3)").unwrap(), program);
-    // In a folder of its own, so that nothing else is closed with it.
+    // Use a separate folder, so that no other file becomes inaccessible.
     let (data, own) = (field.federation.seats[FR].folder.join("data"), field.file_at("own"));
     std::fs::create_dir_all(&data).unwrap();
     std::fs::create_dir(&own).unwrap();
@@ -297,7 +298,7 @@ async fn a_log_that_may_not_be_opened_answers_nothing_until_it_may() {
     field.draft("FR", &[]).await;
     refused_while(&field, "its folder is closed", "may not open its file", Closed::now(&own)).await;
     assert_eq!(written_again(&field).await, 1);
-    // A file that was opened before is written to all the same; a node that starts anew may not, and says which it is.
+    // A file that is already open can still be written. A restarted node cannot open it, and names the file.
     mode(&own.join("national.db"), 0o000);
     field.federation.stop(FR, Duration::from_secs(20)).await;
     field.federation.spawn(FR).unwrap();
@@ -308,7 +309,7 @@ async fn a_log_that_may_not_be_opened_answers_nothing_until_it_may() {
     field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
-/// What a process has open of a file that nobody finds any more.
+/// The path at which a process still has a deleted file open.
 fn unlinked(process: u32, file: &Path) -> PathBuf {
     let is_it = |link: &PathBuf| {
         std::fs::read_link(link).is_ok_and(|to| to.to_string_lossy() == format!("{} (deleted)", file.display()))
@@ -330,7 +331,7 @@ async fn nothing_is_acknowledged_into_a_file_that_was_removed() {
         field.refused(Exit::Error, "FR", Role::Operator, command, &words).await;
     }
     until_health(&field, "access-log", ServingStatus::NotServing).await;
-    // The system keeps the file as long as the process: it is copied back, and the node started on it.
+    // The system keeps the file as long as the process runs. Copy it back, and restart the node with it.
     std::fs::copy(unlinked(process, &store), &store).unwrap();
     field.federation.kill(FR);
     field.federation.start(PATIENCE).await.unwrap();
@@ -344,7 +345,7 @@ async fn records(field: &Field, filter: &[&str]) -> Vec<Value> {
     log["records"].as_array().unwrap().clone()
 }
 
-/// Health can be a moment behind: until an auditor is answered again.
+/// Waits until an auditor gets an answer again, because health can be a moment behind.
 async fn until_answered(field: &Field) {
     let begin = Instant::now();
     while field.run("FR", Role::Auditor, &["audit", "log", "--limit", "1"]).await.exit != Exit::Ok {
@@ -353,7 +354,8 @@ async fn until_answered(field: &Field) {
     }
 }
 
-/// An act that is done outside of the store whose disk fails: its record is not lost with the answer.
+/// An action is carried out outside the store whose disk fails. Its answer is withheld, but its access record is not
+/// lost.
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_done_and_not_answered_is_in_the_log_afterwards() {
     if !has_strace() {
@@ -368,7 +370,7 @@ async fn what_was_done_and_not_answered_is_in_the_log_afterwards() {
         let proposal = field.draft("DE", &[]).await;
         let ballot = field.table("DE", &proposal).await;
         field.ballot("FR", &ballot, |_| true).await;
-        // This call alone: the command looks at the ballot first.
+        // Make only this call. The command would read the ballot first.
         let mut ballots = BallotServiceClient::new(channel(&field, Role::Operator, "desk-1").await);
         let injected = Injected::into(process, &log, "fsync,fdatasync:error=EIO").await;
         let request = v1::AcknowledgeBallotRequest { ballot: ballot.clone(), ..Default::default() };
@@ -380,7 +382,7 @@ async fn what_was_done_and_not_answered_is_in_the_log_afterwards() {
         until_answered(&field).await;
         let shown = field.ok("DE", Role::Operator, &["ballot", "show", &ballot]).await;
         let is_done = shown["silence"]["acknowledged"].to_string().contains("FR");
-        // Written as soon as it can be, which may be a moment later.
+        // The record is written as soon as possible, which may be a moment later.
         let begin = Instant::now();
         let acknowledged = loop {
             let found = records(&field, &["--action", "BallotService/AcknowledgeBallot"]).await;
@@ -397,7 +399,7 @@ async fn what_was_done_and_not_answered_is_in_the_log_afterwards() {
             assert!(acknowledged["touched"].to_string().contains(&ballot), "{acknowledged}");
             break;
         }
-        // Something else had found the disk failing, so that it was refused at the door: once more.
+        // Another write noticed the failure first, so the call was refused before it was carried out. Try again.
         assert!(attempt < 5, "never let in");
     }
     let refused = records(&field, &["--person", "approver/desk-2", "--action", "RecordService/ListRecords"]).await;
@@ -441,7 +443,7 @@ async fn streams_end_when_the_log_cannot_be_written() {
     }
     drop(store);
     until_answered(&field).await;
-    // How much was seen until then is in the log, too.
+    // The log also records how much the stream had shown until then.
     let begin = Instant::now();
     while records(&field, &["--action", comity_app::WATCH_ENDED]).await.is_empty() {
         assert!(begin.elapsed() < PATIENCE, "{}", tail(&field));
@@ -449,8 +451,8 @@ async fn streams_end_when_the_log_cannot_be_written() {
     }
 }
 
-/// What is counted by connection is in the log while that is open, so that a node that is killed loses next to nothing of it; and what was
-/// asked on the health port is there, too.
+/// Calls that are counted per connection are recorded while it is still open, so that a kill loses few of them. Calls
+/// to the health port are recorded, too.
 #[tokio::test(flavor = "multi_thread")]
 async fn counts_are_written_while_connections_are_open() {
     let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", "[access_log]\ncounts_interval_s = 1\n");

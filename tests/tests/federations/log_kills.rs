@@ -1,7 +1,7 @@
-//! `kill -9` of a node while people read at it and a partner takes its pages: whatever got an answer is in the log, and the log is
-//! whole after each restart.
+//! `kill -9` of a node while people read from it and a partner receives its pages. Every answered call is in the log,
+//! and the log is intact after each restart.
 //!
-//! `COMITY_KILLS` says how often it is killed, `COMITY_SEED` draws a campaign again.
+//! `COMITY_KILLS` is the number of kills, and `COMITY_SEED` repeats a run.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -23,19 +23,19 @@ use sqlx::Row as _;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePool};
 use tokio::task::JoinSet;
 
-/// How often the node is killed where `COMITY_KILLS` does not say.
+/// The default for `COMITY_KILLS`.
 const KILLS: u32 = 20;
 const FR: usize = 0;
-/// Operators who read at one time.
+/// The number of operators who read concurrently.
 const READERS: usize = 8;
-/// Records that they read.
+/// The number of records that they read.
 const RECORDS: usize = 64;
 const POLICY: &str = r#"@id("all") permit (principal, action in [Action::"discover", Action::"read"], resource) when { resource.tier <= 4 };"#;
 const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n[access_log]\ncheckpoint_interval_s = 1\n";
-/// Between the calls of one reader that got no answer.
+/// How long a reader waits after a call that got no answer.
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// How often each record was read and the answer came.
+/// How many reads of each record were answered.
 type Answered = Arc<BTreeMap<RecordId, AtomicU64>>;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -62,7 +62,7 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
     for kill in 0..kills {
         tokio::time::sleep(Duration::from_millis(100 + dice.below(500) as u64)).await;
         field.federation.kill(FR);
-        // Before it is started again: what was answered until now is on the disk, and nothing is in its way.
+        // Before the restart: every call that was answered so far must be on the disk.
         let answers: u64 = answered.values().map(|count| count.load(Ordering::SeqCst)).sum();
         let leaves = leaves_on_disk(&field.federation).await;
         assert!(leaves.len() >= longest, "kill {kill}: {} leaves, {longest} before", leaves.len());
@@ -70,7 +70,7 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
         let reads = leaves.iter().filter(|record| is_read(record)).count() as u64;
         assert!(reads >= answers, "kill {kill} of {seed:?}: {answers} answers, {reads} recorded");
         field.federation.spawn(FR).unwrap();
-        // One time in four the next kill meets a node that is still starting.
+        // One time in four, the next kill hits a node that is still starting.
         if !dice.once_in(4) {
             field.federation.wait_serving(FR, PATIENCE).await.unwrap();
         }
@@ -104,7 +104,7 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
     assert!(answers > kills as u64 && pages.len() > 1, "{answers} answers, {} pages", pages.len());
 }
 
-/// Reads record after record, whatever happens to the node, and counts what was answered.
+/// Reads one record after the other, whatever happens to the node, and counts the answers.
 async fn read(staff: Staff, answered: Answered, over: Arc<AtomicBool>) {
     while !over.load(Ordering::Relaxed) {
         for (record, count) in answered.iter() {
@@ -153,9 +153,9 @@ fn pages(log: &[AccessRecord], action: &str) -> BTreeMap<(Hex32, u64), usize> {
     pages
 }
 
-/// Every leaf of FR's killed node, as a shell finds it: each whole.
+/// Reads every leaf from the files of FR's killed node, and checks that each is complete.
 async fn leaves_on_disk(federation: &Federation) -> Vec<AccessRecord> {
-    // A copy, so that it is the node itself that finds its files as the kill left them.
+    // Read a copy, so that the node finds its files as the kill left them.
     let folder = tempfile::tempdir().unwrap();
     let data = federation.seats[FR].folder.join("data");
     for name in ["national.db", "national.db-wal"] {

@@ -1,4 +1,5 @@
-//! What federations do, a subject to a file. One program: it is linked once, and while one test waits another goes on.
+//! Tests with federations, one file for each subject. They are one program, so that it is linked once and other tests
+//! run while one waits.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one program")]
 

@@ -12,10 +12,10 @@ use tonic::transport::Channel;
 use tonic_types::StatusExt as _;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
-/// Within this long after the decision the connections of who is suspended have ended.
+/// The connections of a suspended member must end within this time after the decision.
 const BOUND: Duration = Duration::from_secs(5);
 
-/// The members decide a motion of FR's.
+/// FR tables a motion, and the members decide it.
 async fn decided(field: &Field, motion: &[&str], voters: &[&str]) {
     let ballot = field.moved("FR", motion).await;
     for voter in voters {
@@ -31,7 +31,7 @@ async fn invite(field: &Field) -> String {
     file
 }
 
-/// Whether a node still answers on a connection: a refusal with a reason of its own is an answer.
+/// Whether a node still answers on a connection. A refusal with a reason counts as an answer.
 async fn is_answered(channel: &Channel) -> bool {
     let mut grpc = tonic::client::Grpc::new(channel.clone());
     if grpc.ready().await.is_err() {
@@ -55,7 +55,7 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
 
-    // From nothing: the file, the command, the ballot.
+    // Joining takes an invitation file, one command and a ballot.
     let mut jp = Joined::start(&field, "JP", &invite(&field).await, "jp");
     let row = jp.row().await;
     let waits = jp.until(&["--stale-ok", "node", "status"], |_| true).await;
@@ -67,7 +67,7 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
     let members = field.read("CA", Operator, &["member", "list"]).await;
     assert!(members.lines().any(|line| line.starts_with("JP") && line.contains("active")), "{members}");
 
-    // Its vote is the one that is needed; it cosigns; what it holds proves itself.
+    // Its vote decides a ballot, it cosigns, and its list verifies.
     let proposal = field.draft_of("FR", "ROE, Rita", "The case for publication.").await;
     let ballot = field.table("FR", &proposal).await;
     field.vote("FR", &ballot).await;
@@ -84,7 +84,7 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
     let proven = jp.ok(Operator, &["list", "verify", &file, "--genesis", &genesis]).await;
     assert_eq!(proven["voters"], serde_json::json!(["CA", "DE", "FR", "JP"]));
 
-    // Suspended: what its node has open ends within the bound, and its votes are none.
+    // Suspended: its node's connections end in time, and its votes are refused.
     let fr = field.federation.seat("FR").unwrap();
     let line = dial(&field.federation, &fr.peer, fr.member, &jp.folder.join("node-node-1")).await.unwrap();
     assert!(is_answered(&line).await);
@@ -117,7 +117,7 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
     jp.vote(&ballot).await;
     field.ballot("DE", &ballot, |b| b["votes"].as_array().unwrap().iter().any(|v| v["member"] == "JP")).await;
 
-    // Out of reach, it is expelled; the others go on, and what it voted before still proves itself.
+    // It is expelled while it is unreachable. The others continue, and its earlier votes still verify.
     jp.kill();
     let expel = ["member", "expel", "JP", "--statement", "It left the partnership.", "--yes"];
     decided(&field, &expel, &["FR", "DE"]).await;

@@ -1,4 +1,5 @@
-//! What people are led to after a loss: nothing makes keys that would need another ballot, a second node, or every signature worthless.
+//! The commands that are suggested after a loss never make keys that need another ballot, make a second node, or
+//! invalidate all signatures.
 
 use std::fs;
 use std::path::Path;
@@ -10,7 +11,7 @@ use comity_core::canonical;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
-/// Runs a command in a folder; whether it succeeded, and all that it said.
+/// Runs a command in a folder. Returns whether it succeeded, and all its output.
 fn typed(folder: &Path, line: &str) -> (bool, String) {
     let output = Command::new(program()).args(line.split_whitespace()).current_dir(folder).output().unwrap();
     let said = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
@@ -30,7 +31,7 @@ async fn a_member_joins_with_the_keys_that_were_agreed_on_by_an_invitation_that_
     let motion = field.moved("FR", &replace).await;
     field.vote("FR", &motion).await;
     field.vote("CA", &motion).await;
-    // At once, from the member that heard of it last.
+    // Get the invitation at once, from the member that learnt of the decision last.
     let invite = folder.join("invite.json").display().to_string();
     field.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
 
@@ -43,7 +44,7 @@ async fn a_member_joins_with_the_keys_that_were_agreed_on_by_an_invitation_that_
     assert!(joined && !said.contains("member admit"), "{said}");
     let config = fs::read_to_string(folder.join("anew/de/node.toml")).unwrap();
     assert!(config.contains("incarnation = 2"), "{config}");
-    // A configuration of the node that was lost is not taken for that of the next one.
+    // The configuration of the lost node is not accepted for the next one.
     fs::write(folder.join("anew/de/node.toml"), config.replace("incarnation = 2", "incarnation = 1")).unwrap();
     let (joined, said) = typed(&folder, &format!("{join} --dir anew/de"));
     assert!(!joined && said.contains("set incarnation = 2"), "{said}");
@@ -68,7 +69,7 @@ async fn a_recipient_that_joins_once_more_stays_the_node_that_it_is() {
     assert!(joined && said.contains("bootstrap = \"list.json\""), "{said}");
     assert!(opcw.folder.join("list.json").exists());
 
-    // With its keys in another folder, it is still led to its node, and not to them.
+    // If its keys are in another folder, it is still directed to its node, not to that folder.
     let keys = folder.join("pki/opcw");
     fs::create_dir_all(&keys).unwrap();
     for name in ["member.json", "ca.key"] {

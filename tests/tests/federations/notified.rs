@@ -1,4 +1,5 @@
-//! Whoever has something waiting is told so outside comity: once, by a program that may fail, and with nothing of what it is.
+//! People are notified outside comity when something waits for them. Each is notified once, by a program that may fail,
+//! and the message does not say what is waiting.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
@@ -12,7 +13,7 @@ use serde_json::Value;
 
 use crate::support::{Field, PATIENCE, program};
 
-/// Keeps what it is given and what it reads, each time in a file of its own.
+/// A script that saves its arguments and input, in a new file for each call.
 const KEEPS: &str = "#!/bin/sh\nnew=$(mktemp \"$0.new.XXXXXX\") && { echo \"$*\"; cat; } > \"$new\" && mv \"$new\" \"$0.told.${new##*.}\"\n";
 
 fn script(path: &Path, text: &str) {
@@ -20,7 +21,7 @@ fn script(path: &Path, text: &str) {
     fs::set_permissions(path, Permissions::from_mode(0o755)).unwrap();
 }
 
-/// What a script was told, by whom it was for.
+/// The messages that a script received for `whom`.
 fn told(script: &Path, whom: &str) -> Vec<String> {
     let begin = format!("{}.told.", script.file_name().unwrap().to_str().unwrap());
     let files = fs::read_dir(script.parent().unwrap()).unwrap().map(|entry| entry.unwrap().path());
@@ -68,7 +69,7 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
     let tell = notify(&field, "FR", "command = [\"tell\"]", &people).join("tell");
     let send = notify(&field, "DE", "sendmail = \"send\"", &[("operator", "desk-1", "fr")]).join("send");
 
-    // What can't work is named before the node is started.
+    // Invalid settings are reported before the node is started.
     let refused = node_command(&field, "FR", &["config", "check"], &[]);
     let said = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(!refused.status.success() && said.contains("notify.command") && said.contains("fr/tell"), "{said}");
@@ -79,7 +80,7 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
     );
     assert!(node_command(&field, "FR", &["config", "check"], &[]).status.success());
 
-    // An administrator tries it.
+    // An administrator sends a test message.
     let tried = node_command(&field, "FR", &["notify", "test"], &["--to", "approver/desk-2"]);
     assert!(tried.status.success(), "{}", String::from_utf8_lossy(&tried.stderr));
     let test = until_told(&tell, "Ceci est un essai", 1).await.remove(0);
@@ -108,7 +109,7 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
         assert!(!text.contains(word), "{word} in {text}");
     }
 
-    // Once it is before the members, both operators have something to say. One member's mail program fails at first.
+    // Once it is tabled, it waits for the operators of both members. One member's mail program fails at first.
     field.ok("FR", Approver, &["approve", "yes", &first]).await;
     let operator = "desk-1@fr.example operator/desk-1";
     until_told(&tell, operator, 1).await;
@@ -124,7 +125,7 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
     assert!(mail.starts_with(head) && mail.is_ascii(), "{mail}");
     field.desk.until("no warning", &admin, &["node", "status"], |status| !warned(status)).await.unwrap();
 
-    // After a restart nobody is told again of what they know.
+    // After a restart, nobody is notified again of the same thing.
     field.federation.stop(0, PATIENCE).await;
     field.federation.start(PATIENCE).await.unwrap();
     let table = async |name: &str| {
@@ -136,11 +137,11 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
     until_told(&tell, "Quelque chose", 2).await;
     field.ok("FR", Approver, &["approve", "yes", &second]).await;
     until_told(&tell, operator, 2).await;
-    // One more look is over when somebody else is told of a third thing.
+    // When somebody else is notified of a third item, the node has completed another check.
     table("ROE, Max").await;
     until_told(&tell, "Quelque chose", 3).await;
     assert_eq!(told(&tell, operator).len(), 2);
     until_told(&send, "", 2).await;
-    // Nobody approves what they asked for themselves, so nobody is told of it.
+    // Nobody can approve their own request, so they are not notified of it.
     assert_eq!(told(&tell, "approver/desk-1").len(), 0);
 }

@@ -1,4 +1,4 @@
-//! Onward release and recall: what another's record can and cannot do.
+//! Onward release and recall: what a member can and cannot do with another member's record.
 
 use std::time::Duration;
 
@@ -48,7 +48,7 @@ async fn a_record_goes_further_only_from_its_originator_and_until_its_end() {
     let asked = listed["releases"][0]["request"].as_str().unwrap().to_owned();
     assert_eq!((&listed["releases"][0]["state"], &listed["releases"][0]["to"]), (&"open".into(), &"CA".into()));
 
-    // What would keep it from going anywhere is said before another person is asked.
+    // Anything that would prevent the release is reported before an approver is asked.
     field.refused(Exit::Conflict, "FR", Role::Operator, &["release", "grant", &asked], &["CA"]).await;
     policies(&field, &[("FR", "CA")]).await;
     let grant = ["release", "grant", &asked, "--until", "6s"];
@@ -59,10 +59,10 @@ async fn a_record_goes_further_only_from_its_originator_and_until_its_end() {
     let de = field.context("DE", Role::Operator);
     let granted = |l: &Value| l["releases"][0]["state"] == "granted" || l["releases"][0]["state"] == "ended";
     field.desk.until("the answer", &de, &["release", "list"], granted).await.unwrap();
-    // The end takes it back, without anybody's doing anything.
+    // When the release ends, the record is taken back automatically.
     until_gone(&field, "CA", &proposal).await;
     held(&field, "DE", &proposal).await;
-    // What CA's node ends by its own clock, FR's node takes back a moment later.
+    // CA's node ends the release by its own clock. FR's node retracts it a moment later.
     let auditor = field.context("FR", Role::Auditor);
     let both = |l: &Value| l.to_string().contains("retract") && l.to_string().contains("reads");
     let log = ["audit", "log", "--resource", &proposal, "--member", "CA"];
@@ -98,7 +98,7 @@ fn standing<'a>(status: &'a Value, party: &str) -> &'a str {
     parties.iter().find(|p| p["party"] == party).and_then(|p| p["standing"].as_str()).unwrap_or("-")
 }
 
-/// Nothing is sent with this recall that would tell its receiver: it lost the record before.
+/// No retraction is sent with this recall that would alert the receiver, because it lost the record earlier.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recall_reaches_whoever_lost_the_record_already() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
@@ -134,7 +134,7 @@ async fn a_recall_reaches_everybody_who_ever_received_it() {
     for member in ["DE", "CA", "AU"] {
         held(&field, member, &proposal).await;
     }
-    // Germany may not give it up; Canada is suspended; Australia's node is down.
+    // Germany must retain the record. Canada is suspended. Australia's node is down.
     let retain = ["recall", "retain", &proposal, "--because", "order of the district court"];
     field.approved("DE", Role::Operator, &retain).await;
     let ballot = field.moved("FR", &["member", "suspend", "CA", "--statement", "A breach."]).await;
@@ -158,12 +158,12 @@ async fn a_recall_reaches_everybody_who_ever_received_it() {
     assert!(shown.to_string().contains("order of the district court"), "{shown}");
     assert!(!matches!(standing(&shown, "AU"), "destroyed" | "retained"), "{shown}");
     field.refused(Exit::NotFound, "CA", Role::Operator, &["--stale-ok", "proposal", "show", &proposal], &[]).await;
-    // Kept, and shown to nobody any more.
+    // Germany keeps it, but shows it to nobody any more.
     until_gone(&field, "DE", &proposal).await;
-    // The reason stays at home.
+    // The reason is not sent to partners.
     assert!(!field.ok("DE", Role::Operator, &["recall", "list"]).await.to_string().contains("source is at risk"));
 
-    // Australia comes back and gives it up at once; Germany when it may.
+    // Australia comes back and deletes it at once. Germany does so when it is allowed to.
     field.federation.spawn(australia).unwrap();
     field.federation.wait_serving(australia, crate::support::PATIENCE).await.unwrap();
     field.desk.until("Australia's answer", &fr, &status, |s| standing(s, "AU") == "destroyed").await.unwrap();

@@ -1,4 +1,4 @@
-//! Lists that a filter narrows, and lists whose items are dealt with between two pages.
+//! Paging through filtered lists, and through lists whose items are removed between two pages.
 
 use crate::support::Field;
 use comity_core::Role::{Approver, Operator};

@@ -1,4 +1,4 @@
-//! A member whose people sign: nothing is decided without two of them, and nobody signs for another.
+//! A member requires personal signatures: each decision needs two people, and nobody can sign for another person.
 
 use crate::support::{Field, flat};
 use comity_cli::Exit;
@@ -11,7 +11,7 @@ use serde_json::Value;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
-/// A person's key, and a context of theirs that names it.
+/// A person's key, and a context that uses it.
 struct Signer {
     context: String,
 }
@@ -72,7 +72,7 @@ async fn two_people_sign_what_decides_and_one_takes_notice() {
     let ops_1 = Signer::new(&field, Admin, "ops-1", "ops-1").await;
     let fr = |name: &str| field.federation.seat("FR").unwrap().folder.join(name).display().to_string();
 
-    // Nobody is enrolled yet, so that nothing can require them.
+    // Nobody is enrolled yet, so signatures cannot be required.
     let require = ["member", "require-signatures", "on"];
     field.refused(Exit::Conflict, "FR", Admin, &require, &["TOO_FEW_PEOPLE"]).await;
     for (name, role, key) in [
@@ -86,7 +86,7 @@ async fn two_people_sign_what_decides_and_one_takes_notice() {
     let shown = field.read("DE", Operator, &["member", "show", "FR"]).await;
     assert!(flat(&shown).contains("two different enrolled people") && shown.contains("desk-1, operator"), "{shown}");
 
-    // Without keys: what was asked for waits unsigned, and cannot be approved.
+    // Without keys, the request waits unsigned and cannot be approved.
     let proposal = field.draft_of("FR", "DOE, Ada", "The case for publication.").await;
     let table = ["proposal", "table", &proposal];
     let asked = field.run("FR", Operator, &table).await;
@@ -97,14 +97,14 @@ async fn two_people_sign_what_decides_and_one_takes_notice() {
     field.refused(Exit::Error, "FR", Approver, &["approve", "yes", &id], &["--signing-key"]).await;
     // The approver has signed, the author has not.
     desk_2.is_refused(&field, Exit::Conflict, &["approve", "yes", &id], &["SIGNATURE_MISSING", "desk-1"]).await;
-    // Nobody signs in another's name, nor twice in their own.
+    // Nobody can sign for another person, or sign twice.
     let twice = Signer::new(&field, Approver, "desk-1", "desk-1").await;
     twice.is_refused(&field, Exit::RoleMayNot, &["approve", "yes", &id], &["same person"]).await;
     let stolen = Signer::new(&field, Approver, "desk-2", "desk-1").await;
     stolen.is_refused(&field, Exit::Error, &["approve", "yes", &id], &["enrolled for desk-1"]).await;
 
     let signed = desk_1.asks(&field, &["approve", "sign", &id]).await;
-    // The approver's signature of before is kept: it was their own.
+    // The approver's earlier signature is kept, because it was valid.
     assert_eq!(signed["signed_by"], serde_json::json!(["desk-2", "desk-1"]));
     let done = desk_2.asks(&field, &["approve", "yes", &id]).await;
     assert_eq!(done["state"], "done", "{done}");
@@ -121,13 +121,13 @@ async fn two_people_sign_what_decides_and_one_takes_notice() {
     assert_eq!(desk_2.asks(&field, &["approve", "no", first, "--reason", "Outdated."]).await["state"], "refused");
     desk_2.is_refused(&field, Exit::Conflict, &["approve", "yes", second], &["asked for anew"]).await;
 
-    // Whoever asks with a key in the context has signed what they asked for.
+    // If the context has a key, a request is signed when it is made.
     let hold = desk_1.asks(&field, &["ballot", "hold", ballot, "--reason", "One moment."]).await;
     assert_eq!(hold["signed_by"], serde_json::json!(["desk-1"]));
     desk_2.asks(&field, &["approve", "yes", hold["id"].as_str().unwrap()]).await;
     field.ballot("DE", ballot, |b| b["silence"]["holds"][0]["member"] == "FR").await;
 
-    // Notice is one person's act, signed all the same.
+    // An acknowledgement needs only one person, but is signed, too.
     let proposal = field.draft_of("DE", "ROE, Rita", "The case for publication.").await;
     let ballot = field.table("DE", &proposal).await;
     field.ballot("FR", &ballot, |_| true).await;
@@ -136,7 +136,8 @@ async fn two_people_sign_what_decides_and_one_takes_notice() {
     let seen = desk_1.asks(&field, &acknowledge).await;
     assert_eq!(seen["silence"]["acknowledged"].as_array().unwrap().len(), 2, "{seen}");
 
-    // The member's decision key alone decides nothing: put in order, and refused by every node. An accepted `no` would end it.
+    // A vote signed only with the member's decision key is committed and then refused by every node. An accepted `no`
+    // would end the ballot.
     let authors = Authors::of(&field.federation).unwrap();
     let alone = authors.vote(0, ballot.parse().unwrap(), Choice::No, &mut Dice::fresh().unwrap()).unwrap();
     commit(&field.federation, &alone).await.unwrap();
@@ -145,7 +146,7 @@ async fn two_people_sign_what_decides_and_one_takes_notice() {
         assert_eq!((&shown["state"], &shown["votes"]), (&"open".into(), &serde_json::json!([])), "{member}");
     }
 
-    // A person's key that is revoked signs nothing any more; but two must stay.
+    // A revoked person's key cannot sign any more. At least two people must remain.
     let people = field.ok("DE", Operator, &["member", "show", "FR"]).await["people"].clone();
     let key_of = |name: &str| {
         let person = people.as_array().unwrap().iter().find(|person| person["name"] == name).unwrap();

@@ -1,4 +1,5 @@
-//! A node whose national store is PostgreSQL: it serves as the others do, comes back after a kill under a new lease, and waits for its server.
+//! A node with its national store on PostgreSQL works like the others, restarts after a kill with a new lease, and
+//! waits for its database server.
 
 use std::io::Write as _;
 use std::time::{Duration, Instant};
@@ -87,7 +88,7 @@ async fn a_server_that_is_away_is_waited_for_and_its_restart_fails_no_request() 
     server.start().unwrap();
     field.federation.start(crate::support::PATIENCE).await.unwrap();
     let proposal = field.draft("FR", &[]).await;
-    // Many at one time, so that as many connections are open as there can be.
+    // Many concurrent calls, so that the greatest possible number of connections is open.
     let list = async || {
         let asked = (0..12).map(|_| field.run("FR", Role::Operator, &["proposal", "list"]));
         futures::future::join_all(asked).await
@@ -149,7 +150,7 @@ async fn behind_a_pooler_sessions_work_and_anything_else_is_named() {
     field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
-/// The same pooler gives the clients of one database sessions of their own, and those of the others none.
+/// The pooler gives the clients of one database their own sessions, but not those of the other databases.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_keeps_its_records_through_a_pooler_with_sessions_and_refuses_one_without() {
     let Ok(url) = std::env::var("COMITY_TEST_PGBOUNCER") else {

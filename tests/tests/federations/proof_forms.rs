@@ -1,5 +1,5 @@
-//! A proof has one form: what has more fields, or others first, is taken neither by comity nor by the verifier that was written from
-//! `docs/proof.md`, even where the rest of the folder was made to fit.
+//! A proof has only one valid form. With more fields or another order of fields, both comity and the verifier that was
+//! written from `docs/proof.md` refuse it, even if the rest of the folder was changed to match.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::fs;

@@ -1,4 +1,5 @@
-//! Something else answers where a member's node is expected: it is named as that, nothing is taken from it, and the others go on.
+//! A proxy answers at the address of a member's node. The other nodes report that, accept nothing from it, and keep
+//! working.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -15,7 +16,7 @@ use crate::support::Field;
 
 const BAD_GATEWAY: &[u8] = b"HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\n\r\n";
 
-/// A proxy that answers every call itself; with a certificate of its own where it ends TLS.
+/// A proxy that answers every call itself. If it terminates TLS, it uses its own certificate.
 async fn answer_at(address: &str, tls: Option<TlsAcceptor>) -> JoinHandle<()> {
     let listener = TcpListener::bind(address).await.unwrap();
     tokio::spawn(async move {
@@ -37,7 +38,7 @@ async fn answer_at(address: &str, tls: Option<TlsAcceptor>) -> JoinHandle<()> {
     })
 }
 
-/// As proxies make them that look into what passes.
+/// A certificate like those of proxies that inspect TLS traffic.
 fn own_certificate() -> TlsAcceptor {
     let made = rcgen::generate_simple_self_signed(["proxy.example".to_owned()]).unwrap();
     let key = PrivatePkcs8KeyDer::from(made.signing_key.serialize_der());
@@ -69,10 +70,10 @@ async fn a_proxy_in_the_place_of_a_node_is_named() {
         println!("{}", status["peers"]);
         field.listed("FR", &["FR", "CA"], &format!("DOE, {}", words.len())).await;
         proxy.abort();
-        // Only then is the address free.
+        // The address is free only after the proxy has ended.
         proxy.await.unwrap_err();
     }
-    // The node itself, back in its place, is taken for what it is.
+    // When the real node is back, it is accepted again.
     field.federation.start(Duration::from_secs(60)).await.unwrap();
     field.listed("DE", &["DE", "CA"], "ROE, Rita").await;
 }

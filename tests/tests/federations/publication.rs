@@ -1,4 +1,5 @@
-//! The list goes public as a folder, grows by a delta with each publication, and anybody who holds the genesis can tell that it is whole.
+//! The list is published as a folder, and each publication adds a delta. Anybody with the genesis can verify that it is
+//! complete.
 
 use std::fs;
 use std::path::Path;
@@ -31,7 +32,7 @@ async fn the_list_is_published_decided_on_further_and_published_again() {
     let with_saved = ["list", "verify", &shown, "--genesis", &saved];
     field.refused(Exit::VerificationFailed, "DE", Operator, &with_saved, &["the genesis was saved again"]).await;
 
-    // More is decided: a measure, another entry, and that one was never the right woman.
+    // More decisions: a measure, another entry, and its delisting as a mistaken identity.
     let act = ["--programme", "Chemical weapons", "--legal-act", "Act 1", "--from", "2026-11-01"];
     let attach = [["measure", "attach", &ada, "--id", "CA-1", "--imposes", "asset_freeze"].as_slice(), &act].concat();
     field.approved("CA", Operator, &attach).await;
@@ -55,12 +56,12 @@ async fn the_list_is_published_decided_on_further_and_published_again() {
     let operations: Vec<&str> = second.lines().map(|line| &line[..12]).collect();
     assert_eq!(operations, [r#"{"op":"MOD","#, r#"{"op":"DEL","#, r#"{"op":"ADD","#], "{ada} {wrong} {rita}");
 
-    // The same from a file, without a node; and whatever is changed is found and named.
+    // Publishing from a file, without a node, gives the same. Any change of the folder is detected and reported.
     let export = field.export("DE", "list.json", &[]).await;
     let offline = field.file_at("offline").display().to_string();
     field.ok("DE", Operator, &["list", "publish", &offline, "--from", &export, "--genesis", &genesis]).await;
     assert_eq!(fs::read(dir.join("list.xml")).unwrap(), fs::read(field.file_at("offline/list.xml")).unwrap());
-    // Whenever it is killed, there is a whole folder: this one or the next, which are the same.
+    // Whenever the command is killed, the folder is complete: either the old or the new one, which are equal here.
     let again = ["list", "publish", &offline, "--from", &export, "--genesis", &genesis];
     for kill_after_ms in (0..300).step_by(20) {
         let mut publishing =

@@ -1,4 +1,4 @@
-//! A minority reads, says how old it is, and cannot write; whoever retries does nothing twice.
+//! A minority of nodes can read and says how old its data is, but cannot write. A retry never does anything twice.
 
 use std::time::{Duration, Instant};
 
@@ -19,7 +19,7 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     for seat in 2..4 {
         field.federation.kill(seat);
     }
-    // A leader that is cut off must find out first.
+    // A leader that is cut off needs some time to notice it.
     let begin = Instant::now();
     let show = ["list", "show", &entry];
     while field.run("FR", Operator, &show).await.exit == Exit::Ok {
@@ -30,7 +30,7 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     let stale = field.run("FR", Operator, &["--stale-ok", "list", "show", &entry]).await;
     assert_eq!(stale.exit, Exit::Ok, "{}", stale.err);
     assert!(stale.out.contains("DOE, Ada") && stale.err.contains("as this node knew it "), "{}", stale.err);
-    // Whoever leads and whoever follows grow older alike: that they hear each other makes nothing current.
+    // The data of leader and follower ages equally. Contact between only these two does not make it current.
     for member in ["FR", "DE"] {
         let begin = Instant::now();
         loop {
@@ -45,11 +45,11 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     }
     let id = asked["id"].as_str().unwrap();
     field.refused(Exit::NoQuorum, "FR", Approver, &["approve", "yes", id], &["NO_QUORUM"]).await;
-    // What was handed in may be committed yet: nobody is told that it was refused.
+    // The submitted command may still be committed, so the approval cannot be refused any more.
     let no = ["approve", "no", id, "--reason", "We changed our mind."];
     field.refused(Exit::Conflict, "FR", Approver, &no, &["APPROVAL_UNDERWAY", "may still take effect"]).await;
 
-    // Back together: the approval still waits, and is carried out once.
+    // With a quorum again, the approval is still waiting, and is carried out once.
     for seat in 2..4 {
         field.federation.spawn(seat).unwrap();
     }
@@ -59,7 +59,7 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     loop {
         let answer = field.desk.run(&approver, &["approve", "yes", id]).await;
         match answer.exit {
-            // "Already": the first attempt was committed after all, once there were enough again.
+            // "Already": the first attempt was committed after all, once there was a quorum again.
             Exit::Ok | Exit::Conflict => break,
             _ => assert!(begin.elapsed() < PATIENCE, "{}", answer.err),
         }
@@ -81,7 +81,7 @@ async fn a_leader_that_dies_costs_a_moment_and_nothing_is_done_twice() {
         let seat = field.seat_of(led.as_str());
         let approve = ["approve", "yes", id];
         if led.as_str() == "FR" {
-            // Its own node leads: it hands leadership over and is back before it is asked.
+            // The caller's own node is the leader. It hands over the leadership, and is back before the call.
             field.federation.stop(seat, Duration::from_secs(15)).await;
         } else {
             field.federation.kill(seat);
@@ -90,7 +90,7 @@ async fn a_leader_that_dies_costs_a_moment_and_nothing_is_done_twice() {
         if led.as_str() == "FR" {
             field.federation.wait_serving(seat, PATIENCE).await.unwrap();
         }
-        // One attempt, whoever leads: the node finds the next leader itself.
+        // One attempt is enough: the node finds the next leader itself.
         let answer = field.run("FR", Approver, &approve).await;
         assert_eq!(answer.exit, Exit::Ok, "led by {led}: {}", answer.err);
         field.federation.wait_serving(seat, PATIENCE).await.unwrap();

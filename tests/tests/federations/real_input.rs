@@ -1,5 +1,5 @@
-//! The main job on real input: subjects of the official OFAC list, imported, tabled through three nodes, and found whole on every
-//! member's list. Skips, saying so, where the list is not there.
+//! The main use with real input: subjects of the official OFAC list are imported, tabled through three nodes, and
+//! appear complete on every member's list. Skipped with a message if the list is not there.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -46,7 +46,7 @@ async fn six_real_subjects_stand_whole_on_every_members_list() {
             let id = entry["id"].as_str().unwrap();
             let shown = field.ok(member, Role::Operator, &["list", "show", id]).await;
             let subject = &shown["public_part"]["subject"];
-            // The whole subject as the importer reads it off the official files: names, dates, identifiers, addresses,
+            // The whole subject as the importer reads it from the official files: names, dates, identifiers, addresses,
             // programmes, links, notes.
             let expected = serde_json::to_value(&official[&uid.to_string()]).unwrap();
             assert_eq!(*subject, expected, "uid {uid} as {id} on the list of {member}");
@@ -68,7 +68,8 @@ fn subjects(folder: &Path) -> BTreeMap<String, Subject> {
     found
 }
 
-/// What the official files say, read by eye, so that importer and list cannot be wrong together.
+/// Compares with values that were taken directly from the official files, so that an error of the importer is found,
+/// too.
 async fn spot_checks(field: &Field, member: &str, listed: &serde_json::Value) {
     let expected: [(&str, &[&str], &[&str]); 6] = [
         (

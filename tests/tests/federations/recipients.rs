@@ -1,4 +1,4 @@
-//! A body that receives and has no vote: its node exchanges records, answers recalls, and has no part in the list.
+//! A recipient has no vote. Its node exchanges records and answers recalls, but takes no part in the list.
 
 use std::time::{Duration, Instant};
 
@@ -22,7 +22,7 @@ async fn policies(field: &Field, pairs: &[(&str, &str)]) {
     }
 }
 
-/// A proposal that is shared, and has arrived.
+/// Shares a proposal, and waits until it has arrived.
 async fn shared(field: &Field, by: &str, with: &[&str]) -> String {
     let proposal = field.draft(by, with).await;
     field.approved(by, Operator, &["proposal", "share", &proposal, "--with", &with.join(",")]).await;
@@ -45,7 +45,7 @@ async fn until_gone(field: &Field, party: &str, noun: &str, id: &str) {
     }
 }
 
-/// What a party's people see of records of every kind.
+/// The records of every kind that a party's people can see.
 async fn seen(field: &Field, party: &str) -> Vec<String> {
     let mut ids = Vec::new();
     for noun in ["proposal", "incident", "evidence", "opinion"] {
@@ -87,7 +87,7 @@ async fn a_recipient_receives_what_members_release_and_gives_it_back() {
     let shown = held(&field, "OPCW", "proposal", &german).await;
     assert_eq!((&shown["originator"], &shown["purpose"]), (&"DE".into(), &"for its fact-finding mission".into()));
 
-    // Its own request reaches the originator, which a recipient cannot pass by.
+    // A recipient cannot share the record itself. Its request for a release goes to the originator.
     let share = ["proposal", "share", &proposal, "--with", "CA"];
     assert_ne!(field.run("OPCW", Operator, &share).await.exit, Exit::Ok);
     field
@@ -99,7 +99,7 @@ async fn a_recipient_receives_what_members_release_and_gives_it_back() {
     held(&field, "CA", "proposal", &proposal).await;
     assert_eq!(seen(&field, "CA").await, [proposal.as_str()]);
 
-    // It survives the loss of its process, and what was released meanwhile is there afterwards.
+    // After a kill and a restart, it receives what was released meanwhile.
     let mut field = field;
     let seat = field.seat_of("OPCW");
     field.federation.kill(seat);
@@ -110,7 +110,7 @@ async fn a_recipient_receives_what_members_release_and_gives_it_back() {
     held(&field, "OPCW", "proposal", &second).await;
     held(&field, "OPCW", "evidence", &evidence).await;
 
-    // What is withdrawn is gone, and what is recalled is given up, signed for.
+    // A withdrawn record disappears. A recalled one is deleted, with a signed answer.
     field.ok("FR", Operator, &["evidence", "withdraw", &evidence, "--yes"]).await;
     until_gone(&field, "OPCW", "evidence", &evidence).await;
     field.approved("FR", Operator, &["recall", "start", &proposal, "--reason", "A source is at risk.", "--yes"]).await;
@@ -125,7 +125,7 @@ async fn a_recipient_receives_what_members_release_and_gives_it_back() {
     held(&field, "OPCW", "proposal", &german).await;
 }
 
-/// The request of a party's that reached an originator.
+/// A party's release request, as the originator has received it.
 async fn request_at(field: &Field, originator: &str, by: &str) -> String {
     let operator = field.context(originator, Operator);
     let of = |list: &Value| {
@@ -172,7 +172,7 @@ async fn a_recipients_people_decide_nothing_and_read_no_list() {
     let rotated = field.run("OPCW", Admin, &rotate).await;
     assert_ne!(rotated.exit, Exit::Ok, "{}", rotated.out);
 
-    // It knows whom it was founded with, and holds nothing of what they decide.
+    // It knows the founding members, but has none of their decisions.
     let roster = field.ok("OPCW", Operator, &["--stale-ok", "member", "list"]).await;
     let members = roster["members"].as_array().unwrap();
     let codes: Vec<&str> = members.iter().map(|m| m["member"].as_str().unwrap()).collect();
@@ -192,7 +192,7 @@ async fn a_recipients_people_decide_nothing_and_read_no_list() {
     assert!(text.contains("has no vote and holds no list") && text.contains("that of the genesis"), "{text}");
     assert!(!text.contains("none is known"), "{text}");
 
-    // The members go on without its vote, its signature or its clock.
+    // The members need neither its vote, its signature nor its clock.
     field.vote("FR", &ballot).await;
     field.vote("CA", &ballot).await;
     field.ballot("DE", &ballot, |b| b["state"] == "adopted").await;

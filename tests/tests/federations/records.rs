@@ -1,11 +1,12 @@
-//! Records of every kind, as their originator allows: what partners see, what they do not, and what a member's own people may.
+//! Records of every kind: what their originator lets partners see, what it hides, and what a member's own people may
+//! see.
 
 use crate::support::Field;
 use comity_cli::Exit;
 use comity_core::Role;
 use serde_json::Value;
 
-/// All that France shares, up to secret, without its sources.
+/// Allows reading everything that France shares, up to secret, without its sources.
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
 
@@ -32,7 +33,7 @@ async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source()
     let incident = field.ok("FR", Role::Operator, &["incident", "add", "-f", &incident]).await;
     let incident = incident["id"].as_str().unwrap().to_owned();
 
-    // The material is hashed here and stays here.
+    // The material is hashed locally and is not sent.
     let material = field.file("tape.wav", "the sound of two officers");
     let description = field.file(
         "tape.yaml",
@@ -94,7 +95,8 @@ async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source()
     let attack = field.ok("DE", Role::Operator, &["incident", "show", &incident]).await.to_string();
     assert!(attack.contains("OPCW-UN JIM") && !attack.contains("witness"), "{attack}");
 
-    // What it may discover from now on is named from now on, without a new version; and no longer when it is taken back.
+    // A record is named as soon as the partner may discover it, without a new version. It is not named any more once it
+    // is taken back.
     field.approved("FR", Role::Operator, &["proposal", "share", &hidden, "--with", "DE"]).await;
     let mut three = two.clone();
     three.insert(hidden.clone());
@@ -102,7 +104,7 @@ async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source()
     field.ok("FR", Role::Operator, &["proposal", "withdraw", &hidden, "--yes"]).await;
     field.desk.until("two links", &de, &["evidence", "show", &evidence], |e| links(e) == two).await.unwrap();
 
-    // A receiver cannot pass it on by any path; and neither can it tell that Canada knows nothing of it.
+    // A receiver cannot pass it on in any way, and cannot find out that Canada does not have it.
     for arguments in [
         ["evidence", "share", &evidence, "--with", "CA"].as_slice(),
         &["proposal", "share", &shown, "--with", "CA"],
@@ -173,7 +175,7 @@ async fn a_members_own_people_see_what_they_are_cleared_for() {
     for member in ["FR", "DE"] {
         let file = field.file("people.yaml", people);
         field.approved(member, Role::Policy, &["policy", "people", "--apply", &file]).await;
-        // Denied is what absent is, for own records and received ones.
+        // A denied record gets the same answer as a missing one, for own records and received ones.
         let hidden = field.refused(Exit::NotFound, member, Role::Operator, &["proposal", "show", &secret], &[]).await;
         let absent = "FR-P-0000000000000000";
         let missing = field.refused(Exit::NotFound, member, Role::Operator, &["proposal", "show", absent], &[]).await;
@@ -193,7 +195,7 @@ async fn a_members_own_people_see_what_they_are_cleared_for() {
         let draft = field.file("above.yaml", &draft);
         field.refused(Exit::Error, "FR", Role::Operator, &["proposal", "draft", "-f", &draft], &["clearance"]).await;
     }
-    // What waits for approval is hidden from whoever is not cleared for what it is about.
+    // An approval is hidden from people who are not cleared for its record.
     let history = field.ok("FR", Role::Auditor, &["policy", "history", "--party", "FR"]).await;
     assert_eq!(history["policies"].as_array().map(Vec::len), Some(1));
 }

@@ -1,4 +1,4 @@
-//! What a member's own people could ask of their node that it must not do: each is refused and named, and nothing is half-written.
+//! Invalid requests of a member's own people to their node. Each is refused with a reason, and nothing is half-written.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -17,9 +17,9 @@ use tonic_types::StatusExt as _;
 
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
-/// Small records that are drafted at a stretch.
+/// The number of small records that are drafted in a row.
 const MANY: usize = 2_000;
-/// The most that one page of a list has.
+/// The maximum number of items on a page of a list.
 const PAGE_MAX: usize = 200;
 
 fn member(code: &str) -> MemberId {
@@ -94,7 +94,7 @@ async fn a_record_that_is_not_as_it_must_be_is_refused_by_name_and_nothing_of_it
         assert!(violated(&refused).contains(&named), "{named} in {refused:?} to {shown}");
         assert!(refused.message().contains(word), "{word} in {refused:?}");
     }
-    // Larger than any message, and numbers of kinds that nobody knows.
+    // A record that is larger than the message limit, and unknown numbers for the kind.
     large["description"] = "w".repeat(9 << 20).into();
     let refused = staff.draft(v1::RecordKind::Incident, &large.to_string()).await.unwrap_err();
     assert_eq!(refused.code(), Code::OutOfRange, "{refused:?}");
@@ -113,7 +113,7 @@ async fn a_record_that_is_not_as_it_must_be_is_refused_by_name_and_nothing_of_it
     }
     assert!(listed(&staff).await.is_empty());
 
-    // The same of a revision: the record stays as it was.
+    // The same for a revision: the record stays unchanged.
     let drafted = staff.draft(v1::RecordKind::Incident, &good).await.unwrap();
     large["description"] = "w".repeat(5 << 20).into();
     for document in [large.to_string(), bent(|w| w["hurry"] = true.into()), String::new()] {
@@ -152,7 +152,7 @@ async fn thousands_of_small_records_are_listed_in_bounded_pages_each_once() {
             Err(refused) => assert_eq!(violated(&refused), ["page_size"], "{page_size}"),
         }
     }
-    // More than one decision may be about is none.
+    // A share of more records than one decision allows is refused.
     let records = shown.iter().take(1_001).map(|id| v1::RecordVersion { id: id.clone(), etag: String::new() });
     let share = v1::ShareRecordsRequest {
         records: records.collect(),
@@ -164,7 +164,7 @@ async fn thousands_of_small_records_are_listed_in_bounded_pages_each_once() {
     assert_eq!(waiting(&staff).await, 0);
 }
 
-/// DE shares one record with FR, and keeps another to itself.
+/// DE shares one record with FR, and does not share another.
 async fn with_foreign(field: &Field) -> (Staff, RecordId, RecordId) {
     let (fr, de) = (member("FR"), member("DE"));
     let (here, there) = (Staff::of(&field.federation, fr).unwrap(), Staff::of(&field.federation, de).unwrap());
@@ -213,7 +213,7 @@ async fn a_batch_is_shared_whole_or_not_at_all() {
     }
     assert_eq!(waiting(&staff).await, before, "something waits for approval");
 
-    // One of them is withdrawn before another person says yes: none is shared.
+    // One of them is withdrawn before the approval, so none is shared.
     let records = (0..3).map(|n| version(id(n), "")).collect();
     let share = v1::ShareRecordsRequest { records, parties: vec!["DE".into()], until: None, ..Default::default() };
     let waits = staff.records().share_records(share).await.unwrap().into_inner();
@@ -223,12 +223,12 @@ async fn a_batch_is_shared_whole_or_not_at_all() {
         let found = staff.get(id(n).parse().unwrap()).await.unwrap();
         assert_eq!((found.state(), found.shares.len()), (v1::RecordState::Draft, 0), "{found:?}");
     }
-    // What is whole is shared.
+    // A batch of only valid records is shared.
     staff.share(&[id(0).parse().unwrap(), id(2).parse().unwrap()], member("DE")).await.unwrap();
     assert_eq!(staff.get(id(2).parse().unwrap()).await.unwrap().shares.len(), 1);
 }
 
-/// What a caller can tell two answers apart by, but for the id that it gave itself.
+/// The parts of an answer by which a caller could distinguish it from another, without the id that the caller sent.
 fn told(answer: &Result<(), Status>, id: RecordId) -> (Code, String, String) {
     match answer {
         Ok(()) => (Code::Ok, String::new(), String::new()),
@@ -251,7 +251,7 @@ async fn another_members_id_is_refused_wherever_one_is_taken_and_tells_nothing()
     let (releases, recalls) = (ReleaseServiceClient::new(channel.clone()), RecallServiceClient::new(channel));
     let etag = "00".repeat(16);
     let reading = ["GetRecord", "ExplainRelease"];
-    // What a copy may well be asked about, by those who see it.
+    // The calls that are allowed for a copy, by those who can see it.
     let of_copies = ["GetRecord", "RequestRelease", "HoldCopy"];
     let calls = [
         "GetRecord",
@@ -346,7 +346,7 @@ async fn another_members_id_is_refused_wherever_one_is_taken_and_tells_nothing()
     };
     let absent = RecordId::new(member("DE"), RecordKind::Incident, [1; 10]);
     for name in calls {
-        // What DE keeps to itself, and what it never had.
+        // A record that DE did not share, and one that never existed.
         let (denied, missing) = (call(name, hidden).await, call(name, absent).await);
         assert!(denied.is_err(), "{name}");
         assert_eq!(told(&denied, hidden), told(&missing, absent), "{name}");
@@ -356,7 +356,7 @@ async fn another_members_id_is_refused_wherever_one_is_taken_and_tells_nothing()
             call(name, copy).await.unwrap();
         }
     }
-    // Two calls were right, about the copy: they wait, and nothing else does.
+    // Two calls about the copy were valid. Only these wait for approval.
     assert_eq!(waiting(&staff).await, before + 2);
     let there = Staff::of(&field.federation, member("DE")).unwrap();
     for id in [copy, hidden] {

@@ -1,4 +1,5 @@
-//! A node that the members have replaced goes on running, or is started again by whoever does not know: it says that what is done there reaches nobody.
+//! A node that the members have replaced keeps running, or is restarted by mistake. It says that nothing done on it
+//! reaches the others.
 
 use std::time::Duration;
 

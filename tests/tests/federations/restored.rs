@@ -1,5 +1,6 @@
-//! A store is put back from a copy, on either side of an exchange or on both: once the line is back each partner holds what the
-//! originator's policies and shares allow, and of what the originator's store has lost both sides say so until it is recalled.
+//! A store is restored from a copy, on one or both sides of an exchange. After reconnecting, each partner has what the
+//! originator's policies and shares allow. Both sides report records that the originator's store has lost, until they
+//! are recalled.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -48,7 +49,7 @@ async fn drafted(staff: &Staff, count: usize) -> Vec<RecordId> {
     ids
 }
 
-/// Drafts so many and shares them with DE, each as a release of its own.
+/// Drafts `count` records and shares them with DE, each as a separate release.
 pub(crate) async fn shared(staff: &Staff, count: usize) -> Vec<RecordId> {
     let ids = drafted(staff, count).await;
     for id in &ids {
@@ -93,7 +94,7 @@ pub(crate) fn copy(from: &Path, to: &Path, names: &[&str]) {
     }
 }
 
-/// Copies a member's national store, which stands still meanwhile.
+/// Copies a member's national store, while its node is stopped.
 pub(crate) async fn copied(field: &mut Field, seat: usize, name: &str) -> PathBuf {
     field.federation.stop(seat, STOP).await;
     let folder = field.file_at(name);
@@ -103,14 +104,14 @@ pub(crate) async fn copied(field: &mut Field, seat: usize, name: &str) -> PathBu
     folder
 }
 
-/// Puts copies of national stores in the place of members' own, at one time, and declares what their access logs lost. A folder that is not
-/// there leaves a member without any.
+/// Replaces the national stores of members with copies, all at once, and declares what their access logs lost. If a
+/// folder does not exist, the member is left without a store.
 pub(crate) async fn put_back(field: &mut Field, copies: &[(usize, &PathBuf)]) {
     let name = |field: &Field, seat: usize| field.federation.seats[seat].member.to_string();
     for (seat, folder) in copies {
         field.federation.stop(*seat, STOP).await;
         copy(folder, &data(field, *seat), &DATABASE);
-        // Those that the store has approved are written anew at the start.
+        // The policies that are approved in the store are written again at the start.
         fs::remove_dir_all(field.federation.seats[*seat].folder.join("policies")).ok();
     }
     for (seat, _) in copies {
@@ -124,7 +125,8 @@ pub(crate) async fn put_back(field: &mut Field, copies: &[(usize, &PathBuf)]) {
     }
 }
 
-/// Two people declare what a member's access log lost, until its node serves: another member may have seen more of it.
+/// Two people declare what a member's access log lost. Repeats until its node serves, because another member may have
+/// seen more of the log.
 async fn declare(field: &Field, name: &str) {
     let restore = ["node", "restore", "--declare-loss", "--reason", "the disk failed", "--yes", "-o", "json"];
     let begin = Instant::now();
@@ -145,7 +147,7 @@ async fn declare(field: &Field, name: &str) {
     }
 }
 
-/// Waits until a warning of this reason is there, or is not.
+/// Waits until a warning with this reason is present, or absent.
 pub(crate) async fn until_warned(field: &Field, member: &str, reason: &str, is_there: bool) {
     let warned = |status: &Value| {
         status["warnings"].as_array().is_some_and(|all| all.iter().any(|w| w["reason"] == reason)) == is_there
@@ -172,7 +174,7 @@ async fn after_the_recovery_of_a_folder_a_partner_holds_what_is_allowed_and_what
     until_held(&field, &names(&[&kept])).await;
     let older = copied(&mut field, FR, "older").await;
 
-    // All that comes after the copy is lost with the folder: four releases and a withdrawal.
+    // Everything after the copy is lost with the folder: four releases and a withdrawal.
     staff.share(&draft, member("DE")).await.unwrap();
     let gone = shared(&staff, 3).await;
     staff.withdraw(kept[0]).await.unwrap();
@@ -205,7 +207,7 @@ async fn after_the_recovery_of_a_folder_a_partner_holds_what_is_allowed_and_what
     until_held(&field, &names(&[&allowed, &gone])).await;
     assert!(withheld(&joined.ok(Role::Operator, &["recall", "lost"]).await).is_empty());
 
-    // Both sides say what is not as the policy has it.
+    // Both sides report what differs from the policy.
     let listed = joined.until(&["recall", "lost"], |listed| lost(listed) == names(&[&gone])).await;
     assert!(listed["records"].as_array().unwrap().iter().all(|lost| lost["parties"] == serde_json::json!(["DE"])));
     until_warned(&field, "DE", "PARTNER_LOST_RECORDS", true).await;
@@ -235,14 +237,14 @@ async fn whichever_sides_store_is_put_back_a_partner_holds_what_is_allowed() {
     until_held(&field, &names(&[&first, &gone])).await;
     let newer = copied(&mut field, DE, "de-newer").await;
 
-    // One goes back alone; then both go back to the same moment, and on from there.
+    // First one store is restored. Then both are restored to the same moment, and work continues from there.
     put_back(&mut field, &[(DE, &older[1])]).await;
     until_held(&field, &names(&[&first, &gone])).await;
     put_back(&mut field, &[(FR, &older[0]), (DE, &older[1])]).await;
     let second = shared(&staff, 4).await;
     until_held(&field, &names(&[&first, &second])).await;
 
-    // DE's store of the other history: it has numbers that stand for other records by now.
+    // DE gets its store from the other history, whose numbers now belong to other records.
     put_back(&mut field, &[(DE, &newer)]).await;
     until_held(&field, &names(&[&first, &second, &gone])).await;
     let operator = field.context("FR", Role::Operator);
@@ -251,11 +253,12 @@ async fn whichever_sides_store_is_put_back_a_partner_holds_what_is_allowed() {
     field.approved("FR", Role::Operator, &["recall", "start", "--lost", "--reason", "Lost.", "--yes"]).await;
     until_held(&field, &names(&[&first, &second])).await;
 
-    // FR's store goes back once more, and DE's is gone: what FR's lost numbers stood for is not missed.
+    // FR's store is restored again, and DE's is gone. Nobody has the records of FR's lost numbers any more.
     put_back(&mut field, &[(FR, &older[0])]).await;
     staff.withdraw(first[0]).await.unwrap();
     until_held(&field, &names(&[&first[1..], &second])).await;
-    // Only what DE has proved to hold by now is given to it again: of the rest FR cannot know whether it was taken back after the copy was made.
+    // DE gets again only what it has proved to hold. FR cannot know whether the rest was taken back after the copy was
+    // made.
     until_warned(&field, "FR", "HOLDINGS_UNKNOWN", false).await;
     put_back(&mut field, &[(DE, &PathBuf::from("/nonexistent"))]).await;
     let last = shared(&staff, 1).await;
@@ -266,7 +269,7 @@ fn shows_text(shown: &Value) -> bool {
     shown["views"].as_array().into_iter().flatten().any(|view| view["view"] == "read")
 }
 
-/// Whether DE's people can read an incident, or no more than that it exists.
+/// Whether DE's people can read an incident, rather than only see that it exists.
 async fn reads(field: &Field, id: RecordId) -> bool {
     shows_text(&field.ok("DE", Role::Operator, &["incident", "show", &id.to_string()]).await)
 }
@@ -290,7 +293,7 @@ async fn what_a_policy_narrowed_after_the_copy_was_made_stays_narrow() {
     let operator = field.context("FR", Role::Operator);
     let withheld = |listed: &Value| listed["withheld"][0]["record"] == first[0].to_string().as_str();
     field.desk.until("what is withheld", &operator, &["recall", "lost"], withheld).await.unwrap();
-    // By the time that a later one is there, everything that waited was told.
+    // When a later record has arrived, all earlier changes have been sent.
     let later = shared(&staff, 1).await;
     until_read(&field, later[0], true).await;
     assert!(!reads(&field, first[0]).await, "the copy's policy counts again");

@@ -1,5 +1,5 @@
-//! FR's store is put back from a copy, and its partner cannot prove what it holds: what was withdrawn after the copy was made is not given again,
-//! and what the copy shares is listed until somebody decides.
+//! FR's store is restored from a copy, and its partner cannot prove what it holds. Records that were withdrawn after
+//! the copy was made are not sent again. The shares in the copy are listed until somebody decides on them.
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
@@ -92,7 +92,7 @@ async fn what_waited_for_a_partner_in_the_copy_is_not_given_after_it_was_withdra
     until_seen(&field).await;
 
     put_back(&mut field, &[(FR, &older)]).await;
-    // The list is not taken for complete while DE is away.
+    // The list is not shown as complete while DE is down.
     let listed = field.run("FR", Role::Operator, &["recall", "lost"]).await;
     assert!(listed.err.contains("DE has not said yet what it holds"), "{}", listed.err);
     field.federation.spawn(DE).unwrap();
@@ -105,7 +105,7 @@ async fn what_waited_for_a_partner_in_the_copy_is_not_given_after_it_was_withdra
     until_held(&field, &names(&[&first, &new, &waiting[1..]])).await;
 }
 
-/// The cursor with which DE's node goes on with FR's, which does not run.
+/// The cursor with which DE's node continues its exchange with FR's node, which does not run.
 async fn cursor_of_de(field: &Field) -> Vec<u8> {
     let store = SqliteConnectOptions::new().filename(data(field, DE).join("national.db"));
     let mut store = store.connect().await.unwrap();
@@ -115,7 +115,7 @@ async fn cursor_of_de(field: &Field) -> Vec<u8> {
     row.get(0)
 }
 
-/// What a stream gives until there is nothing new: whether each record is to be held.
+/// Reads a stream until there is nothing new. Returns for each record whether the partner should hold it.
 async fn told(partner: &Partner, stream: &mut Stream) -> BTreeMap<RecordId, bool> {
     let mut told = BTreeMap::new();
     loop {
@@ -130,7 +130,7 @@ async fn told(partner: &Partner, stream: &mut Stream) -> BTreeMap<RecordId, bool
     }
 }
 
-/// DE's part is played as a node of the first release plays it: it says neither how far it has got nor what it holds.
+/// The test acts as a DE node of the first released version, which reports neither its last number nor what it holds.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partner_that_cannot_say_what_it_holds_is_not_given_what_was_withdrawn() {
     let (mut field, staff) = start().await;
@@ -152,7 +152,7 @@ async fn a_partner_that_cannot_say_what_it_holds_is_not_given_what_was_withdrawn
     until_withheld(&field, &names(&[&kept])).await;
     until_warned(&field, "FR", "HOLDINGS_UNKNOWN", true).await;
 
-    // Its node is of a version that says it: what it proves to hold needs nobody's decision.
+    // DE's node is now of a version that reports it. What it proves to hold needs no decision.
     field.federation.spawn(DE).unwrap();
     field.federation.wait_serving(DE, PATIENCE).await.unwrap();
     until_withheld(&field, &names(&[&kept[..1]])).await;
@@ -160,7 +160,7 @@ async fn a_partner_that_cannot_say_what_it_holds_is_not_given_what_was_withdrawn
     until_held(&field, &names(&[&kept[1..], &new])).await;
 }
 
-/// It takes several messages to say what it holds.
+/// The partner needs several messages to report what it holds.
 #[tokio::test(flavor = "multi_thread")]
 async fn all_that_a_partner_holds_is_proven_however_much_it_is() {
     const RECORDS: usize = 1_100;

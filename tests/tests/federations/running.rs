@@ -1,4 +1,5 @@
-//! What a node takes up while it runs, what it says of what ends, and whom it answers when nobody else can ask.
+//! A running node reloads changed files, warns before certificates end, and answers on its own machine when no other
+//! call works.
 #![allow(clippy::print_stderr, reason = "says what was skipped")]
 
 use std::fs;
@@ -28,7 +29,7 @@ fn folder(field: &Field, member: &str) -> PathBuf {
     field.federation.seat(member).unwrap().folder.clone()
 }
 
-/// Issues a certificate for a member's node into a folder that ends after so long.
+/// Issues a certificate for a member's node that ends after `ends_after`, and writes it into a folder.
 fn issue(field: &Field, member: &str, into: &Path, ends_after: Duration) {
     let authority = Authority::load(&folder(field, member)).unwrap();
     let begin = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1);
@@ -123,7 +124,7 @@ async fn a_certificate_is_taken_up_while_the_node_runs_and_a_wrong_one_is_named(
     assert_eq!(shown(&field, "FR").await, hash_of(&fr));
     not_warned(&field, "FR").await;
 
-    // One that ends soon is taken up, and both sides' administrators hear of its end.
+    // A certificate that ends soon is loaded, and the administrators of both sides are warned.
     issue(&field, "FR", &fr, 5 * DAY);
     let second = hash_of(&fr);
     until_shown(&field, "FR", second).await;
@@ -144,7 +145,7 @@ async fn a_certificate_is_taken_up_while_the_node_runs_and_a_wrong_one_is_named(
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
 
-    // The certificate of another node, whole.
+    // The certificate and key of another node.
     for ending in ["pem", "key"] {
         let name = format!("node-node-1.{ending}");
         fs::copy(folder(&field, "DE").join(&name), fr.join(&name)).unwrap();
@@ -152,7 +153,7 @@ async fn a_certificate_is_taken_up_while_the_node_runs_and_a_wrong_one_is_named(
     warned(&field, "FR", "FILE_REFUSED", &["fr/node-node-1.pem", "de.comity.example/node/node-1", "stays so"]).await;
     assert_eq!(shown(&field, "FR").await, second);
 
-    // Half a copied folder; then the other half.
+    // Only one of the two files is copied, and later the other.
     let next = field.file_at("next");
     issue(&field, "FR", &next, 30 * DAY);
     fs::copy(next.join("node-node-1.pem"), fr.join("node-node-1.pem")).unwrap();
@@ -164,7 +165,7 @@ async fn a_certificate_is_taken_up_while_the_node_runs_and_a_wrong_one_is_named(
         not_warned(&field, member).await;
     }
 
-    // On SIGHUP everything is read again, and nothing ends.
+    // On SIGHUP the node reads all files again, and keeps running.
     hang_up(&field, "FR");
     let begin = Instant::now();
     while !log(&field, "FR").contains("read again: as before") {
@@ -178,7 +179,7 @@ async fn a_certificate_is_taken_up_while_the_node_runs_and_a_wrong_one_is_named(
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_certificate_has_ended_answers_on_its_own_machine_alone_until_it_has_another() {
     let mut field = Field::laid_out(&MEMBERS, "quorum(2/3)");
-    // A connection lasts as long as the certificate with which it began, or until it is so old.
+    // A connection lasts until the certificate that it began with ends, or until its maximum age.
     for seat in &field.federation.seats {
         let config = fs::read_to_string(seat.config()).unwrap();
         fs::write(seat.config(), config.replace("[peer]\n", "[peer]\nconnection_age_max_s = 5\n")).unwrap();
@@ -201,7 +202,7 @@ async fn a_node_whose_certificate_has_ended_answers_on_its_own_machine_alone_unt
     until_health(&field, "FR", "", false).await;
     let told = told_here(&field, "FR");
     assert!(told.contains("node of FR") && told.contains("this node's certificate ended at"), "{told}");
-    // The others admit it no more, and say why.
+    // The others do not accept it any more, and say why.
     warned(&field, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node ended at"]).await;
     let begin = Instant::now();
     loop {
@@ -240,7 +241,7 @@ async fn a_node_whose_disk_is_full_answers_on_its_own_machine() {
     assert!(told.contains("CANNOT BE WRITTEN") && told.contains("the disk is full"), "{told}");
     drop(full);
     until_health(&field, "FR", "", true).await;
-    // Who asked is recorded like those who ask for health, at the latest when the node ends.
+    // The caller is recorded like callers of the health port, at the latest when the node stops.
     field.federation.stop(0, Duration::from_secs(20)).await;
     let gone = asked_here(&field, "FR", &[]);
     let said = String::from_utf8_lossy(&gone.stderr);
@@ -269,7 +270,7 @@ async fn a_policy_that_was_changed_by_hand_is_named_and_the_approved_one_stays()
     assert_eq!(fs::read_to_string(&in_force).unwrap(), text);
 }
 
-/// A recipient holds no log: whom it trusts it knows from the list that it was given.
+/// A recipient has no log. It learns whom to trust from the list that it was given.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recipient_takes_up_a_newer_roster_while_it_runs() {
     let mut field = Field::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;

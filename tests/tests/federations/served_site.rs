@@ -12,10 +12,10 @@ use crate::support::{Field, program};
 use comity_core::Role::Operator;
 
 const VOTERS: [&str; 2] = ["FR", "DE"];
-/// As long as a machine with much else to do may take.
+/// Long enough for a busy machine.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// A command that goes on until it is stopped.
+/// A command that runs until it is stopped.
 pub struct Running(Child);
 
 impl Drop for Running {
@@ -35,7 +35,7 @@ pub fn serve(mut comity: Command, folder: &str) -> (Running, String) {
     (serving, address)
 }
 
-/// The answer of a server to a request for a path, its headers in small letters.
+/// The answer of a server to a request for a path, with its headers in lower case.
 fn get(address: &str, path: &str) -> String {
     let mut stream = TcpStream::connect(address).unwrap();
     write!(stream, "GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n").unwrap();
@@ -92,16 +92,16 @@ async fn a_site_is_kept_up_to_date_while_it_is_served() {
     let proved = field.ok("DE", Operator, &["list", "verify", &shown, "--genesis", &genesis]).await;
     assert!(proved["pages"].as_u64().unwrap() > 40, "{proved}");
 
-    // A link in the folder may lead anywhere: it is not followed.
+    // A symbolic link in the folder could point anywhere, so it is not followed.
     std::os::unix::fs::symlink(field.file_at("genesis.json"), dir.join("en/genesis.json")).unwrap();
     assert!(get(&address, "/en/genesis.json").starts_with("http/1.1 404"));
 }
 
-/// A way to a node on which lines can die without a word.
+/// A proxy in front of a node, whose connections can stop forwarding without being closed.
 struct Way {
     address: String,
     lines: Arc<AtomicUsize>,
-    /// So many lines, the oldest, pass nothing on any more.
+    /// This many of the oldest connections forward nothing any more.
     dead: Arc<AtomicUsize>,
 }
 
@@ -123,7 +123,7 @@ impl Way {
                     };
                     tokio::select! {
                         _ = tokio::io::copy_bidirectional(&mut caller, &mut called) => {}
-                        // Both ends stay open, and neither hears anything.
+                        // Both ends stay open, and neither receives anything.
                         () = died => tokio::time::sleep(PATIENCE * 2).await,
                     }
                 });

@@ -1,5 +1,5 @@
-//! What people see is what they decide: changes beside what they change, partners that would see nothing, votes that do not count; and ids as they
-//! were copied.
+//! People decide on exactly what they are shown. They see changes beside the old text, and are warned of partners that
+//! would see nothing and of votes that do not count. Also tests ids that were copied inexactly.
 
 use crate::support::{Field, flat};
 use comity_cli::Exit;
@@ -34,7 +34,7 @@ async fn an_amendment_is_approved_as_it_was_shown_or_not_at_all() {
     let page = flat(&field.read("FR", Approver, &["approve", "show", id(&second)]).await);
     assert!(page.contains("old The case for publication. new She paid for the laboratory."), "{page}");
 
-    // Somebody else's text takes the place of the one that stood beside it.
+    // Another amendment replaces the text that this one was compared with.
     let done = field.ok("FR", Approver, &["approve", "yes", id(&first)]).await;
     let ballot = done["outcome"].as_str().unwrap().rsplit(' ').next().unwrap().to_owned();
     for voter in VOTERS {
@@ -48,7 +48,7 @@ async fn an_amendment_is_approved_as_it_was_shown_or_not_at_all() {
     assert_eq!(shown["details"]["change"]["before"]["statement_of_case"], "She ran the laboratory.");
     assert_eq!(field.ok("FR", Approver, &yes).await["state"], "done");
 
-    // Everybody who was given the public part saw it.
+    // Everybody who was given the public part is listed as having seen it.
     let proposal = shown["resource"].as_str().unwrap();
     let saw = field.ok("FR", Auditor, &["audit", "who-saw", proposal]).await;
     let mut parties: Vec<&str> =
@@ -62,7 +62,7 @@ async fn what_comes_to_nothing_says_so() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(1/2)").await;
     let proposal = field.draft("FR", &["DE"]).await;
 
-    // No policy lets Germany see anything: said before it is asked for, to whoever approves, and after.
+    // No policy lets Germany see anything. The warning is shown before the request, to the approver, and afterwards.
     let share = ["proposal", "share", &proposal, "--with", "DE"];
     let asked = field.run("FR", Operator, &[&share[..], &["-o", "json"]].concat()).await;
     assert!(asked.err.contains(&format!("DE would see nothing of {proposal}")), "{}", asked.err);
@@ -71,7 +71,7 @@ async fn what_comes_to_nothing_says_so() {
     assert!(page.contains(&format!("DE NOTHING of {proposal}")), "{page}");
     let done = field.ok("FR", Approver, &["approve", "yes", id(&asked)]).await;
     assert!(done["outcome"].as_str().unwrap().contains("DE sees nothing"), "{done}");
-    // Whoever approves a policy is told what it shows of all that is shared already.
+    // The approver of a policy is told which of the already shared records it reveals.
     let reads = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource);"#;
     let policy = field.file("DE.cedar", reads);
     let asked = field.ok("FR", Policy, &["policy", "apply", "--party", "DE", &policy]).await;
@@ -79,7 +79,7 @@ async fn what_comes_to_nothing_says_so() {
     assert!(page.contains(&format!("DE {proposal} without its sources")), "{page}");
     field.ok("FR", Approver, &["approve", "no", id(&asked), "--reason", "Not yet."]).await;
 
-    // A text that its author has changed since: nobody can approve it, which is said where it is shown.
+    // The author has changed the text since. Nobody can approve it, and the approval says so.
     let edited = field.draft_of("FR", "POE, Pia", "The first case.").await;
     let asked = field.ok("FR", Operator, &["proposal", "table", &edited]).await;
     field.complete("FR", &edited).await;
@@ -124,7 +124,7 @@ async fn what_comes_to_nothing_says_so() {
     let ballots = field.ok("FR", Operator, &["ballot", "list", "--name", "rita roe"]).await["ballots"].to_string();
     assert!(ballots.contains(&ballot) && !ballots.contains("Rita Roe"), "{ballots}");
 
-    // A call whose answer got lost is made again: one approval comes of it.
+    // A call whose answer was lost is repeated. Only one approval is created.
     let mut records = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap().records();
     let mut shared = async |request_id: &str, with: &str| {
         let records_of = vec![v1::RecordVersion { id: proposal.clone(), etag: String::new() }];
@@ -142,7 +142,7 @@ async fn what_comes_to_nothing_says_so() {
     assert_ne!(shared("call-2", "DE").await.unwrap(), first);
     assert_eq!(shared("call-1", "CA").await.unwrap_err().code(), tonic::Code::Aborted);
 
-    // Ids as they were copied: in small letters, with blanks, and the beginning alone.
+    // Ids as people copy them: in lower case, with spaces, or only their beginning.
     let small = format!(" {}\u{a0}", proposal.to_lowercase());
     let begun = &proposal[..proposal.len() - 8];
     for typed in [small.as_str(), begun, &begun.to_lowercase()] {

@@ -13,7 +13,7 @@ use serde_json::Value;
 const MEMBERS: [&str; 4] = ["FR", "DE", "CA", "AU"];
 const SILENCE: &str = "no_objection(period=10,notice=5,presence=2/3)";
 
-/// Under version 1 of the rules, so that days pass at once: from version 2 on nothing is decided by days that time leaps over.
+/// Uses version 1 of the rules, so that days can pass at once. From version 2 on, a leap of list time decides nothing.
 async fn field() -> Field {
     Field::start_plan(&Plan { rules_version: 1, ..planned(SILENCE) }).await
 }
@@ -24,7 +24,7 @@ fn planned(listing: &str) -> Plan {
     plan_by(&MEMBERS, rules).unwrap()
 }
 
-/// A member has laid a case before the others, and all nodes know it.
+/// Tables a proposal, and waits until all nodes know it.
 async fn tabled(field: &Field) -> String {
     let proposal = field.draft_of("FR", "DOE, Ada", "The case for publication.").await;
     let ballot = field.table("FR", &proposal).await;
@@ -63,7 +63,7 @@ async fn silence_adopts_once_those_who_are_present_have_let_it_run() {
         assert!(page.contains(line), "`{line}` in\n{page}");
     }
 
-    // A person takes notice; twice is once. A vote is notice, too.
+    // A person acknowledges. Doing so twice changes nothing. A vote also counts as an acknowledgement.
     field.ok("DE", Operator, &["ballot", "acknowledge", &ballot]).await;
     let again = field.ok("DE", Operator, &["ballot", "acknowledge", &ballot]).await;
     assert_eq!(names(&again["silence"]["acknowledged"]), ["DE", "FR"]);
@@ -71,14 +71,15 @@ async fn silence_adopts_once_those_who_are_present_have_let_it_run() {
     let present = field.ballot("FR", &ballot, |b| names(&b["silence"]["acknowledged"]).len() == 3).await;
     assert!(present["next"].as_str().unwrap().starts_with("AU can acknowledge notice until "), "{}", present["next"]);
 
-    // The time for notice is over: who has said nothing is absent, and too late. Nothing is adopted early.
+    // The time to acknowledge is over. A member that has not done so is absent, and cannot do it now. Nothing is
+    // adopted early.
     field.until(&later(&present["silence"]["notice_until"], 0)).await;
     let absent = field.ballot("AU", &ballot, |b| b["silence"]["notice_over"] == true).await;
     assert_eq!(names(&absent["silence"]["absent"]), ["AU"]);
     assert_eq!(absent["state"], "open");
     field.refused(Exit::Conflict, "AU", Operator, &["ballot", "acknowledge", &ballot], &["NOTICE_OVER"]).await;
 
-    // A second before its end silence has not spoken; at its end it has.
+    // A second before the period ends, the ballot is still open. At the end it is adopted.
     let end = absent["silence"]["complete_time"].as_str().unwrap();
     let just_before: jiff::Timestamp = end.parse::<jiff::Timestamp>().unwrap() - jiff::SignedDuration::from_secs(90);
     field.until(&just_before.to_string()).await;
@@ -92,7 +93,7 @@ async fn silence_adopts_once_those_who_are_present_have_let_it_run() {
     }
     let shown = field.ok("DE", Operator, &["list", "show", entry]).await;
     assert_eq!((names(&shown["silent"]), names(&shown["absent"])), (vec!["DE", "FR"], vec!["AU"]), "{shown}");
-    // Who comes back is shown what was adopted without it, and nobody else.
+    // Only the member that was absent sees the ballot as missed.
     for (member, missed) in [("AU", vec![adopted["id"].clone()]), ("DE", vec![])] {
         let listed = field.ok(member, Operator, &["ballot", "list", "--missed"]).await;
         let found: Vec<Value> = listed["ballots"].as_array().unwrap().iter().map(|b| b["id"].clone()).collect();
@@ -131,7 +132,7 @@ async fn a_hold_stops_the_clock_until_it_is_lifted() {
         assert!(page.contains(line), "`{line}` in\n{page}");
     }
 
-    // A month passes: the clock stands.
+    // A month passes, and the period stays stopped.
     field.until(&later(&held["silence"]["notice_until"], 30)).await;
     assert_eq!(field.ok("FR", Operator, &["ballot", "show", &ballot]).await["state"], "open");
     field.approved("DE", Operator, &["ballot", "lift", &ballot]).await;
@@ -162,7 +163,7 @@ async fn an_objection_ends_it_and_its_text_is_erased() {
     let field = field().await;
     let ballot = tabled(&field).await;
     let object = ["ballot", "object", &ballot, "--reason", "It was another man."];
-    // What cannot be undone is not done where nobody can be asked.
+    // An action that cannot be undone needs `--yes` if nobody can be asked to confirm it.
     field.refused(Exit::Usage, "CA", Operator, &object, &["--yes"]).await;
     field.approved("CA", Operator, &[object.as_slice(), &["--yes"]].concat()).await;
     for member in MEMBERS {
@@ -220,7 +221,7 @@ async fn a_member_that_is_cut_off_after_it_took_notice_does_not_consent() {
     let shown = field.ballot("FR", &ballot, |b| names(&b["silence"]["acknowledged"]).len() == 4).await;
     assert_eq!((&shown["rules_version"], &shown["waited_days"]), (&2.into(), &0.into()));
 
-    // AU's node is not heard of any more: the period waits for it, for as long as it has itself.
+    // AU's node is not heard any more. The period is extended for it, at most by its own length.
     let end = instant(&shown["silence"]["complete_time"]);
     live(&field.federation, &["FR", "DE", "CA"], instant(&shown["list_time"]), end).await.unwrap();
     let waiting = field.ballot("FR", &ballot, |b| b["waited_days"] == 1).await;

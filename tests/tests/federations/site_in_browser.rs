@@ -53,7 +53,7 @@ const SEARCH: &str = r#"(async () => {
   return { errors, first: document.querySelector("[data-results] li")?.textContent ?? "", pages: [...document.querySelectorAll("[data-results] a")].map((link) => link.getAttribute("href")) };
 })()"#;
 
-/// Whether the last sign of the statement of case stands to the left of the first one of its paragraph.
+/// Whether the last character of the statement of case is to the left of the first one of its paragraph.
 const ENDS_ON_THE_LEFT: &str = r#"(() => {
   const text = document.querySelector(".statement").firstChild;
   const left = (at) => {
@@ -124,7 +124,7 @@ fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
     browser.open(&format!("{from_disk}/en/entry/{ship}.html")).unwrap();
     assert_eq!(browser.find(ENDS_ON_THE_LEFT).unwrap(), json!(true));
 
-    // The French measure begins in 2099, which only a script can tell a reader of that time.
+    // The French measure begins in 2099. Only a script can show a reader in that year that it is in force.
     let clock = json!({"source": "Date.now = () => Date.parse('2099-01-02')"});
     browser.call("Page.addScriptToEvaluateOnNewDocument", clock).unwrap();
     for (has_scripts, states) in [(false, json!(["DE"])), (true, json!(["DE", "FR"]))] {
@@ -134,7 +134,7 @@ fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
         assert_eq!(browser.find(shown).unwrap(), states);
     }
 
-    // A barrier is found where there is one.
+    // The check finds a barrier that is added on purpose.
     let page = folder.path().join("en/check.html");
     fs::write(&page, fs::read_to_string(&page).unwrap().replace("<h1>", "<img src=\"x\"><h1>")).unwrap();
     browser.open(&format!("{from_disk}/en/check.html")).unwrap();
@@ -189,10 +189,10 @@ fn assert_spellings_and_births_are_found(browser: &mut Browser) {
         ("Lee Ji-hoon, Ri Ji Hun", "이 지훈"),
         ("Choi Ha-eun, Choe Ha Un", "최 하은"),
         ("IMO9074729", "Sea Star"),
-        // Words that the list does not have hide nobody.
+        // Additional words that the list does not have do not prevent a match.
         ("General Amjad Abbas, Amjad Mustafa Abbas, M/V Sea Star", "seuls certains mots correspondent"),
         ("Chevtchenko 1980, Chevtchenko 13.04.1980, Chevtchenko 13 avril 1980", "CW-2026-0031 · 13 avril 1980"),
-        // Another year hides nobody.
+        // Another year of birth does not prevent a match.
         ("Amjad Abbas 1962, Amjad Abbas 1930", "vers 1961"),
     ] {
         for text in texts.split(", ") {

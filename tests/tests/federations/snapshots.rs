@@ -1,4 +1,4 @@
-//! Two snapshots of an official list as published: exactly what its authority changed between them is told.
+//! Two published snapshots of an official list are compared. Exactly the changes between them are reported.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -22,7 +22,7 @@ fn read(files: &str) -> BTreeMap<String, Designation> {
     all
 }
 
-/// The numbers in the list's main file, by nothing but its first column.
+/// The numbers in the first column of the list's main file.
 fn numbers(files: &str) -> BTreeSet<String> {
     let text = std::fs::read(Path::new(files).join("sdn.csv")).unwrap();
     let rows = text.split(|byte| *byte == b'\n').filter(|row| row.first().is_some_and(u8::is_ascii_digit));

@@ -1,5 +1,5 @@
-//! What FR took back, and what it corrected, shortly before its store was lost: a partner loses it all the same, or both sides say that it may not have;
-//! and no older text is given in the place of a newer one.
+//! FR takes back or corrects records shortly before its store is lost. The partner still loses what was taken back, or
+//! both sides warn that it may not have. An older text never replaces a newer one.
 
 use std::fs;
 
@@ -58,7 +58,7 @@ async fn what_was_taken_back_shortly_before_the_loss_is_taken_back_after_it() {
     put_back(&mut field, &[(FR, &older)]).await;
     back(&mut field).await;
     until_held(&field, &names(&[&all[3..]])).await;
-    // It waits for somebody's decision, also after another start.
+    // They wait for somebody's decision, also after a restart.
     until_withheld(&field, &all[..3]).await;
     staff.withdraw(all[0]).await.unwrap();
     staff.share(&all[2..3], member("DE")).await.unwrap();
@@ -69,7 +69,7 @@ async fn what_was_taken_back_shortly_before_the_loss_is_taken_back_after_it() {
     until_withheld(&field, &all[1..2]).await;
 }
 
-/// The list of what was taken back is gone with the folder: nobody can know of it.
+/// The list of what was taken back is lost with the folder, so nobody can know what was on it.
 #[tokio::test(flavor = "multi_thread")]
 async fn where_nobody_can_know_what_was_taken_back_both_sides_say_so() {
     let (mut field, staff) = start().await;
@@ -94,7 +94,7 @@ async fn where_nobody_can_know_what_was_taken_back_both_sides_say_so() {
     until_held(&field, &names(&[&all[1..]])).await;
 }
 
-/// The copy has what a record said before it was corrected.
+/// The copy has the text of a record from before its correction.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_text_that_was_replaced_is_not_given_again_in_the_place_of_the_newer_one() {
     let (mut field, staff) = start().await;
@@ -108,7 +108,7 @@ async fn a_text_that_was_replaced_is_not_given_again_in_the_place_of_the_newer_o
     field.desk.until("the correction", &operator, &["incident", "show", &id], is_corrected).await.unwrap();
     until_seen(&field).await;
 
-    // Whether or not the list of what was taken back is there still.
+    // With and without the list of what was taken back.
     for is_there in [true, false] {
         field.federation.stop(FR, STOP).await;
         if !is_there {

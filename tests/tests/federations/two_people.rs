@@ -1,4 +1,4 @@
-//! Sharing, two people, and what a partner without permission can tell.
+//! Sharing, approval by a second person, and what a partner without permission can find out.
 
 use crate::support::Field;
 use comity_cli::Exit;
@@ -17,7 +17,7 @@ async fn a_record_goes_where_two_people_and_the_policy_let_it_go() {
     let proposal = field.draft("FR", &["DE"]).await;
     let de = field.context("DE", Role::Operator);
 
-    // Shared, but no policy for DE: nothing goes.
+    // Shared, but there is no policy for DE, so nothing is sent.
     field.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
     tokio::time::sleep(std::time::Duration::from_millis(1_500)).await;
     let hidden = field.refused(Exit::NotFound, "DE", Role::Operator, &["proposal", "show", &proposal], &[]).await;
@@ -25,7 +25,7 @@ async fn a_record_goes_where_two_people_and_the_policy_let_it_go() {
         field.refused(Exit::NotFound, "DE", Role::Operator, &["proposal", "show", "FR-P-0000000000000000"], &[]).await;
     assert_eq!(hidden.replace(&proposal, "ID"), absent.replace("FR-P-0000000000000000", "ID"));
 
-    // discover: that it exists, and no more.
+    // discover: DE sees only that it exists.
     let policy = field.file("DE.cedar", DISCOVER);
     field.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
     let seen = field.desk.until("the discover view", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
@@ -42,7 +42,8 @@ async fn a_record_goes_where_two_people_and_the_policy_let_it_go() {
     let seen = field.desk.until("the read view", &de, &["proposal", "show", &proposal], read).await.unwrap();
     assert!(!seen.to_string().contains("nobody may know"), "{seen}");
 
-    // One person edits it: what two people decided to show was another version, so DE loses it until two people share the new one.
+    // One person edits it. The share was for the old version, so DE loses the record until two people share the new
+    // one.
     let edited = field.file(
         "edited.json",
         &std::fs::read_to_string(field.federation.folder.join("draft.json"))
@@ -55,7 +56,7 @@ async fn a_record_goes_where_two_people_and_the_policy_let_it_go() {
     let read = |p: &serde_json::Value| p.to_string().contains("What one person thinks");
     field.desk.until("the new version", &de, &["proposal", "show", &proposal], read).await.unwrap();
 
-    // A policy that does not validate changes nothing, and says where.
+    // An invalid policy changes nothing, and the error says where it is wrong.
     let bad =
         field.file("bad.cedar", r#"permit (principal == Party::"DE", action, resource) when { resource.tear <= 3 };"#);
     field.refused(Exit::Error, "FR", Role::Policy, &["policy", "apply", "--party", "DE", &bad], &["tear"]).await;
@@ -83,12 +84,12 @@ async fn a_record_goes_where_two_people_and_the_policy_let_it_go() {
             secrets.iter().for_each(|s| assert!(!text.contains(s), "{s} in {}", path.display()));
         }
     }
-    // What went out is in FR's log, with the policy that let it.
+    // FR's log has each release, with the policy that allowed it.
     let log = field
         .ok("FR", Role::Auditor, &["audit", "log", "--resource", &proposal, "--action", "PeerService/Exchange page"])
         .await;
     let log = log.to_string();
-    // What was refused is in it, too, with the reason.
+    // It also has each refusal, with the reason.
     let denied = field.ok("FR", Role::Auditor, &["audit", "log", "--resource", &proposal, "--outcome", "denied"]).await;
     for word in ["default-deny", "de-never", "NOT_RELEASED"] {
         assert!(denied.to_string().contains(word), "{word} in {denied}");
@@ -117,13 +118,13 @@ async fn nobody_is_their_own_second_person() {
     let proposal = field.draft("FR", &["DE"]).await;
     let asked = field.ok("FR", Role::Operator, &["proposal", "table", &proposal]).await;
     let id = asked["id"].as_str().unwrap();
-    // An operator may not approve at all; the same person may not as an approver either.
+    // An operator may not approve. The same person may not approve with an approver's role either.
     field.refused(Exit::RoleMayNot, "FR", Role::Operator, &["approve", "yes", id], &["approver"]).await;
     let same = field.federation.seat("FR").unwrap().context(Role::Approver, "desk-1");
     let answer = field.desk.run(&same, &["approve", "yes", id]).await;
     assert_eq!(answer.exit, Exit::RoleMayNot, "{}", answer.err);
     assert!(answer.err.contains("same person"), "{}", answer.err);
-    // Another member's approver does not even connect.
+    // Another member's approver cannot even connect.
     let foreign = field.federation.folder.join("contexts.toml");
     let text = std::fs::read_to_string(&foreign).unwrap();
     let fr = &field.federation.seat("FR").unwrap().operator;
@@ -133,11 +134,11 @@ async fn nobody_is_their_own_second_person() {
     std::fs::write(&foreign, text + &extra).unwrap();
     let answer = field.desk.run("intruder", &["approve", "yes", id]).await;
     assert_eq!(answer.exit, Exit::NotAuthenticated, "{}", answer.err);
-    // Nothing happened so far; another person says yes, once.
+    // Nothing has happened so far. Another person can approve it, but only once.
     assert_eq!(field.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await["ballot"], "");
     field.ok("FR", Role::Approver, &["approve", "yes", id]).await;
     field.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", id], &["already"]).await;
-    // A vote: once, then only as a correction; a closed ballot takes none.
+    // A second vote is only accepted as a correction. A closed ballot accepts no vote.
     let shown = field.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
     let ballot = shown["ballot"].as_str().unwrap();
     field.vote("FR", ballot).await;

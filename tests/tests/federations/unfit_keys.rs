@@ -1,4 +1,5 @@
-//! Signing keys and certificates that are not those of the roster: the check and the start name the file, before anything is signed with them.
+//! Signing keys and certificates do not match the roster. `config check` and the start name the file before anything is
+//! signed.
 
 use std::fs;
 use std::path::Path;
@@ -13,14 +14,14 @@ use comity_identity::{Authority, SigningKeyFile};
 
 const FR: usize = 0;
 
-/// What `config check` says is wrong; nothing where it passes.
+/// The error of `config check`, or `None` if it passes.
 fn checked(config: &Path) -> Option<String> {
     let output =
         Command::new(program()).args([NODE_PROCESS, "config", "check", "--config"]).arg(config).output().unwrap();
     (!output.status.success()).then(|| String::from_utf8(output.stderr).unwrap())
 }
 
-/// Neither the check nor the start take the configuration, and both say all of these words.
+/// Checks that both `config check` and the start refuse the configuration, with all of these words.
 async fn refused(field: &mut Field, what: &str, words: &[&str]) {
     let config = field.federation.seats[FR].config();
     let by_check = checked(&config).unwrap_or_else(|| panic!("{what}: `config check` passes"));
@@ -72,7 +73,8 @@ async fn keys_that_do_not_fit_are_named_by_the_check_and_at_the_start() {
     fs::write(&config, &right).unwrap();
     field.federation.start(PATIENCE).await.unwrap();
 
-    // The members agree on other keys: the node says that its own count no more, and does not start with them again.
+    // The members agree on other keys. The node says that its own are not valid any more, and does not start with them
+    // again.
     let dir = field.federation.seats[FR].folder.display().to_string();
     field.approved("FR", Admin, &["member", "rotate-keys", "--decision", "--dir", &dir]).await;
     let replaced = |status: &serde_json::Value| status["warnings"].to_string().contains("KEYS_REPLACED");

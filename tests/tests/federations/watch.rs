@@ -20,7 +20,7 @@ async fn every_leaf_is_told_once_whatever_happens_to_the_nodes() {
     tokio::time::sleep(Duration::from_millis(500)).await;
     field.listed("DE", &VOTERS, "ROE, Rita").await;
 
-    // The watched node ends in the middle of it, and comes back later.
+    // The watched node is stopped during the watch, and restarted later.
     let ca = field.seat_of("CA");
     field.federation.kill(ca);
     field.listed("FR", &VOTERS, "POE, Paul").await;
@@ -28,7 +28,7 @@ async fn every_leaf_is_told_once_whatever_happens_to_the_nodes() {
     field.federation.wait_serving(ca, PATIENCE).await.unwrap();
     field.listed("DE", &VOTERS, "COE, Carl").await;
 
-    // Whoever leads ends, too, unless it is one of those that vote here: then the other one of the two leads on.
+    // The leader is killed, too, unless it is one of the voters, which are needed for the ballot.
     let led = leader(&field.federation).await.unwrap();
     if !VOTERS.contains(&led.as_str()) {
         let seat = field.seat_of(led.as_str());
@@ -49,7 +49,7 @@ async fn every_leaf_is_told_once_whatever_happens_to_the_nodes() {
     assert_eq!(numbers, [0, 1, 2, 3, 4, 5], "{err}");
     assert!(err.contains("connecting again from leaf "), "{err}");
     assert!(leaves.iter().all(|leaf| leaf["agreed"] == true));
-    // From a leaf on, in lines for people.
+    // Watch from a given leaf on, with output for people.
     let rest = field.read("DE", Operator, &["list", "watch", "--from", "4", "--limit", "2"]).await;
     assert_eq!(rest.lines().count(), 2, "{rest}");
     assert!(rest.contains("CW-") && rest.contains("NOE, Nora") && rest.contains("LOE, Lars"), "{rest}");

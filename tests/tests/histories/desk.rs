@@ -1,4 +1,5 @@
-//! One member's people at their own node: an operator who asks for votes and looks, an approver who lets them be cast.
+//! One member's people at their own node: an operator who asks for votes and reads ballots, and an approver who
+//! approves the votes.
 
 use std::time::Duration;
 
@@ -14,7 +15,7 @@ use tonic_types::StatusExt as _;
 
 use crate::model::{Answer, History, Operation};
 
-/// Longer than a node allows itself for a command.
+/// Longer than a node's own time limit for a command.
 const PATIENCE: Duration = Duration::from_secs(20);
 const RETRY: Duration = Duration::from_millis(50);
 /// Attempts to ask for a vote, or to have it approved.
@@ -48,7 +49,7 @@ impl Desk {
         history.record(Operation::Vote { member: self.member.clone(), yes }, begun, answer);
     }
 
-    /// Asking changes nothing in the list: it is no operation of the history.
+    /// Asking does not change the list, so it is not an operation of the history.
     async fn ask(&mut self, ballot: &str, yes: bool) -> Option<String> {
         let choice = if yes { v1::Choice::Yes } else { v1::Choice::No };
         for _ in 0..ATTEMPTS {
@@ -75,7 +76,7 @@ impl Desk {
             match self.approvals.decide_approval(limited(request)).await {
                 Ok(_) => return Some(Answer::Accepted),
                 Err(status) if reason(&status) == "BALLOT_CLOSED" => return Some(Answer::Closed),
-                // It goes on waiting, and the next approval tries the very same command.
+                // The approval is still waiting, and the next attempt submits the same command.
                 Err(status) if reason(&status) == "NO_QUORUM" => tokio::time::sleep(RETRY).await,
                 Err(status) if is_no_answer(&status) => return None,
                 Err(status) => panic!("{}: {status}", self.member),
@@ -84,7 +85,7 @@ impl Desk {
         None
     }
 
-    /// Looks at how a ballot stands.
+    /// Reads the state of a ballot.
     pub async fn look(&mut self, ballot: &str, history: &History) {
         let begun = history.begin();
         let answer = match self.ballots.get_ballot(limited(v1::GetBallotRequest { id: ballot.to_owned() })).await {
@@ -111,7 +112,7 @@ fn reason(status: &Status) -> String {
     status.get_details_error_info().map(|info| info.reason).unwrap_or_default()
 }
 
-/// Whether nobody knows what became of the call.
+/// Whether the outcome of the call is unknown.
 fn is_no_answer(status: &Status) -> bool {
     matches!(
         status.code(),

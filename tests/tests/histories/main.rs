@@ -1,7 +1,8 @@
-//! What people at different nodes are told about ballots, while nodes are cut off, stand still and are killed, is explained by
-//! one order of what they did: it is linearizable. Each ballot is a history of its own, short enough to be checked.
+//! The answers about ballots at different nodes are linearizable, while nodes are cut off, paused and killed: one order
+//! of all operations explains them. Each ballot is a separate history, short enough to be checked.
 //!
-//! `COMITY_BALLOTS` says how many, `COMITY_SEED` draws a campaign again, `COMITY_DISTANCE_PERCENT` makes long lines shorter or longer.
+//! `COMITY_BALLOTS` is the number of ballots, `COMITY_SEED` repeats a run, and `COMITY_DISTANCE_PERCENT` scales the
+//! distances.
 #![allow(clippy::print_stderr, reason = "tells how long things took")]
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one test")]
@@ -24,14 +25,14 @@ use model::{Ballot, History};
 use support::{Field, PATIENCE, distance_percent};
 use tokio::task::JoinSet;
 
-/// Ballots where `COMITY_BALLOTS` does not say.
+/// The default for `COMITY_BALLOTS`.
 const BALLOTS: usize = 120;
-/// The same over long lines, where each takes longer.
+/// The default with long distances, where each ballot takes longer.
 const FAR_BALLOTS: usize = 24;
-/// Ballots at one time.
+/// The number of concurrent ballots.
 const STREAMS: usize = 3;
 const MEMBERS: [&str; 3] = ["CA", "FR", "JP"];
-/// Yes votes that adopt.
+/// The number of yes votes that adopts a ballot.
 const NEEDED: usize = 2;
 const READERS: usize = 2;
 const LOOKS: usize = 4;
@@ -46,7 +47,7 @@ async fn what_people_in_ottawa_paris_and_tokyo_are_told_is_explained_by_one_orde
     explained(FAR_BALLOTS, distance_percent()).await;
 }
 
-/// Lets people decide ballots, at nodes that are so many hundredths of the true distances apart.
+/// People decide ballots at nodes that are this percentage of the real distances apart. Checks each history.
 async fn explained(ballots: usize, distance_percent: u32) {
     let ballots = std::env::var("COMITY_BALLOTS").map_or(ballots, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
@@ -79,7 +80,7 @@ async fn explained(ballots: usize, distance_percent: u32) {
     assert!(known > ballots * NEEDED, "people were told little: {known}");
 }
 
-/// One fault, and its end.
+/// Causes one fault, and ends it.
 async fn trouble(field: &mut Field, net: &Net, dice: &mut Dice) {
     let seat = dice.below(MEMBERS.len());
     let length = Duration::from_millis(500 + dice.below(2_000) as u64);
@@ -102,7 +103,7 @@ async fn trouble(field: &mut Field, net: &Net, dice: &mut Dice) {
     }
 }
 
-/// Everybody's desks.
+/// The people of all members.
 struct Office {
     authors: Authors,
     doors: Vec<Door>,
@@ -110,7 +111,7 @@ struct Office {
 }
 
 impl Office {
-    /// One ballot after another; returns how many operations were explained.
+    /// Decides one ballot after another. Returns how many operations were checked.
     async fn decide_in_turn(self: Arc<Self>, ballots: usize, mut dice: Dice) -> usize {
         let mut known = 0;
         for _ in 0..ballots {
@@ -122,7 +123,7 @@ impl Office {
         known
     }
 
-    /// Tables until it is acknowledged: only then the history begins.
+    /// Retries tabling until it is acknowledged. The history begins only then.
     async fn table(&self, dice: &mut Dice) -> String {
         let table = self.authors.table(dice.below(MEMBERS.len()), dice).unwrap();
         loop {
@@ -134,7 +135,7 @@ impl Office {
         }
     }
 
-    /// All members vote at about the same time, others look meanwhile.
+    /// All members vote at about the same time, while others read the ballot.
     async fn decide(&self, ballot: &str, dice: &mut Dice) -> Arc<History> {
         let history = Arc::new(History::default());
         let mut people = JoinSet::new();

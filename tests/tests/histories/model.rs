@@ -1,4 +1,4 @@
-//! What a ballot is, one operation after another; and histories of operations, checked against it.
+//! A sequential model of a ballot, and histories of operations that are checked against it.
 
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -11,18 +11,18 @@ use stateright::semantics::{ConsistencyTester as _, LinearizabilityTester, Seque
 pub enum Operation {
     /// A member votes, for the first time.
     Vote { member: String, yes: bool },
-    /// Somebody looks.
+    /// Somebody reads the ballot.
     Look,
 }
 
-/// What they are told.
+/// The answer to an operation.
 #[derive(Debug, Clone, PartialEq)]
 pub enum Answer {
-    /// The vote stands.
+    /// The vote was counted.
     Accepted,
     /// The ballot is closed.
     Closed,
-    /// How it stands: who voted yes, and who no.
+    /// The ballot's state: who voted yes, and who no.
     Seen { votes: BTreeMap<String, bool>, open: bool },
     /// There is no such ballot. No order of operations explains that, since it was tabled before.
     Missing,
@@ -76,20 +76,20 @@ pub struct History {
 struct Recorded {
     operation: Operation,
     begun: u64,
-    /// Nothing where nobody knows: it may have been done or not, or be done later.
+    /// `None` if the outcome is unknown: it may have been done or not, or be done later.
     ended: Option<(u64, Answer)>,
 }
 
 impl History {
-    /// The instant at which an operation begins: to be asked before anything is sent.
+    /// The instant at which an operation begins. Call this before anything is sent.
     pub fn begin(&self) -> u64 {
         self.clock.fetch_add(1, Ordering::SeqCst)
     }
 
-    /// Writes down an operation that has just ended, or whose end nobody will know.
+    /// Records an operation that has just ended, or whose outcome will stay unknown.
     pub fn record(&self, operation: Operation, begun: u64, answer: Option<Answer>) {
         let ended = answer.map(|answer| (self.clock.fetch_add(1, Ordering::SeqCst), answer));
-        // A look that brought nothing says nothing.
+        // A read without an answer gives no information.
         if ended.is_some() || operation != Operation::Look {
             let mut operations = self.operations.lock().unwrap_or_else(PoisonError::into_inner);
             operations.push(Recorded { operation, begun, ended });
@@ -114,7 +114,7 @@ impl History {
             }
         }
         instants.sort_by_key(|(instant, ..)| *instant);
-        // Each operation is a thread of its own: what came before it, the instants say.
+        // Each operation is its own thread. Only the instants order them.
         let mut tester = LinearizabilityTester::new(ballot);
         for (_, thread, answer) in instants {
             match answer {

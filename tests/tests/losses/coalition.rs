@@ -24,7 +24,7 @@ pub(crate) const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
 type Ids = BTreeSet<String>;
 
-/// A member's own records that stand, and with whom each is shared.
+/// A member's own records that are not withdrawn, and with whom each is shared.
 type Own = BTreeMap<String, Ids>;
 
 /// A copy of a member's data folder, and what its store holds.
@@ -34,7 +34,7 @@ pub(crate) struct Copied {
     own: Own,
     /// When it was made.
     at: Timestamp,
-    /// Which of the member's nodes it was made of.
+    /// The number of the member's node that it was copied from.
     pub(crate) node: usize,
     /// How often the member's keys had been renewed by then.
     pub(crate) renewed: usize,
@@ -49,7 +49,7 @@ pub(crate) struct Coalition {
     pub(crate) replaced: Vec<usize>,
     /// How often each member's keys were renewed.
     pub(crate) renewed: Vec<usize>,
-    /// From when to when each member's access log is lost.
+    /// The periods for which each member's access log is lost.
     pub(crate) gaps: Vec<Vec<(Timestamp, Timestamp)>>,
     begun: Timestamp,
 }
@@ -65,7 +65,7 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-/// Copies all of a member's data, in the place of what is there.
+/// Copies all of a member's data, and replaces what is at the destination.
 pub(crate) fn copy_all(from: &Path, to: &Path) {
     let _ = fs::remove_dir_all(to);
     fs::create_dir_all(to).unwrap();
@@ -76,7 +76,7 @@ pub(crate) fn copy_all(from: &Path, to: &Path) {
     }
 }
 
-/// Of the records that a command lists, what stands under a name.
+/// The values of one field in the records that a command lists.
 fn listed(answer: &Value, name: &str) -> Ids {
     let records = answer["records"].as_array().cloned().unwrap_or_default();
     records.iter().filter_map(|record| Some(record[name].as_str()?.to_owned())).collect()
@@ -110,7 +110,7 @@ impl Coalition {
         }
     }
 
-    /// A member shares two records with some partner, and now and then takes one back.
+    /// A member shares two records with some partner, and sometimes withdraws one.
     pub(crate) async fn work(&mut self, seat: usize, dice: &mut Dice) {
         let member = MEMBERS[seat];
         for _ in 0..2 {
@@ -159,7 +159,7 @@ impl Coalition {
         self.field.federation.seats[seat].folder.join("data")
     }
 
-    /// Stores are put back at one time, each to one of its copies.
+    /// Restores the stores of these members at the same time, each from one of its copies.
     pub(crate) async fn put_back(&mut self, seats: &[usize], dice: &mut Dice) {
         for seat in seats {
             self.field.federation.stop(*seat, STOP).await;
@@ -169,7 +169,7 @@ impl Coalition {
         self.go_on(seats).await;
     }
 
-    /// One of a member's copies, or none where none can be used any more.
+    /// One of a member's copies, or no copy if none can be used any more.
     pub(crate) fn some_copy(&self, seat: usize, dice: &mut Dice) -> Copied {
         let at = dice.below(self.copies[seat].len());
         self.copies[seat].get(at).cloned().unwrap_or_else(|| self.no_copy())
@@ -179,23 +179,23 @@ impl Coalition {
         Copied { folder: "/nonexistent".into(), own: Own::new(), at: self.begun, node: 0, renewed: 0 }
     }
 
-    /// A member's store is gone.
+    /// Deletes a member's store.
     pub(crate) async fn delete(&mut self, seat: usize) {
         self.field.federation.stop(seat, STOP).await;
         self.restore(seat, &self.no_copy());
         self.go_on(&[seat]).await;
     }
 
-    /// Puts a copy in the place of a member's national store, whose node stands still.
+    /// Replaces a member's national store with a copy, while its node is stopped.
     pub(crate) fn restore(&mut self, seat: usize, copied: &Copied) {
         copy(&copied.folder, &self.data(seat));
-        // Those that the store has approved are written anew at the start.
+        // The policies that are approved in the store are written again at the start.
         let _ = fs::remove_dir_all(self.field.federation.seats[seat].folder.join("policies"));
         self.own[seat] = copied.own.clone();
         self.gaps[seat].push((copied.at, Timestamp::now()));
     }
 
-    /// Nodes are started, and serve once their people have said what is lost.
+    /// Starts nodes. They serve once their people have declared the loss.
     pub(crate) async fn go_on(&mut self, seats: &[usize]) {
         for seat in seats {
             self.field.federation.spawn(*seat).unwrap();
@@ -260,7 +260,8 @@ impl Coalition {
         self.field.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
 
-    /// Recalls what members' stores have lost, until every partner holds exactly what policies and shares allow, and nothing is said to be open.
+    /// Recalls the records that members' stores have lost, until every partner holds exactly what policies and shares
+    /// allow and no problem is reported.
     pub(crate) async fn settle(&mut self, after: &str) {
         for (seat, member) in MEMBERS.iter().enumerate() {
             let begin = Instant::now();
@@ -287,14 +288,14 @@ impl Coalition {
             &["recall", "start", "--lost", "--reason", "The store was lost.", "--yes", "-o", "json"],
         );
         let asked = asked.await;
-        // They may be recalled already, and not yet given up.
+        // They may be recalled already, but not deleted yet.
         let Ok(asked) = serde_json::from_str::<Value>(&asked.out) else { return };
         self.field.ok(member, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
         // What was recalled is not shared again by an older copy.
         self.copies[seat].retain(|copied| copied.own.keys().all(|id| !lost.contains(id)));
     }
 
-    /// Decides again on what a copy shares and partners do not hold: here all of it is shared.
+    /// Shares again everything that is shared in a restored copy and that partners do not hold.
     async fn share_again(&self, seat: usize) {
         let lost = self.answer(MEMBERS[seat], &["recall", "lost"]).await;
         for share in lost["withheld"].as_array().into_iter().flatten() {
@@ -305,7 +306,7 @@ impl Coalition {
         }
     }
 
-    /// What partners hold of a member's records otherwise than they may.
+    /// The differences between what partners hold of a member's records and what they may hold.
     async fn open(&self, seat: usize) -> Vec<String> {
         let mut open = Vec::new();
         for partner in MEMBERS.iter().filter(|partner| **partner != MEMBERS[seat]) {

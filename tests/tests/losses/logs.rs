@@ -1,4 +1,5 @@
-//! Both sides' access logs against each other, from the beginning. What one has and the other lacks must be of a time that the other has declared as lost.
+//! Compares the whole access logs of both sides. Anything that one of them lacks must be from a period that it has
+//! declared as lost.
 
 use std::time::Duration;
 
@@ -13,10 +14,11 @@ use crate::coalition::{Coalition, MEMBERS};
 const ON_ITS_WAY: Duration = Duration::from_secs(5);
 
 impl Coalition {
-    /// Each release has its receipt and each receipt its release, but for what a declared loss explains. Returns how many items match.
+    /// Checks that releases and receipts match, except during a declared loss. Returns how many items match.
     pub(crate) async fn logs_agree(&self, after: &str) -> u64 {
         let field = &self.field;
-        // What others have not cosigned yet is in no bundle, and a bundle is held against the keys that its node's list has as agreed.
+        // A bundle contains only cosigned leaves, and is checked against the agreed keys in its node's list. So wait
+        // for both.
         for member in MEMBERS {
             field.agreed(member).await;
             let size = field.log_size(member).await;
@@ -56,7 +58,7 @@ impl Coalition {
         matched
     }
 
-    /// Whether a member has lost its access log of when an item was recorded by its partner.
+    /// Whether a member has lost its access log for the time at which its partner recorded an item.
     fn lost_at(&self, member: &str, item: &Value) -> bool {
         let at: Timestamp = item["time"].as_str().unwrap().parse().unwrap();
         let seat = MEMBERS.iter().position(|other| *other == member).unwrap();

@@ -1,8 +1,9 @@
-//! A campaign of losses on a running federation: `national.db`, `consensus.db` and `checkpoints.db` are deleted and put back from older copies, keys,
-//! authorities and addresses replaced, nodes killed, in an order that a seed draws. After each, every partner holds exactly what policies and shares allow,
-//! and both sides' logs agree but for what was declared as lost; at the end every node restarts.
+//! Random losses in a running federation: `national.db`, `consensus.db` and `checkpoints.db` are deleted or restored
+//! from older copies, keys, authorities and addresses are replaced, and nodes are killed. After each loss, every
+//! partner holds exactly what policies and shares allow, and both sides' logs agree except for declared losses. At the
+//! end every node restarts.
 //!
-//! `COMITY_LOSSES` says how many there are, `COMITY_SEED` draws a campaign again.
+//! `COMITY_LOSSES` is the number of losses, and `COMITY_SEED` repeats a run.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one test")]
 
@@ -18,12 +19,12 @@ use coalition::{Coalition, MEMBERS};
 use comity_tests::seed::{Dice, Seed};
 use support::PATIENCE;
 
-/// What happens to members, each once in a round.
+/// The kinds of loss. Each happens once in a round.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Loss {
-    /// One member's store comes from a copy.
+    /// One member's store is restored from a copy.
     PutBack,
-    /// The stores of both sides of an exchange do.
+    /// The stores of both sides of an exchange are restored from copies.
     BothPutBack,
     /// One member's store is gone.
     Deleted,
@@ -35,7 +36,7 @@ enum Loss {
     CheckpointsDeleted,
     /// A member's `consensus.db` is gone: its node is replaced.
     ConsensusDeleted,
-    /// A member's whole data folder comes from a copy: its node is replaced.
+    /// A member's whole data folder is restored from a copy: its node is replaced.
     AllPutBack,
 }
 
@@ -49,7 +50,7 @@ const ROUND: [Loss; 8] = [
     Loss::ConsensusDeleted,
     Loss::AllPutBack,
 ];
-/// How many of them there are unless `COMITY_LOSSES` says otherwise.
+/// The default for `COMITY_LOSSES`.
 const LOSSES: usize = 5;
 
 fn drawn_order(dice: &mut Dice) -> Vec<Loss> {
@@ -91,7 +92,7 @@ async fn whatever_is_lost_partners_hold_what_is_allowed() {
                 coalition.replace_node(seat, Some(copied)).await;
             }
         }
-        // Both histories go on before the lines have settled.
+        // Make more changes before the exchanges have caught up.
         coalition.work(seat, &mut dice).await;
         let after = format!("loss {n}, {loss:?} at {}", MEMBERS[seat]);
         coalition.settle(&after).await;
@@ -112,7 +113,7 @@ async fn whatever_is_lost_partners_hold_what_is_allowed() {
     assert!(coalition.logs_agree("the end").await >= matched + more, "a release is in one log alone");
 }
 
-/// A store goes back to the same copy twice: what the log shows then, the others cosign each time.
+/// A store is restored from the same copy twice. The others cosign its log each time.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_is_cosigned_after_each_loss_that_it_declares() {
     let mut dice = Dice::new(1);
@@ -129,7 +130,7 @@ async fn a_log_is_cosigned_after_each_loss_that_it_declares() {
     coalition.field.witnessed("FR", size).await;
 }
 
-/// A store was gone, and a backup from before turns up later: the others saw another history last, of which nothing is in it.
+/// A store was lost, and an earlier backup is found later. It has nothing of the history that the others saw last.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_is_cosigned_where_an_earlier_history_comes_back() {
     let mut dice = Dice::new(2);

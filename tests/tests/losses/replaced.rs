@@ -1,5 +1,5 @@
-//! `consensus.db` and `checkpoints.db` are lost. A vote or log that was forgotten is never used again: another node takes the place of the one that
-//! had it, in the same folder.
+//! `consensus.db` and `checkpoints.db` are lost. A node that has forgotten its vote or log never takes part again. A
+//! new node replaces it, in the same folder.
 
 use std::fs;
 use std::path::Path;
@@ -13,7 +13,7 @@ use crate::support::PATIENCE;
 
 const STOP: Duration = Duration::from_secs(20);
 
-/// Removes the files of a folder whose names begin so.
+/// Removes the files of a folder whose names start with `begin`.
 fn remove(folder: &Path, begin: &str) {
     for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
         if entry.file_name().to_string_lossy().starts_with(begin) {
@@ -23,7 +23,7 @@ fn remove(folder: &Path, begin: &str) {
 }
 
 impl Coalition {
-    /// What a member's node signed of the list is forgotten: it computes it anew.
+    /// Deletes the list checkpoints that a member's node signed. It computes them again.
     pub(crate) async fn delete_checkpoints(&mut self, seat: usize) {
         self.field.federation.stop(seat, STOP).await;
         remove(&self.data(seat), "checkpoints.db");
@@ -31,14 +31,15 @@ impl Coalition {
         self.field.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
 
-    /// The whole data folder comes from a copy; without one `consensus.db` alone is gone. The node serves nothing, and is replaced by the recovery key.
+    /// Restores the whole data folder from a copy, or without one deletes only `consensus.db`. The node then serves
+    /// nothing, and is replaced with the recovery key.
     pub(crate) async fn replace_node(&mut self, seat: usize, copied: Option<Copied>) {
         let member = MEMBERS[seat];
-        // An old file is told from the present one by what the others have seen since.
+        // An old file is detected only by what the others have cosigned since.
         let size = self.field.log_size(member).await;
         self.field.witnessed(member, size).await;
         self.field.federation.stop(seat, STOP).await;
-        // A copy of a former node has the keys of that: it is not even started with these.
+        // A copy of a former node belongs to that node's keys, so it is not even started with the present ones.
         let is_noticed = copied.as_ref().is_none_or(|copied| copied.node == self.replaced[seat]);
         match &copied {
             Some(copied) => {
@@ -48,7 +49,7 @@ impl Coalition {
             None => remove(&self.data(seat), "consensus.db"),
         }
         if is_noticed {
-            // The copy's roster does not have the node's present keys, or does not lead to the others any more.
+            // The copy's roster lacks the node's present keys, or cannot be used to reach the others any more.
             let has_other_keys = copied.is_some_and(|copied| copied.renewed != self.renewed[seat]);
             if has_other_keys || !self.finds_put_back(seat, true).await {
                 self.give_newer_list(seat).await;
@@ -84,7 +85,8 @@ impl Coalition {
         fs::write(place.config(), format!("bootstrap = \"newer.json\"\n{}\n", kept.join("\n"))).unwrap();
     }
 
-    /// The recovery key signs that the node is replaced, and another member hands that in. The next node goes on in the folder of the former.
+    /// The recovery key signs the replacement of the node, and another member submits it. The new node uses the folder
+    /// of the former one.
     async fn take_next_node(&mut self, seat: usize) {
         let (member, other) = (MEMBERS[seat], MEMBERS[(seat + 1) % MEMBERS.len()]);
         self.replaced[seat] += 1;
@@ -122,7 +124,7 @@ impl Coalition {
         let text = format!("{incarnation}\nbootstrap = \"{list}\"\n{}", kept.collect::<String>());
         fs::write(place.config(), text).unwrap();
 
-        // Its people know the node by the row that it has now, as the contexts say that `member join` writes.
+        // Its people's contexts must name the node's new `member.json`, like those that `member join` writes.
         let row = place.folder.join("member.json");
         fs::copy(anew.join("member.json"), &row).unwrap();
         let (contexts, begins) = (field.federation.contexts(), format!("[context.{}-", member.to_lowercase()));

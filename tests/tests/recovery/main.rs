@@ -1,5 +1,4 @@
-//! The way back after each loss, as `docs/recovery` has it: a test loses what the page is for and types the page. Whatever a page says that does not
-//! work fails here.
+//! Tests the pages in `docs/recovery`. Each test causes the loss that a page is about, and runs the page's commands.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one test")]
 
@@ -97,7 +96,7 @@ impl Ministry {
         self.field.federation.stop(FR, STOP).await;
     }
 
-    /// Starts the node after its loss: it serves nothing, and says how it stands.
+    /// Starts the node after its loss, and checks that it serves nothing and reports this standing.
     async fn start_and_find(&mut self, standing: &str) {
         self.field.federation.spawn(FR).unwrap();
         let admin = self.field.context("FR", Role::Admin);
@@ -109,12 +108,12 @@ impl Ministry {
         self.shell.type_page(&mut self.field, page).await;
     }
 
-    /// The desk of FR's people, at the node that the members count now.
+    /// Runs commands as FR's people, at the node that the members now accept.
     fn next_desk(&self) -> Desk {
         Desk::new(&self.field.federation.seats[FR].folder.join("anew/fr"))
     }
 
-    /// FR's node serves and has these records; partners say what else they hold of it, and it can be recalled.
+    /// Checks that FR's node serves and has `records`, and that partners report `lost`, which can be recalled.
     async fn has(&self, desk: &Desk, context: &str, records: &Ids, lost: &Ids) {
         let listed = |listed: &Value, name: &str| {
             let records = listed["records"].as_array().unwrap();
@@ -211,7 +210,7 @@ async fn everything_but_the_keys() {
     fr.has(&fr.next_desk(), "fr-desk-1", &Ids::new(), &all).await;
 }
 
-/// Everything is lost; whichever page is typed, the backup's records are back.
+/// Loses everything, runs this page, and checks that the backup's records are back.
 async fn everything_is_back_by(page: &str) -> Ministry {
     let mut fr = Ministry::at_work().await;
     fr.stop().await;
@@ -226,7 +225,7 @@ async fn everything_is_back_by(page: &str) -> Ministry {
 #[tokio::test(flavor = "multi_thread")]
 async fn everything() {
     let fr = everything_is_back_by("everything.md").await;
-    // No ballot was tabled, and the recovery key is the one that it was.
+    // No ballot was tabled, and the recovery key is unchanged.
     let before = fr.field.federation.genesis.member(member("FR")).unwrap().recovery_key.to_string();
     let shown = fr.field.ok("DE", Role::Operator, &["member", "show", "FR"]).await;
     assert_eq!((&shown["incarnation"], shown["recovery_key"].as_str()), (&2.into(), Some(before.as_str())), "{shown}");
@@ -257,7 +256,7 @@ async fn the_key_of_an_authority() {
     fr.type_page("authority-key.md").await;
     let shown = fr.field.ok("DE", Role::Operator, &["member", "show", "FR"]).await;
     assert_eq!(shown["roots"].as_array().map(Vec::len), Some(1), "{shown}");
-    // The former authority opens nothing any more.
+    // Certificates of the former authority are not accepted any more.
     let former = fr.field.run("FR", Role::Operator, &["--stale-ok", "list", "status"]).await;
     assert_eq!(former.exit, comity_cli::Exit::NotAuthenticated, "{}", former.out);
     fr.until_de_holds(&[&fr.kept, &fr.newer]).await;

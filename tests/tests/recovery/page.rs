@@ -1,4 +1,4 @@
-//! A page of `docs/recovery`, typed as it stands: each line by the person that its prompt names, in a shell of its own.
+//! Runs a page of `docs/recovery` unchanged. Each line runs in its own shell, as the person that its prompt names.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -14,7 +14,7 @@ use crate::support::{Field, PATIENCE, program};
 
 const STOP: Duration = Duration::from_secs(20);
 
-/// Who types, and what.
+/// A command, and the person who types it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Typed {
     member: String,
@@ -42,7 +42,7 @@ pub(crate) fn commands(page: &str) -> Vec<Typed> {
     typed
 }
 
-/// The commands of the program that a page names within its text.
+/// The `comity` commands that a page mentions in its text.
 pub(crate) fn named_in_text(page: &Path) -> Vec<String> {
     let text = fs::read_to_string(page).unwrap();
     let outside: String = text.split("```").step_by(2).collect();
@@ -50,13 +50,13 @@ pub(crate) fn named_in_text(page: &Path) -> Vec<String> {
     spans.filter(|span| span.starts_with("comity ")).collect()
 }
 
-/// What the pages write in the place of what is different everywhere: each must be explained to the reader.
+/// Checks that a placeholder on the pages is explained to the reader.
 fn explained(shown: &str) {
     let text = fs::read_to_string(folder().join("README.md")).unwrap();
     assert!(text.contains(&format!("| `{shown}` |")), "README.md does not say what `{shown}` stands for");
 }
 
-/// The people who type, their files, and what they were told last.
+/// The people who type the commands, their files, and the last ids that they were shown.
 pub(crate) struct Shell {
     programs: PathBuf,
     usb: PathBuf,
@@ -106,7 +106,7 @@ impl Shell {
         }
     }
 
-    /// Types a page but for one command, which it says to leave out in some case.
+    /// Types a page except for one command, which the page says to leave out in some cases.
     pub(crate) async fn type_page_without(&mut self, field: &mut Field, page: &str, left_out: &str) {
         let (skipped, rest): (Vec<Typed>, Vec<Typed>) =
             commands(page).into_iter().partition(|typed| typed.command == left_out);
@@ -116,7 +116,7 @@ impl Shell {
         }
     }
 
-    /// The command with what is so here in the place of what the page shows.
+    /// The command with this test's real values in place of the page's placeholders.
     fn as_it_is_here(&self, field: &Field, typed: &Typed) -> String {
         let seat = field.federation.seat("FR").unwrap();
         let name = field.federation.genesis.federation().to_string();
@@ -172,7 +172,8 @@ impl Shell {
             if output.status.success() {
                 return self.hear(typed, &said);
             }
-            // The page says to type it again; a file that is not there does not come.
+            // The page says to repeat the command. That does not help for other programs, for example if a file is
+            // missing.
             let log = fs::read_to_string(field.file_at("by-hand.log")).unwrap_or_default();
             assert!(
                 command.starts_with("comity ") && begin.elapsed() < PATIENCE,
@@ -183,7 +184,7 @@ impl Shell {
         }
     }
 
-    /// A shell of the person's own, in the folder of its member's node, with its own context in use.
+    /// A shell for one person, in the folder of their member's node and with their context selected.
     fn shell(&self, field: &Field, typed: &Typed, command: &str) -> Command {
         let seat = field.federation.seat(&typed.member).unwrap();
         let contexts = field.file_at(&format!("{}-{}.toml", typed.member.to_lowercase(), typed.role));
@@ -200,7 +201,7 @@ impl Shell {
         shell
     }
 
-    /// Keeps the ids that were printed, as a person does who has to type them next.
+    /// Remembers the ids that were printed, for the next commands.
     fn hear(&mut self, typed: &Typed, said: &str) {
         let words = || said.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
         if let Some(id) = words().find(|word| word.starts_with("A-") && word.len() == 10) {

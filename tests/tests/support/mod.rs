@@ -1,4 +1,4 @@
-//! What the tests with federations share.
+//! Helpers for all tests that run a federation.
 #![allow(dead_code, unreachable_pub, reason = "each test binary uses its part")]
 
 mod local_status;
@@ -105,7 +105,7 @@ impl Field {
         Self { desk: Desk::new(&federation.folder), federation, _folder: folder }
     }
 
-    /// The number of a member's seat.
+    /// The index of a member in the federation's `seats`.
     pub fn seat_of(&self, member: &str) -> usize {
         self.federation.seats.iter().position(|seat| seat.member.as_str() == member).unwrap()
     }
@@ -348,7 +348,7 @@ impl Joined {
         Self::start_as(field, member, invite, folder, [&endpoint, &endpoint], &["--recipient"])
     }
 
-    /// As [`Self::start`], with a proxy before its node.
+    /// As [`Self::start`], with a proxy in front of its node.
     pub fn start_behind(field: &Field, member: &'static str, invite: &str, folder: &str, place: &Place) -> Self {
         Self::start_as(field, member, invite, folder, [&place.endpoint, &place.listen], &[])
     }
@@ -381,7 +381,8 @@ impl Joined {
         Self { member, desk: Desk::new(&folder), folder, process, log: log_path }
     }
 
-    /// Its people declare the loss of what it had on another machine, as soon as it knows what others have seen of its access log.
+    /// Its people declare the loss of its old access log, as soon as the node knows how much of it the others have
+    /// seen.
     pub async fn declare_loss(&self) {
         let restore = ["node", "restore", "--declare-loss", "--reason", "the machine is gone", "--yes", "-o", "json"];
         let begin = Instant::now();

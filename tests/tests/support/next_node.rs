@@ -10,7 +10,7 @@ use comity_core::Role;
 use super::{Field, Joined};
 
 const STOP: Duration = Duration::from_secs(20);
-/// The national store and the erasures. Nothing else of a copy is used.
+/// The national store and the erasures. No other file of a backup is used.
 const TAKEN: [&str; 3] = ["national.db", "national.db-wal", "erasures"];
 
 /// DE and CA replace the keys of a member. Its new node starts with the records of the copy.
