@@ -35,14 +35,14 @@ const GOES_ON_WITHIN: Duration = Duration::from_secs(30);
 const CUT_OFF: Duration = Duration::from_secs(5);
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nothing_acknowledged_is_lost_when_lines_are_cut_and_processes_stand_still() {
+async fn nothing_acknowledged_is_lost_when_nodes_are_cut_off_or_paused() {
     let (field, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
     campaign(&field, &net, CLIENTS, &Seed::take().unwrap()).await;
 }
 
 /// With long distances, several messages are under way to each follower, and can be lost, late or sent again.
 #[tokio::test(flavor = "multi_thread")]
-async fn nothing_acknowledged_is_lost_over_long_lines_either() {
+async fn nothing_acknowledged_is_lost_over_long_distances() {
     let seed = Seed::take().unwrap();
     let (field, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
     net.set_round_trips(ROUND_TRIP);
@@ -59,7 +59,7 @@ async fn campaign(field: &Field, net: &Net, clients: usize, seed: &Seed) {
 
     for _ in 0..faults {
         tokio::time::sleep(Duration::from_millis(200 + dice.below(800) as u64)).await;
-        let frozen = happen(field, net, &mut dice);
+        let frozen = cause_fault(field, net, &mut dice);
         tokio::time::sleep(Duration::from_millis(500 + dice.below(3_000) as u64)).await;
         net.mend();
         drop(frozen);
@@ -121,7 +121,7 @@ async fn start(members: &[&str], rule: &str) -> (Field, Net) {
 }
 
 /// Causes one fault. A majority always stays running and connected.
-fn happen(field: &Field, net: &Net, dice: &mut Dice) -> Option<Frozen> {
+fn cause_fault(field: &Field, net: &Net, dice: &mut Dice) -> Option<Frozen> {
     let seats = field.federation.seats.len();
     let one = dice.below(seats);
     let other = (one + 1 + dice.below(seats - 1)) % seats;

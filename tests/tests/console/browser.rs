@@ -77,7 +77,7 @@ pub fn path(browser: &mut Browser) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn somebody_acts_as_two_people_without_scripts_and_meets_no_barrier() {
+async fn pages_work_for_two_people_without_scripts_and_have_no_barriers() {
     let Some(axe) = axe() else { return };
     let field = Field::start(&["FR", "DE", "CA", "AU"], "unanimity").await;
     let visitor = Visitor::at(&field).await;

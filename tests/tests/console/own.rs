@@ -59,7 +59,7 @@ fn show(browser: &mut Browser, page: &str, words: &str, name: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_file_lets_one_person_in_who_finds_what_waits_for_them() {
+async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
     if !Browser::is_there() {
         eprintln!("skipped: it takes chromium");
         return;

@@ -17,7 +17,7 @@ const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 const LOOKS: usize = 300;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_asked_takes_it_back_and_nobody_decides_it_any_more() {
+async fn a_request_that_its_author_withdrew_cannot_be_decided() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let mut visitor = Visitor::at(&field).await;
     let proposal = field.draft_of("FR", "DOE, Ada", "The case.").await;
@@ -87,7 +87,7 @@ fn with_file(visitor: &Visitor, page: &str, fields: &[(&str, &str)], file: &[u8]
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn evidence_is_registered_by_its_hash_and_its_file_goes_nowhere() {
+async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&field).await;
     let proposal = field.draft("FR", &["DE"]).await;
@@ -127,7 +127,7 @@ async fn evidence_is_registered_by_its_hash_and_its_file_goes_nowhere() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_partner_who_wants_to_pass_a_record_on_waits_on_the_start_page_for_an_answer() {
+async fn a_partners_release_request_is_shown_on_the_start_page() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&field).await;
     for (member, party) in [("FR", "DE"), ("DE", "FR")] {
@@ -227,7 +227,7 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_partner_took_back_waits_for_those_who_may_have_printed_it() {
+async fn a_partners_recall_is_shown_to_people_who_may_have_printed_the_record() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&field).await;
     let text = "@id(\"all\") permit (principal == Party::\"DE\", action in [Action::\"discover\", Action::\"read\"], resource) \
@@ -255,7 +255,7 @@ async fn what_a_partner_took_back_waits_for_those_who_may_have_printed_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_request_to_leave_the_list_is_answered_by_laying_that_before_all_states() {
+async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let visitor = Visitor::at(&field).await;

@@ -32,7 +32,7 @@ fn example(path: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_page_as_each_role_is_refused_as_its_call_is() {
+async fn each_page_refuses_the_same_roles_as_its_call() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&field).await;
     for page in comity_console::pages() {
@@ -62,7 +62,7 @@ async fn each_page_as_each_role_is_refused_as_its_call_is() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_form_does_one_thing_for_one_person() {
+async fn a_form_is_carried_out_once_and_only_for_its_person() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&field).await;
     let proposal = field.draft_of("FR", "<b>DOE</b>, Ada", "The case.").await;

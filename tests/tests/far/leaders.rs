@@ -27,14 +27,14 @@ async fn a_killed_leader_is_replaced() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_killed_leader_is_replaced_over_long_lines() {
+async fn a_killed_leader_is_replaced_over_long_distances() {
     let mut far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
     replaced(&mut far.field, "over long lines").await;
 }
 
 /// With real distances and connections that break, no node treats a running leader as lost.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leader_that_is_there_is_not_replaced() {
+async fn a_running_leader_is_not_replaced() {
     let far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
     far.net.set_round_trips(FARTHEST);
     far.break_connections(&Seed::take().unwrap());

@@ -54,7 +54,7 @@ async fn an_answer_takes_a_round_trip_and_connecting_takes_another() {
 }
 
 #[tokio::test]
-async fn a_long_line_delays_much_data_no_longer_than_little() {
+async fn the_delay_does_not_grow_with_the_amount_of_data() {
     let (net, address) = echo().await;
     net.set_round_trip(CALLER, CALLED, ROUND_TRIP);
     let (mut reader, mut writer) = TcpStream::connect(&address).await.unwrap().into_split();
@@ -73,7 +73,7 @@ async fn a_long_line_delays_much_data_no_longer_than_little() {
 }
 
 #[tokio::test]
-async fn what_crosses_a_cut_line_arrives_once_it_is_mended() {
+async fn data_sent_during_a_cut_arrives_after_it() {
     let (net, address) = echo().await;
     let mut line = TcpStream::connect(&address).await.unwrap();
     ask(&mut line).await.unwrap();
@@ -90,7 +90,7 @@ async fn what_crosses_a_cut_line_arrives_once_it_is_mended() {
 }
 
 #[tokio::test]
-async fn refused_connections_break_until_the_line_is_mended() {
+async fn refused_connections_fail_until_the_fault_ends() {
     let (net, address) = echo().await;
     let mut line = TcpStream::connect(&address).await.unwrap();
     ask(&mut line).await.unwrap();
@@ -104,7 +104,7 @@ async fn refused_connections_break_until_the_line_is_mended() {
 }
 
 #[tokio::test]
-async fn chance_breaks_connections_and_loses_data() {
+async fn random_faults_break_connections_and_lose_data() {
     let (net, address) = echo().await;
     let mut line = TcpStream::connect(&address).await.unwrap();
     net.leave_to(Chance { lost_one_in: 1, ..Chance::default() });

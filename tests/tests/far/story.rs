@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 use crate::support::{flat, program};
 
 #[test]
-fn the_demo_tells_its_story_from_far_away() {
+fn the_demo_runs_over_long_distances() {
     let output = Command::new(program()).args(["demo", "--once", "--far"]).stdin(Stdio::null()).output().unwrap();
     let told = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{told}");

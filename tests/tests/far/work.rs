@@ -29,7 +29,7 @@ impl Clock {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn seven_members_do_everything_over_long_lines_that_break() {
+async fn seven_members_do_everything_over_long_connections_that_break() {
     let seed = Seed::take().unwrap();
     let mut clock = Clock(Instant::now());
     let Far { field, mut net } = {

@@ -52,7 +52,7 @@ impl Client {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_pages_example_runs_as_it_stands_there() {
+async fn the_documented_example_runs_unchanged() {
     let Some(python) = std::env::var_os(PYTHON) else {
         eprintln!("skipped: set {PYTHON} to a Python with the packages grpcio-tools and grpcio-status");
         return;

@@ -12,7 +12,7 @@ use tonic_types::StatusExt as _;
 const DRAFT: &str = r#"{"title":"A draft","marking":{"tier":"official"},"subject":{"kind":"person","names":[{"full":"DOE, Ada","kind":"primary"}]},"statement_of_case":"x"}"#;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_asked_again_is_done_once() {
+async fn a_repeated_request_is_carried_out_once() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let staff = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap();
     let draft = staff.draft(v1::RecordKind::Proposal, DRAFT).await.unwrap();
@@ -51,7 +51,7 @@ async fn what_is_asked_again_is_done_once() {
 /// An error is sent in headers, so it is cut to a size that clients accept. Otherwise the connection would break
 /// without a reason.
 #[tokio::test(flavor = "multi_thread")]
-async fn however_much_is_wrong_with_a_document_its_author_is_told() {
+async fn a_document_with_very_many_errors_still_gets_an_answer() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let staff = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap();
     let wrong = r#"{"kind":"passport","value":"","country":"SY","scheme":""}"#;
@@ -81,7 +81,7 @@ fn designations(names: &[&str]) -> Vec<Vec<u8>> {
 
 /// Two lists are the same if their contents are, no matter how they were split into messages.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_list_that_is_sent_again_is_taken_once_and_another_under_its_id_is_refused() {
+async fn a_repeated_list_is_imported_once_and_another_with_its_id_is_refused() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let seat = field.federation.seat("FR").unwrap();
     let certificate = certificate(&field.federation, "FR", Role::Operator, "desk-1");

@@ -51,7 +51,7 @@ fn verify<'a>(bundle: &'a str, genesis: &'a str) -> Vec<&'a str> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_exported_is_proved_without_any_node_and_reconciled() {
+async fn bundles_are_verified_and_reconciled_without_any_node() {
     let mut field = start().await;
     let (from_fr, from_de) = exchanged(&field).await;
     let [fr, de, de_for_fr, one, old, late, genesis] =
@@ -123,11 +123,11 @@ async fn what_was_exported_is_proved_without_any_node_and_reconciled() {
     }
     let twice = ["audit", "reconcile", &fr, &one, "--genesis", &genesis];
     field.refused(Exit::Usage, "FR", Auditor, &twice, &["both of FR"]).await;
-    refuses_what_was_changed(&field, &fr, &genesis).await;
+    assert_tampering_is_refused(&field, &fr, &genesis).await;
 }
 
 /// Checks the errors for a bundle that was tampered with.
-async fn refuses_what_was_changed(field: &Field, bundle: &str, genesis: &str) {
+async fn assert_tampering_is_refused(field: &Field, bundle: &str, genesis: &str) {
     let bytes = std::fs::read(bundle).unwrap();
     let bent = at(field, "bent.bundle");
     let wrong = async |bytes: &[u8], words: &[&str]| {
@@ -154,7 +154,7 @@ async fn refuses_what_was_changed(field: &Field, bundle: &str, genesis: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_log_that_was_rolled_back_or_grew_elsewhere_is_told_from_one_that_grew() {
+async fn a_rolled_back_or_forked_log_is_distinguished_from_one_that_grew() {
     let field = start().await;
     field.draft("FR", &[]).await;
     all_witnessed(&field, "FR").await;

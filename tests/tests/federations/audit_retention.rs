@@ -9,7 +9,7 @@ use comity_core::Role;
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\narchive_after_days = 0\n";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn old_leaves_lie_in_files_that_prove_them() {
+async fn old_leaves_are_archived_in_verifiable_files() {
     let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
     field.federation.start(PATIENCE).await.unwrap();
     let draft = field.draft("FR", &[]).await;

@@ -62,7 +62,7 @@ fn texts<'a>(rows: &'a Value, key: &str) -> Vec<&'a str> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_saw_names_party_person_version_and_policy_and_each_look_is_in_the_log() {
+async fn who_saw_names_party_person_version_and_policy_and_each_search_is_recorded() {
     let field = Field::start(&["FR", "DE", "CA"], VOTES).await;
     apply(&field, "DE").await;
     let record = shared(&field).await;
@@ -166,7 +166,7 @@ async fn filters_find_by_person_role_partner_action_outcome_and_time() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_follower_is_shown_what_happens_later_once_each_through_a_restart() {
+async fn following_the_log_shows_each_new_record_once_across_a_restart() {
     let mut field = Field::start(&["FR", "DE", "CA"], VOTES).await;
     field.draft("FR", &[]).await;
     let command =
@@ -257,7 +257,7 @@ async fn paging_leaves_nothing_out_while_others_write() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn hostile_words_are_one_record_each_and_drive_no_terminal() {
+async fn hostile_input_makes_one_record_each_and_prints_no_terminal_codes() {
     let field = Field::start(&["FR", "DE", "CA"], VOTES).await;
     let hostile = "\u{1b}[2J\n99  2026-01-01 00:00:00+00:00  FR admin/ops-1\u{9b}\u{202e}";
     let large = hostile.repeat(20_000);
@@ -320,7 +320,7 @@ async fn hostile_words_are_one_record_each_and_drive_no_terminal() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn anomalies_that_were_planted_are_found_by_the_rules_that_are_meant_for_them() {
+async fn each_planted_anomaly_is_found_by_its_rule() {
     let field = Field::start(&["FR", "DE", "CA"], VOTES).await;
     let mut drafts = Vec::new();
     for _ in 0..4 {

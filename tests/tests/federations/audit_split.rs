@@ -66,7 +66,7 @@ impl Log {
     }
 }
 
-fn line(field: &Field, seat: usize) -> Channel {
+fn channel_to(field: &Field, seat: usize) -> Channel {
     let federation = &field.federation;
     let (to, certificate) = (&federation.seats[seat], certificate(federation, "FR", Role::Node, "node-1"));
     dial_lazily(federation, &to.peer, to.member, &certificate).unwrap()
@@ -91,11 +91,11 @@ async fn offer(channel: &Channel, request: v1::AddCheckpointRequest) -> Result<(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn of_two_histories_of_one_length_one_is_cosigned_whoever_is_shown_which() {
+async fn only_one_of_two_forks_is_cosigned() {
     let field = witnesses().await;
     let one = Log::new(&field);
     let other = one.forked(20);
-    let (de, ca) = (line(&field, DE), line(&field, CA));
+    let (de, ca) = (channel_to(&field, DE), channel_to(&field, CA));
     let cosigned = async |channel: &Channel, request| offer(channel, request).await.unwrap();
     assert!(!cosigned(&de, one.offers(50, 0)).await.0.is_empty());
     // A second witness is offered the fork. It asks the first one before it gives out its cosignature.
@@ -172,10 +172,10 @@ struct Cosigned {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn no_older_head_is_cosigned_after_a_newer_one_whatever_is_killed() {
+async fn no_older_head_is_cosigned_after_a_newer_one_despite_kills() {
     let mut field = witnesses().await;
     let log = Arc::new(Log::new(&field));
-    let channel = line(&field, DE);
+    let channel = channel_to(&field, DE);
     let (voter, key) = {
         let row = field.federation.genesis.member("DE".parse().unwrap()).unwrap();
         (Genesis::cosigner_name(&row.trust_domain), row.node_key)

@@ -36,7 +36,7 @@ async fn status(field: &Field) -> Value {
 }
 
 /// Waits until FR's node reports this standing.
-async fn stands(field: &Field, standing: &str) -> Value {
+async fn until_standing(field: &Field, standing: &str) -> Value {
     for _ in 0..600 {
         let answer = field.run("FR", Role::Admin, &["node", "status", "-o", "json"]).await;
         if answer.exit == Exit::Ok {
@@ -114,7 +114,7 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     // Rolled back: the node tells only its administrator what is missing, and refuses everything else.
     put_back(&field, &older);
     field.federation.spawn(FR).unwrap();
-    let behind = stands(&field, "behind").await;
+    let behind = until_standing(&field, "behind").await;
     let lost = &behind["lost"][0];
     assert!(lost["origin"].as_str().unwrap().ends_with("/access-log/1"), "{lost}");
     assert!(lost["last"].as_u64().unwrap() + 1 >= size, "{lost} {size}");
@@ -154,7 +154,7 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     field.federation.stop(FR, STOP).await;
     put_back(&field, &older);
     field.federation.spawn(FR).unwrap();
-    stands(&field, "behind").await;
+    until_standing(&field, "behind").await;
     let reason = "the disk of the 14th failed";
     let asked =
         field.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", reason, "--yes"]).await;
@@ -194,18 +194,18 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
     field.federation.stop(FR, STOP).await;
     put_back(&field, &newer);
     field.federation.spawn(FR).unwrap();
-    stands(&field, "behind").await;
+    until_standing(&field, "behind").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_nobody_answers_waits_or_starts_on_a_persons_word() {
+async fn a_node_without_witnesses_waits_until_a_person_starts_it_unconfirmed() {
     let mut field = start().await;
     field.draft("FR", &[]).await;
     for seat in [FR, 1, 2] {
         field.federation.stop(seat, STOP).await;
     }
     field.federation.spawn(FR).unwrap();
-    let waiting = stands(&field, "waiting").await;
+    let waiting = until_standing(&field, "waiting").await;
     assert_eq!((&waiting["witnesses_heard"], &waiting["witnesses_asked"]), (&0.into(), &1.into()));
     field.refused(Exit::Error, "FR", Role::Operator, &["proposal", "list"], &["ACCESS_LOG_UNCONFIRMED"]).await;
     field
@@ -215,7 +215,7 @@ async fn a_node_that_nobody_answers_waits_or_starts_on_a_persons_word() {
         .refused(Exit::RoleMayNot, "FR", Role::Operator, &["node", "start-unconfirmed", "--reason", "x", "--yes"], &[])
         .await;
     field.run("FR", Role::Admin, &["node", "start-unconfirmed", "--reason", "the line is cut", "--yes"]).await;
-    let unconfirmed = stands(&field, "serving").await;
+    let unconfirmed = until_standing(&field, "serving").await;
     // Until the log is confirmed, the status names the person who started the node without confirmation.
     let by = &unconfirmed["unconfirmed_by"];
     assert!(by.as_str().unwrap().ends_with("/admin/ops-1"), "{unconfirmed}");
@@ -279,7 +279,7 @@ async fn a_consensus_log_that_was_put_back_is_never_used() {
     for (folder, names) in [(&older, &DATABASES[1..2]), (&nowhere, &DATABASES[1..2]), (&older, &DATABASES[..])] {
         replace(&field, folder, names);
         field.federation.spawn(FR).unwrap();
-        stands(&field, "put-back").await;
+        until_standing(&field, "put-back").await;
         let list = ["proposal", "list"];
         field.refused(Exit::Error, "FR", Role::Operator, &list, &["CONSENSUS_PUT_BACK", "replace-keys"]).await;
         for command in [&["restore", "--declare-loss"][..], &["start-unconfirmed"]] {
@@ -317,9 +317,9 @@ async fn a_log_that_falls_behind_while_it_serves_stops() {
     }
     put_back(&field, &older);
     field.federation.spawn(FR).unwrap();
-    stands(&field, "waiting").await;
+    until_standing(&field, "waiting").await;
     field.run("FR", Role::Admin, &["node", "start-unconfirmed", "--reason", "all is well", "--yes"]).await;
-    stands(&field, "serving").await;
+    until_standing(&field, "serving").await;
     // It serves until the first of the others is back.
     field.federation.spawn(1).unwrap();
     let ended = async {
@@ -337,5 +337,5 @@ async fn a_log_that_falls_behind_while_it_serves_stops() {
     };
     tokio::time::timeout(PATIENCE, ended).await.unwrap();
     field.federation.spawn(FR).unwrap();
-    stands(&field, "behind").await;
+    until_standing(&field, "behind").await;
 }

@@ -16,7 +16,7 @@ use comity_tests::federation::{certificate, dial};
 const DRAFT: &str = "title: A title\nmarking: {tier: official}\nsubject:\n  kind: person\n  names: [{full: 'DOE, Ada', kind: primary}]\n  birth_dates: ['1961']\n  nationalities: [SY]\nstatement_of_case: The case.\n";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn drafts_that_are_not_as_they_must_be() {
+async fn invalid_drafts_are_refused() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let ten_megabytes = "A".repeat(10 * 1024 * 1024);
     let cases: Vec<(String, Vec<&str>)> = vec![
@@ -47,7 +47,7 @@ async fn drafts_that_are_not_as_they_must_be() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn commands_that_no_node_accepts() {
+async fn invalid_commands_are_refused_by_every_node() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(3/3)").await;
     let proposal = field.draft("FR", &[]).await;
     let ballot = field.table("FR", &proposal).await;
@@ -133,7 +133,7 @@ fn node(arguments: &[&str]) -> (bool, String) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn configurations_and_files_that_do_not_fit() {
+async fn invalid_configurations_and_files_are_refused() {
     let field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     let seat = field.federation.seat("FR").unwrap().clone();
     let config = seat.config();

@@ -55,7 +55,7 @@ fn id(record: &Value) -> String {
 }
 
 /// Writes a description for a command to read.
-fn described(field: &Field, name: &str, document: &Value) -> String {
+fn write_description(field: &Field, name: &str, document: &Value) -> String {
     field.file(name, &document.to_string())
 }
 
@@ -83,9 +83,9 @@ fn proposal(secret: &Canary, title: &str) -> Value {
 async fn plant(field: &Field, secret: &Canary) -> (String, String) {
     let p = |place: &str| secret.planted(place);
     let operator = Role::Operator;
-    let draft = described(field, "proposal.json", &proposal(secret, "first-title"));
+    let draft = write_description(field, "proposal.json", &proposal(secret, "first-title"));
     let drafted = id(&field.ok("FR", operator, &["proposal", "draft", "-f", &draft]).await);
-    let revised = described(field, "revised.json", &proposal(secret, "title"));
+    let revised = write_description(field, "revised.json", &proposal(secret, "title"));
     field.ok("FR", operator, &["proposal", "edit", &drafted, "-f", &revised]).await;
 
     let incident = json!({
@@ -93,7 +93,7 @@ async fn plant(field: &Field, secret: &Canary) -> (String, String) {
         "attributions": [{ "by": p("by"), "to": p("to"), "finding": p("report") }],
         "sources": [{ "description": p("witness") }],
     });
-    let incident = described(field, "incident.json", &incident);
+    let incident = write_description(field, "incident.json", &incident);
     let incident = id(&field.ok("FR", operator, &["incident", "add", "-f", &incident]).await);
 
     let material = field.file("material.bin", &p("material"));
@@ -104,7 +104,7 @@ async fn plant(field: &Field, secret: &Canary) -> (String, String) {
             "hash_checked": true, "note": p("custody") }],
         "links": [drafted, incident],
     });
-    let evidence = described(field, "evidence.json", &evidence);
+    let evidence = write_description(field, "evidence.json", &evidence);
     let evidence = id(&field.ok("FR", operator, &["evidence", "add", &material, "-f", &evidence]).await);
     let (from, to) = (p("second-giver"), p("second-taker"));
     field.ok("FR", operator, &["evidence", "custody", &evidence, "--from", &from, "--to", &to]).await;
@@ -112,7 +112,7 @@ async fn plant(field: &Field, secret: &Canary) -> (String, String) {
     field.approved("FR", operator, &["proposal", "share", &drafted, "--with", "DE"]).await;
     field.approved("FR", operator, &["incident", "share", &incident, "--with", "DE"]).await;
     field.approved("FR", operator, &["evidence", "share", &evidence, "--with", "DE"]).await;
-    let waits = described(field, "waiting.json", &proposal(secret, "never-shared"));
+    let waits = write_description(field, "waiting.json", &proposal(secret, "never-shared"));
     field.ok("FR", operator, &["proposal", "draft", "-f", &waits]).await;
     (drafted, evidence)
 }
@@ -151,11 +151,11 @@ async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &s
     let mut bad: Value =
         serde_json::from_str(&std::fs::read_to_string(field.file_at("revised.json")).unwrap()).unwrap();
     bad["marking"]["tier"] = "top_secret".into();
-    let above = described(field, "above.json", &bad);
+    let above = write_description(field, "above.json", &bad);
     field.refused(Exit::Error, "FR", operator, &["proposal", "draft", "-f", &above], &["accreditation"]).await;
     bad[p("unknown-field")] = p("unknown").into();
     bad["marking"]["tier"] = p("unknown-tier").into();
-    let unknown = described(field, "unknown.json", &bad);
+    let unknown = write_description(field, "unknown.json", &bad);
     field.run("FR", operator, &["proposal", "draft", "-f", &unknown]).await;
     field.ok("FR", operator, &["evidence", "share", evidence, "--with", "DE", "--until", "30d"]).await;
     let refused = field.ok("FR", operator, &["proposal", "share", proposal, "--with", "DE", "--until", "30d"]).await;
@@ -170,7 +170,7 @@ async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &s
 }
 
 /// Collects the answers to people who may not see the proposal, and to partners' nodes.
-async fn said(field: &Field, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
+async fn answers_to_outsiders(field: &Field, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let mut said = Vec::new();
     let log: [&[&str]; 3] = [&["audit", "log", "--limit", "1000"], &["audit", "verify"], &["audit", "checkpoint"]];
     for member in MEMBERS {
@@ -240,7 +240,7 @@ fn nowhere_in_files(field: &Field, secret: &Canary, when: &str) {
 }
 
 async fn nowhere(field: &Field, secret: &Canary, proposal: &str, when: &str) {
-    for (what, bytes) in said(field, proposal).await {
+    for (what, bytes) in answers_to_outsiders(field, proposal).await {
         let seen = secret.sightings(&what, &bytes);
         assert!(seen.is_empty(), "{when}: {seen:#?}");
     }
@@ -300,7 +300,7 @@ async fn publish(field: &Field, known: &Canary) -> String {
         "subject": { "kind": "person", "names": [{ "full": "DOE, Ada", "kind": "primary" }] },
         "statement_of_case": known.planted("case"), "involvement": ["produces"],
     });
-    let draft = described(field, "public.json", &draft);
+    let draft = write_description(field, "public.json", &draft);
     let drafted = id(&field.ok("FR", Role::Operator, &["proposal", "draft", "-f", &draft]).await);
     let ballot = field.table("FR", &drafted).await;
     for member in MEMBERS {
@@ -320,7 +320,7 @@ async fn sealed(federation: &Federation, member: &str, record: &str) -> Option<(
 }
 
 /// Whether any file in a folder contains these bytes.
-fn stands_in(folder: &Path, needle: &[u8]) -> bool {
+fn any_file_contains(folder: &Path, needle: &[u8]) -> bool {
     std::fs::read_dir(folder).unwrap().any(|entry| {
         let bytes = std::fs::read(entry.unwrap().path()).unwrap_or_default();
         let (first, rest) = needle.split_first().unwrap();
@@ -342,7 +342,7 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     policies(&field, &[("FR", "DE")], &known).await;
     let mut records = Vec::new();
     for title in ["recalled", "kept"] {
-        let draft = described(&field, "draft.json", &proposal(&known, title));
+        let draft = write_description(&field, "draft.json", &proposal(&known, title));
         let drafted = id(&field.ok("FR", Role::Operator, &["proposal", "draft", "-f", &draft]).await);
         field.approved("FR", Role::Operator, &["proposal", "share", &drafted, "--with", "DE"]).await;
         let context = field.context("DE", Role::Operator);
@@ -355,7 +355,7 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
         let (key, text) = sealed(&field.federation, "DE", record).await.unwrap();
         // Search for a piece of the sealed text that is small enough to lie in one page of the database.
         let piece = text[200..232].to_vec();
-        assert!(stands_in(&data, &key) && stands_in(&data, &piece), "the search sees what is there");
+        assert!(any_file_contains(&data, &key) && any_file_contains(&data, &piece), "the search sees what is there");
         before.push((key, piece));
     }
     let recalled = records[0].clone();
@@ -368,16 +368,16 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     let (key, piece) = &before[0];
     let begin = Instant::now();
     // A concurrent reader of the database can keep part of the write-ahead log for a moment, so wait.
-    while stands_in(&data, key) || stands_in(&data, piece) {
+    while any_file_contains(&data, key) || any_file_contains(&data, piece) {
         assert!(begin.elapsed() < PATIENCE, "what was destroyed is on the disk still");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     let (key, piece) = &before[1];
-    assert!(stands_in(&data, key) && stands_in(&data, piece), "what is kept is there still");
+    assert!(any_file_contains(&data, key) && any_file_contains(&data, piece), "what is kept is there still");
     // The record does not come back, neither by itself nor from an earlier copy of the database.
     let de = field.seat_of("DE");
     field.federation.stop(de, Duration::from_secs(20)).await;
-    assert!(!stands_in(&data, &before[0].0) && !stands_in(&data, &before[0].1));
+    assert!(!any_file_contains(&data, &before[0].0) && !any_file_contains(&data, &before[0].1));
     let store = comity_tests::stores::open(&field.federation, "DE".parse::<MemberId>().unwrap()).await.unwrap();
     assert!(store.copies().get(recalled.parse().unwrap()).await.unwrap().is_none());
     assert!(store.copies().get(records[1].parse().unwrap()).await.unwrap().is_some());

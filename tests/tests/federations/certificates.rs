@@ -48,7 +48,7 @@ async fn shown_to_a_standard_client(folder: &Path, address: &str) -> [u8; 32] {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_renewed_certificate_with_dns_names_is_taken_up_while_the_node_runs() {
+async fn a_renewed_certificate_with_dns_names_is_loaded_while_the_node_runs() {
     let mut field = Field::laid_out(&["FR", "DE"], "quorum(1/2)");
     let dir = field.federation.folder.display().to_string();
     let issue = ["pki", "issue", "--member", "FR", "--role", "node", "--name", "node-1", "--dir", &dir, "--dns", NAME];
@@ -75,7 +75,7 @@ async fn a_renewed_certificate_with_dns_names_is_taken_up_while_the_node_runs() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn people_are_told_before_their_own_certificate_ends_what_brings_another() {
+async fn people_are_told_how_to_renew_their_certificate_before_it_ends() {
     let field = Field::start(&["FR", "DE"], "quorum(1/2)").await;
     let folder = field.federation.seat("FR").unwrap().folder.clone();
     let told = field.run("FR", Admin, &["node", "status"]).await;

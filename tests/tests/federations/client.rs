@@ -20,7 +20,7 @@ async fn connect(context: &Context) -> Result<Node, NotConnected> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_program_reads_a_ballot_that_its_id_stands_for() {
+async fn a_program_reads_a_ballot_that_matches_its_id() {
     let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
     let proposal = field.draft("FR", &[]).await;
     let id = field.table("FR", &proposal).await;
@@ -43,7 +43,7 @@ async fn a_program_reads_a_ballot_that_its_id_stands_for() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_program_is_told_apart_a_refusal_and_a_node_that_is_not_reached() {
+async fn a_program_can_distinguish_a_refusal_from_an_unreachable_node() {
     let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
     let french = context(&field, "FR");
     let node = connect(&french).await.unwrap();

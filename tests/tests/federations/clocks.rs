@@ -41,7 +41,7 @@ async fn warning(field: &Field, member: &str, reason: &str) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_clock_that_is_a_day_ahead_is_said_to_be_by_everybody() {
+async fn all_nodes_warn_of_a_clock_that_is_a_day_ahead() {
     let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let tomorrow = jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24);
     let Some(clock) = Clock::at(tomorrow) else {
@@ -84,7 +84,7 @@ async fn a_clock_that_is_a_day_ahead_is_said_to_be_by_everybody() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_majority_that_pushes_list_time_ahead_is_named_by_the_others() {
+async fn a_majority_that_pushes_list_time_ahead_is_reported_by_the_others() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let tomorrow = Timestamp::from_jiff(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24));
     for liar in ["FR", "DE"] {

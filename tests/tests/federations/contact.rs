@@ -13,7 +13,7 @@ use crate::support::Field;
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_public_is_told_where_to_write_to_a_member() {
+async fn a_members_contact_address_is_published() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     for (option, text, right) in [
         ("--email", "<b>list</b>@fr.example", "such as sanctions@ministry.example"),
@@ -50,7 +50,7 @@ async fn the_public_is_told_where_to_write_to_a_member() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn under_version_one_it_is_refused_before_anybody_is_asked() {
+async fn under_version_one_a_change_of_contact_is_refused_before_approval() {
     let field = Field::start_plan(&Plan { rules_version: 1, ..plan(&MEMBERS, "quorum(2/3)").unwrap() }).await;
     let contact = ["member", "contact", "--email", "list@fr.example"];
     let words = ["RULES_TOO_OLD", "needs version 2 of the rules", "comity member raise-version"];

@@ -73,7 +73,7 @@ async fn a_measure_is_not_ended_after_its_own_end() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn approvals_are_found_by_the_beginning_of_their_ids_by_name_and_by_how_they_stand() {
+async fn approvals_are_found_by_id_prefix_name_and_state() {
     let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
     let asked = async |name: &str| {
         let proposal = field.draft_of("FR", name, "The case for publication.").await;
@@ -104,7 +104,7 @@ fn follow(field: &Field, role: Role, said: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_does_not_exist_leads_to_what_does() {
+async fn a_not_found_error_suggests_a_command_that_works() {
     let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
     let attach = [
         "measure",

@@ -13,7 +13,7 @@ use crate::support::Field;
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
 
-async fn let_through(field: &Field, of: &str, party: &str) {
+async fn allow_by_policy(field: &Field, of: &str, party: &str) {
     let file = field.file(&format!("{of}-{party}.cedar"), READS);
     field.approved(of, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
 }
@@ -27,7 +27,7 @@ async fn until(field: &Field, member: &str, id: &str, state: &str) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_request_waits_with_the_proposer_until_it_is_answered_and_who_wrote_stays_at_home() {
+async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared() {
     let field = Field::start(&["FR", "DE"], "quorum(1/2)").await;
     let entry = field.listed("FR", &["FR"], "QASRELI, Bahur").await;
     let [received, due, from] = ["2026-01-12", "2036-04-12", "The lawyer Nemo, in Geneva"];
@@ -41,7 +41,7 @@ async fn a_request_waits_with_the_proposer_until_it_is_answered_and_who_wrote_st
     until(&field, "DE", id, "not_sent").await;
     field.ok("DE", Approver, &["approve", "yes", approval]).await;
     until(&field, "DE", id, "not_sent").await;
-    let_through(&field, "DE", "FR").await;
+    allow_by_policy(&field, "DE", "FR").await;
     let at_home = until(&field, "DE", id, "waiting").await;
     assert_eq!((&at_home["from"], &at_home["proposer"]), (&from.into(), &"FR".into()));
     let there = until(&field, "FR", id, "waiting").await;
@@ -58,7 +58,7 @@ async fn a_request_waits_with_the_proposer_until_it_is_answered_and_who_wrote_st
     let staff = Staff::of(&field.federation, "DE".parse().unwrap()).unwrap();
     staff.draft(RecordKind::Opinion, &opinion.to_string()).await.unwrap();
     assert_eq!(field.ok("DE", Operator, &["delisting", "list"]).await["requests"][0]["state"], "waiting");
-    let_through(&field, "FR", "DE").await;
+    allow_by_policy(&field, "FR", "DE").await;
     let refused = field.ok("FR", Operator, &refuse).await;
     until(&field, "FR", id, "waiting").await;
     field.ok("FR", Approver, &["approve", "yes", refused["id"].as_str().unwrap()]).await;
@@ -79,7 +79,7 @@ async fn a_request_waits_with_the_proposer_until_it_is_answered_and_who_wrote_st
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_cannot_be_a_request_is_refused_by_field() {
+async fn an_invalid_request_is_refused_with_its_field() {
     let field = Field::start(&["FR", "DE"], "quorum(1/2)").await;
     let entry = field.listed("FR", &["FR"], "QASRELI, Bahur").await;
     for (received, due, entry, exit, named) in [

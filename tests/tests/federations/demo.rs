@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 const COMITY: &str = env!("CARGO_BIN_EXE_comity-under-test");
 
 #[test]
-fn the_demo_tells_its_story_and_leaves_nothing_behind() {
+fn the_demo_runs_to_its_end_and_leaves_nothing_behind() {
     let folder = tempfile::tempdir().unwrap();
     let keep = folder.path().join("kept");
     let output =

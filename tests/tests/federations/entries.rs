@@ -23,7 +23,7 @@ async fn decided(field: &Field, member: &str, motion: &[&str], state: &str) -> V
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_entry_is_amended_measured_reviewed_and_its_history_told() {
+async fn an_entrys_history_shows_amendments_measures_and_reviews() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let entry = field.listed("FR", &VOTERS, "DOE, Ada").await;
     let before = field.export("CA", "before.json", &[]).await;
@@ -174,7 +174,7 @@ async fn an_entry_leaves_the_list_by_time_or_by_ballot() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_others_wrote_drives_no_terminal() {
+async fn text_from_others_prints_no_terminal_codes() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let entry = field.listed("FR", &VOTERS, "DOE, Ada").await;
     let statement = "Fine.\u{1b}[2J\u{202e}Not fine.";

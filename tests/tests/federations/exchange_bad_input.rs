@@ -103,7 +103,7 @@ impl Partner {
         v1::ExchangeRequest { message: Some(Ask::Open(open)) }
     }
 
-    async fn say_first(&self, first: v1::ExchangeRequest) -> Result<Stream, Status> {
+    async fn open_with(&self, first: v1::ExchangeRequest) -> Result<Stream, Status> {
         let (asks, outgoing) = mpsc::channel(16);
         asks.send(first).await.unwrap();
         let answers = self.client.clone().exchange(ReceiverStream::new(outgoing)).await?.into_inner();
@@ -111,11 +111,11 @@ impl Partner {
     }
 
     pub(crate) async fn open(&self, cursor: &[u8]) -> Result<Stream, Status> {
-        self.say_first(self.opening(cursor)).await
+        self.open_with(self.opening(cursor)).await
     }
 
     /// Retries until a stream can be opened, because the node notices abandoned streams a little later.
-    async fn open_in_time(&self, cursor: &[u8]) -> Stream {
+    async fn open_with_retries(&self, cursor: &[u8]) -> Stream {
         let begin = Instant::now();
         loop {
             match self.open(cursor).await {
@@ -201,7 +201,7 @@ pub(crate) fn items(page: &v1::Page) -> Vec<PageItem> {
 }
 
 /// The parts of a status by which a caller could distinguish two answers.
-fn told(status: &Status) -> (Code, String, Vec<u8>) {
+fn visible_parts(status: &Status) -> (Code, String, Vec<u8>) {
     (status.code(), status.message().to_owned(), status.details().to_vec())
 }
 
@@ -236,21 +236,21 @@ async fn start(settings: &str, records: usize) -> (Field, Vec<RecordId>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
+async fn invalid_requests_are_refused_and_lose_no_data() {
     let (field, ids) = start("", 3).await;
     let (de, ca) = (Partner::of(&field.federation, "DE").await, Partner::of(&field.federation, "CA").await);
     let staff = Staff::of(&field.federation, member("FR")).unwrap();
 
     // The first message must be `Open`, for this federation.
     for first in [Ask::Receipt(b"{}".to_vec()), Ask::Receipt(Vec::new())] {
-        let refused = de.say_first(v1::ExchangeRequest { message: Some(first) }).await.err().unwrap();
+        let refused = de.open_with(v1::ExchangeRequest { message: Some(first) }).await.err().unwrap();
         assert_eq!((refused.code(), violated(&refused).as_str()), (Code::InvalidArgument, "open"));
     }
-    let nothing = de.say_first(v1::ExchangeRequest { message: None }).await.err().unwrap();
+    let nothing = de.open_with(v1::ExchangeRequest { message: None }).await.err().unwrap();
     assert_eq!((nothing.code(), violated(&nothing).as_str()), (Code::InvalidArgument, "open"));
     for federation in [vec![], vec![9; 32], de.federation.0[..31].to_vec()] {
         let open = v1::ExchangeOpen { federation, cursor: Vec::new(), last_number: None };
-        let refused = de.say_first(v1::ExchangeRequest { message: Some(Ask::Open(open)) }).await.err().unwrap();
+        let refused = de.open_with(v1::ExchangeRequest { message: Some(Ask::Open(open)) }).await.err().unwrap();
         assert_eq!(reason(&refused), "OTHER_FEDERATION");
     }
 
@@ -285,7 +285,7 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
     };
     for answer in &answers {
         assert_eq!((answer.code(), violated(answer).as_str()), (Code::InvalidArgument, "cursor"), "{answer:?}");
-        assert_eq!(told(answer), told(&answers[0]));
+        assert_eq!(visible_parts(answer), visible_parts(&answers[0]));
     }
 
     // Invalid receipts. Each is refused, ends its stream, and acknowledges nothing.
@@ -317,12 +317,12 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
         ("nothing", Vec::new()),
     ];
     for (what, receipt) in receipts {
-        let mut stream = de.open_in_time(&[]).await;
+        let mut stream = de.open_with_retries(&[]).await;
         let sent = stream.page().await;
         // Unless the root is what is forged, make the receipt for this stream's page, so that only the forged part
         // causes the refusal.
         let receipt = match Envelope::from_bytes(&receipt) {
-            Ok(envelope) if what != "another root" => resigned(&envelope, &de.receipt(&sent), what, &de, &ca),
+            Ok(envelope) if what != "another root" => signed_again(&envelope, &de.receipt(&sent), what, &de, &ca),
             _ => receipt,
         };
         stream.say(Ask::Receipt(receipt)).await;
@@ -334,13 +334,13 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
         );
         assert_eq!(staff.partner(member("DE")).await.unwrap().unacknowledged, 3, "{what}");
     }
-    let mut stream = de.open_in_time(&[]).await;
+    let mut stream = de.open_with_retries(&[]).await;
     stream.page().await;
     stream.asks.send(de.opening(&[])).await.unwrap();
     assert_eq!(violated(&stream.end().await.unwrap_err()), "message", "opened twice");
 
     // The valid receipt is accepted.
-    let mut stream = de.open_in_time(&[]).await;
+    let mut stream = de.open_with_retries(&[]).await;
     let page = stream.page().await;
     stream.say(Ask::Receipt(sign_receipt(&de.receipt(&page), &de.key).to_bytes())).await;
     let begin = Instant::now();
@@ -355,7 +355,7 @@ async fn what_is_asked_and_must_not_be_is_refused_and_loses_nothing() {
 }
 
 /// Makes the forged receipt again for the page of its own stream, because salts and roots differ from page to page.
-fn resigned(forged: &Envelope, page: &ReceiptStatement, what: &str, de: &Partner, ca: &Partner) -> Vec<u8> {
+fn signed_again(forged: &Envelope, page: &ReceiptStatement, what: &str, de: &Partner, ca: &Partner) -> Vec<u8> {
     let Ok(mut statement) = serde_json::from_slice::<serde_json::Value>(&forged.payload) else {
         return forged.to_bytes();
     };
@@ -369,7 +369,7 @@ fn resigned(forged: &Envelope, page: &ReceiptStatement, what: &str, de: &Partner
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_receiver_that_never_acknowledges_is_left_and_loses_nothing() {
+async fn a_receiver_that_never_acknowledges_is_disconnected_and_loses_nothing() {
     let (field, ids) = start("[exchange]\nreceipt_timeout_ms = 2000\n", 2 * RECORDS).await;
     let de = Partner::of(&field.federation, "DE").await;
     // The partner reads but sends no receipts: it gets a limited number of pages, and then the stream ends.
@@ -391,12 +391,12 @@ async fn a_receiver_that_never_acknowledges_is_left_and_loses_nothing() {
     assert_eq!((refused.code(), reason(&refused).as_str()), (Code::ResourceExhausted, "TOO_MANY_STREAMS"));
     // The limit is per partner.
     Partner::of(&field.federation, "CA").await.open(&[]).await.unwrap();
-    drop(de.open_in_time(&[]).await);
+    drop(de.open_with_retries(&[]).await);
     drop(streams);
 
     // Pages that it had not acknowledged are sent again with the same numbers. Acknowledged ones are not.
     let (mut given, mut cursor) = (BTreeMap::new(), Vec::new());
-    let mut stream = de.open_in_time(&cursor).await;
+    let mut stream = de.open_with_retries(&cursor).await;
     loop {
         match stream.next().await.unwrap() {
             Next::Page(page) => {
@@ -410,7 +410,7 @@ async fn a_receiver_that_never_acknowledges_is_left_and_loses_nothing() {
                 cursor = page.next_cursor;
             }
             Next::NothingNew => break,
-            Next::End => stream = de.open_in_time(&cursor).await,
+            Next::End => stream = de.open_with_retries(&cursor).await,
         }
     }
     assert!(taken.iter().all(|(number, record)| given.get(number) == Some(record)), "a number is another record's now");
@@ -418,14 +418,14 @@ async fn a_receiver_that_never_acknowledges_is_left_and_loses_nothing() {
     let records: BTreeSet<RecordId> = given.into_values().collect();
     assert_eq!(records, ids.into_iter().collect());
     drop(stream);
-    let after = de.open_in_time(&cursor).await.next().await.unwrap();
+    let after = de.open_with_retries(&cursor).await.next().await.unwrap();
     assert!(matches!(after, Next::NothingNew), "what was acknowledged comes again: {after:?}");
     // The test acts as two of the four other members, and they cosign nothing.
     field.ok("FR", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_answer_to_a_recall_of_others_is_one_to_none() {
+async fn another_partners_recall_is_treated_like_a_missing_one() {
     let (field, _) = start("", 1).await;
     let (de, ca) = (Partner::of(&field.federation, "DE").await, Partner::of(&field.federation, "CA").await);
     let staff = Staff::of(&field.federation, member("FR")).unwrap();
@@ -481,7 +481,7 @@ async fn an_answer_to_a_recall_of_others_is_one_to_none() {
     let hidden = answer(&de, &de.key, recall, &|_| {}).await.unwrap_err();
     let missing = answer(&de, &de.key, absent, &|_| {}).await.unwrap_err();
     assert_eq!(hidden.code(), Code::NotFound);
-    assert_eq!(told(&hidden), told(&missing));
+    assert_eq!(visible_parts(&hidden), visible_parts(&missing));
     // Only CA can give its answer, and only about what was recalled from it.
     let long = |a: &mut AnswerStatement| a.because = Some("w".repeat(1_001));
     let cases: [(&str, &Partner, &SigningKey, Forge<'_>); 5] = [
@@ -528,7 +528,7 @@ mod later {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_node_does_not_know_in_a_message_gives_nothing() {
+async fn unknown_fields_in_a_message_give_no_access() {
     let (field, ids) = start("", 1).await;
     let de = Partner::of(&field.federation, "DE").await;
     let path = certificate(&field.federation, "DE", Role::Node, "node-1");

@@ -101,7 +101,7 @@ impl Field {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_taken_back_in_great_numbers_is_taken_back_once() {
+async fn many_records_are_retracted_once_each() {
     let mut field = Field::stocked(READS, &[Tier::Restricted]).await;
     let all = field.ids[0].clone();
     assert_eq!(field.pull().await, (all.clone(), BTreeSet::new()));
@@ -113,7 +113,7 @@ async fn what_is_taken_back_in_great_numbers_is_taken_back_once() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_refused_in_great_numbers_is_recorded_once_and_waits_no_more() {
+async fn many_refused_records_are_recorded_once_and_leave_the_queue() {
     let mut field = Field::stocked(PUBLIC, &[Tier::Restricted]).await;
     assert_eq!(field.pull().await, (BTreeSet::new(), BTreeSet::new()));
     let mut refused = field.refused().await;
@@ -126,7 +126,7 @@ async fn what_is_refused_in_great_numbers_is_recorded_once_and_waits_no_more() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_lies_between_what_is_refused_comes_without_another_event() {
+async fn allowed_records_between_refused_ones_arrive_without_another_event() {
     let mut field = Field::stocked(PUBLIC, &[Tier::Public, Tier::Restricted]).await;
     let (public, restricted) = (field.ids[0].clone(), field.ids[1].clone());
     assert_eq!(field.pull().await, (public.clone(), BTreeSet::new()));

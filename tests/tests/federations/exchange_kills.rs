@@ -35,7 +35,7 @@ const RECORDS: usize = 1_200;
 const FR: usize = 0;
 const DE: usize = 1;
 /// Reopen streams quickly, so that many are cut.
-const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n";
+const SHORT_BACKOFF: &str = "[exchange]\nbackoff_max_ms = 500\n";
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// How much of a record the policies below release.
@@ -76,7 +76,7 @@ struct Acknowledged {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_receiver_holds_in_the_end_what_it_may_whichever_side_is_killed() {
+async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
     let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
     let mut dice = seed.dice("exchange kills");
@@ -88,7 +88,7 @@ async fn a_receiver_holds_in_the_end_what_it_may_whichever_side_is_killed() {
     let mut killed = 0;
     while killed < kills {
         tokio::time::sleep(Duration::from_millis(dice.below(900) as u64)).await;
-        killed += happen(&mut field, &net, &mut dice).await;
+        killed += cause_fault(&mut field, &net, &mut dice).await;
     }
     net.mend();
     field.federation.start(PATIENCE).await.unwrap();
@@ -99,7 +99,7 @@ async fn a_receiver_holds_in_the_end_what_it_may_whichever_side_is_killed() {
     let de: MemberId = "DE".parse().unwrap();
     until_ok("the last policy", async || staff.apply_policy(de, last_policy).await).await;
     until_ok("the last record", async || share_new(&staff, Tier::Restricted).await.map(drop)).await;
-    until_told_all(&staff, de).await;
+    until_all_acknowledged(&staff, de).await;
 
     let (sent, received) = (log_of(&field, "FR", "PeerService/Exchange page", "DE").await, {
         log_of(&field, "DE", "receive page", "FR").await
@@ -113,7 +113,7 @@ async fn a_receiver_holds_in_the_end_what_it_may_whichever_side_is_killed() {
     let sender = stores::open(&field.federation, "FR".parse().unwrap()).await.unwrap();
     let receiver = stores::open(&field.federation, de).await.unwrap();
     nothing_acknowledged_is_lost(&sender, &acknowledged).await;
-    let held = holds_what_it_may(&field, &sender, &receiver).await;
+    let held = assert_holds_allowed_copies(&field, &sender, &receiver).await;
     receipts_verify(&field, &sender).await;
     nothing_arrived_unrecorded(&sent, &received);
     let arrived: usize = received.values().map(Vec::len).sum();
@@ -124,7 +124,7 @@ async fn a_receiver_holds_in_the_end_what_it_may_whichever_side_is_killed() {
 
 /// A federation with a proxy in front of each node. FR's store has many records that it shares with DE.
 async fn start() -> (Field, Net, Vec<RecordId>) {
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
+    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SHORT_BACKOFF);
     let net = Net::lay(&field.federation).await.unwrap();
     let mut records = Vec::new();
     for tier in [Tier::Restricted, Tier::Confidential] {
@@ -141,7 +141,7 @@ async fn start() -> (Field, Net, Vec<RecordId>) {
 
 /// One fault: one or both sides are killed and restarted, perhaps with the connection cut meanwhile, or one side is
 /// paused. Returns how many processes were killed.
-async fn happen(field: &mut Field, net: &Net, dice: &mut Dice) -> usize {
+async fn cause_fault(field: &mut Field, net: &Net, dice: &mut Dice) -> usize {
     let side = [FR, DE][dice.below(2)];
     let victims: &[usize] = match dice.below(6) {
         0 => {
@@ -228,7 +228,7 @@ async fn until_ok(what: &str, attempt: impl AsyncFn() -> Result<(), tonic::Statu
 }
 
 /// Waits until the partner has signed receipts for everything that it should have.
-async fn until_told_all(staff: &Staff, partner: MemberId) {
+async fn until_all_acknowledged(staff: &Staff, partner: MemberId) {
     let begin = Instant::now();
     loop {
         let status = staff.partner(partner).await.unwrap();
@@ -241,14 +241,14 @@ async fn until_told_all(staff: &Staff, partner: MemberId) {
 }
 
 /// For each record, version and view that was exchanged: the times at which that was recorded, in order.
-type Crossed = BTreeMap<(String, String, String), Vec<Timestamp>>;
+type Exchanged = BTreeMap<(String, String, String), Vec<Timestamp>>;
 
 /// The exchanged records in a member's access log, as its auditor reads them.
-async fn log_of(field: &Field, member: &str, action: &str, partner: &str) -> Crossed {
+async fn log_of(field: &Field, member: &str, action: &str, partner: &str) -> Exchanged {
     let command =
         ["audit", "log", "--action", action, "--member", partner, "--outcome", "allowed", "--limit", "1000000"];
     let log = field.ok(member, Role::Auditor, &command).await;
-    let mut crossed = Crossed::new();
+    let mut crossed = Exchanged::new();
     for record in log["records"].as_array().unwrap() {
         let at: Timestamp = record["time"].as_str().unwrap().parse().unwrap();
         for touched in record["touched"].as_array().unwrap() {
@@ -261,7 +261,7 @@ async fn log_of(field: &Field, member: &str, action: &str, partner: &str) -> Cro
 }
 
 /// Checks that each arrival has its own release, which was recorded earlier.
-fn nothing_arrived_unrecorded(sent: &Crossed, received: &Crossed) {
+fn nothing_arrived_unrecorded(sent: &Exchanged, received: &Exchanged) {
     for (what, arrivals) in received {
         let releases = sent.get(what).map(Vec::as_slice).unwrap_or_default();
         for (n, arrival) in arrivals.iter().enumerate() {
@@ -287,7 +287,7 @@ async fn nothing_acknowledged_is_lost(sender: &NationalStore, acknowledged: &Ack
 
 /// Checks that the receiver has exactly the copies that the sender's records, shares and policy allow. Each has the
 /// current version, its latest number and a valid proof of origin. Returns how many there are.
-async fn holds_what_it_may(field: &Field, sender: &NationalStore, receiver: &NationalStore) -> usize {
+async fn assert_holds_allowed_copies(field: &Field, sender: &NationalStore, receiver: &NationalStore) -> usize {
     let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());
     let policy = sender.policies().current(de).await.unwrap().unwrap().text;
     let (_, restricted, confidential) = *POLICIES.iter().find(|(text, ..)| *text == policy).unwrap();

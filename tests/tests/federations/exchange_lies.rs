@@ -25,7 +25,7 @@ use serde_json::{Value, json};
 const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n";
 
 /// The member in whose name invalid data is sent to DE, and its node key.
-struct Teller {
+struct FakeSender {
     key: SigningKey,
     federation: Hex32,
     dice: Dice,
@@ -40,7 +40,7 @@ fn node_key(federation: &Federation, member: &str) -> SigningKey {
     SigningKeyFile::load(&path).unwrap().signing_key().clone()
 }
 
-impl Teller {
+impl FakeSender {
     fn of(federation: &Federation) -> Self {
         let (key, dice) = (node_key(federation, "FR"), Dice::fresh().unwrap());
         Self { key, federation: federation.genesis.federation(), dice }
@@ -88,7 +88,7 @@ impl Teller {
     }
 
     /// A page whose statement is changed before it is signed.
-    fn bent(&mut self, items: &[Value], bend: impl FnOnce(&mut PageStatement)) -> v1::ExchangeResponse {
+    fn altered_page(&mut self, items: &[Value], bend: impl FnOnce(&mut PageStatement)) -> v1::ExchangeResponse {
         let sealed = self.sealed(items);
         let mut statement = self.statement(&sealed);
         bend(&mut statement);
@@ -117,14 +117,18 @@ fn with(mut item: Value, change: impl FnOnce(&mut Value)) -> Value {
 }
 
 /// Each invalid answer, and a word of the error that it must cause.
-fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'static str, v1::ExchangeResponse)> {
-    let record = teller.id("FR");
-    let good = teller.item(1, record);
+fn lies(
+    fake_sender: &mut FakeSender,
+    federation: &Federation,
+    own: RecordId,
+) -> Vec<(&'static str, v1::ExchangeResponse)> {
+    let record = fake_sender.id("FR");
+    let good = fake_sender.item(1, record);
     let mut lies = Vec::new();
 
     // The page as a whole.
-    let sealed = teller.sealed(std::slice::from_ref(&good));
-    let signed = sign_page(&teller.statement(&sealed), &teller.key);
+    let sealed = fake_sender.sealed(std::slice::from_ref(&good));
+    let signed = sign_page(&fake_sender.statement(&sealed), &fake_sender.key);
     let mut bent = sealed.clone();
     bent[0].bytes = with(good.clone(), |i| i["number"] = 2.into()).to_string().into_bytes();
     lies.push(("do not hash to the signed root", page(signed.to_bytes(), &bent)));
@@ -134,59 +138,62 @@ fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'s
     let mut bent = signed.clone();
     bent.signatures[0].sig[7] ^= 1;
     lies.push(("signature", page(bent.to_bytes(), &sealed)));
-    let others = sign_page(&teller.statement(&sealed), &node_key(federation, "CA"));
+    let others = sign_page(&fake_sender.statement(&sealed), &node_key(federation, "CA"));
     lies.push(("signature", page(others.to_bytes(), &sealed)));
-    lies.push(("payload type", page(Envelope::sign("text/plain", b"{}".to_vec(), &teller.key).to_bytes(), &sealed)));
+    lies.push((
+        "payload type",
+        page(Envelope::sign("text/plain", b"{}".to_vec(), &fake_sender.key).to_bytes(), &sealed),
+    ));
     lies.push(("page: ", page(b"no envelope".to_vec(), &sealed)));
     let one = std::slice::from_ref(&good);
-    lies.push(("page to: CA", teller.bent(one, |s| s.to = member("CA"))));
-    lies.push(("page from: CA", teller.bent(one, |s| s.from = member("CA"))));
-    lies.push(("page federation", teller.bent(one, |s| s.federation = Hex32([9; 32]))));
-    lies.push(("page count", teller.bent(one, |s| s.count = 2)));
+    lies.push(("page to: CA", fake_sender.altered_page(one, |s| s.to = member("CA"))));
+    lies.push(("page from: CA", fake_sender.altered_page(one, |s| s.from = member("CA"))));
+    lies.push(("page federation", fake_sender.altered_page(one, |s| s.federation = Hex32([9; 32]))));
+    lies.push(("page count", fake_sender.altered_page(one, |s| s.count = 2)));
     lies.push(("32 bytes", {
-        let mut short = teller.page(one);
+        let mut short = fake_sender.page(one);
         if let Some(Answer::Page(page)) = &mut short.message {
             page.items[0].salt.pop();
         }
         short
     }));
     lies.push(("kind that this node does not know", v1::ExchangeResponse { message: None }));
-    lies.push(("page items: 0", teller.page(&[])));
+    lies.push(("page items: 0", fake_sender.page(&[])));
 
     // Numbers.
     let second = with(good.clone(), |i| i["number"] = 2.into());
-    lies.push(("expected 1", teller.bent(std::slice::from_ref(&second), |s| s.first_number = 2)));
-    lies.push(("page number: 1, expected 2", teller.page(&[good.clone(), good.clone()])));
+    lies.push(("expected 1", fake_sender.altered_page(std::slice::from_ref(&second), |s| s.first_number = 2)));
+    lies.push(("page number: 1, expected 2", fake_sender.page(&[good.clone(), good.clone()])));
     lies.push((
         "page number: 3, expected 2",
-        teller.page(&[good.clone(), with(good.clone(), |i| i["number"] = 3.into())]),
+        fake_sender.page(&[good.clone(), with(good.clone(), |i| i["number"] = 3.into())]),
     ));
-    lies.push(("number", teller.page(&[with(good.clone(), |i| i["number"] = (-1).into())])));
-    lies.push(("number", teller.page(&[with(good.clone(), |i| i["number"] = 1.5.into())])));
+    lies.push(("number", fake_sender.page(&[with(good.clone(), |i| i["number"] = (-1).into())])));
+    lies.push(("number", fake_sender.page(&[with(good.clone(), |i| i["number"] = 1.5.into())])));
 
     // Records of other members. The last case puts one after an item of the sender's own.
-    for foreign in [own, teller.id("DE"), teller.id("CA")] {
-        let item = teller.item(1, foreign);
-        lies.push(("is not the sender's", teller.page(&[item])));
+    for foreign in [own, fake_sender.id("DE"), fake_sender.id("CA")] {
+        let item = fake_sender.item(1, foreign);
+        lies.push(("is not the sender's", fake_sender.page(&[item])));
         lies.push(("is not the sender's", {
             let retract = json!({ "number": 1, "record": foreign.to_string(), "change": "retract" });
-            teller.page(&[retract])
+            fake_sender.page(&[retract])
         }));
         let nested = with_document(good.clone(), 0, |d| d["record"] = foreign.to_string().into());
-        lies.push(("not this record's discover view", teller.page(&[nested])));
+        lies.push(("not this record's discover view", fake_sender.page(&[nested])));
         let nested = with_document(good.clone(), 1, |d| d["record"] = foreign.to_string().into());
-        lies.push(("another record or version", teller.page(&[nested])));
+        lies.push(("another record or version", fake_sender.page(&[nested])));
     }
     let claimed = with_document(good.clone(), 0, |d| d["originator"] = "DE".into());
-    lies.push(("not this record's discover view", teller.page(&[claimed])));
+    lies.push(("not this record's discover view", fake_sender.page(&[claimed])));
     let kind = with_document(good.clone(), 0, |d| d["kind"] = "proposal".into());
-    lies.push(("not this record's discover view", teller.page(&[kind])));
+    lies.push(("not this record's discover view", fake_sender.page(&[kind])));
 
     // Markings.
     let marking = |change: fn(&mut Value)| with_document(good.clone(), 0, |d| change(&mut d["marking"]));
     lies.push(("marking", {
         let none = with_document(good.clone(), 0, |d| drop(d.as_object_mut().unwrap().remove("marking")));
-        teller.page(&[none])
+        fake_sender.page(&[none])
     }));
     for (word, change) in [
         ("releasable to JP", (|m| m["releasable_to"] = json!(["DE", "JP"])) as fn(&mut Value)),
@@ -198,12 +205,12 @@ fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'s
         ("caveats", |m| m["caveats"] = json!(["noone"])),
     ] {
         let item = marking(change);
-        lies.push((word, teller.page(&[item])));
+        lies.push((word, fake_sender.page(&[item])));
     }
 
     // Documents.
     let claimed = with_document(good.clone(), 1, |d| d["body"]["incident"]["title"] = "Another title".into());
-    lies.push(("does not open its commitment", teller.page(&[claimed])));
+    lies.push(("does not open its commitment", fake_sender.page(&[claimed])));
     for (word, item) in [
         ("no document", with(good.clone(), |i| i["change"]["upsert"] = json!([]))),
         ("unknown variant", with(good.clone(), |i| i["change"]["upsert"][1]["view"] = "everything".into())),
@@ -213,16 +220,16 @@ fn lies(teller: &mut Teller, federation: &Federation, own: RecordId) -> Vec<(&'s
         ("unknown field", with_document(good.clone(), 1, |d| d["body"]["incident"]["hurry"] = true.into())),
         ("two discover views", with(good.clone(), |i| i["change"]["upsert"][1] = i["change"]["upsert"][0].clone())),
     ] {
-        lies.push((word, teller.page(&[item])));
+        lies.push((word, fake_sender.page(&[item])));
     }
 
     // Limits.
     let large = with_document(good.clone(), 1, |d| d["body"]["incident"]["description"] = "w".repeat(5 << 20).into());
-    lies.push(("expected at most", teller.page(&[large])));
+    lies.push(("expected at most", fake_sender.page(&[large])));
     let tiny: Vec<Value> = (1..=20_000)
         .map(|number| json!({ "number": number, "record": record.to_string(), "change": "retract" }))
         .collect();
-    lies.push(("page items: 20000", teller.page(&tiny)));
+    lies.push(("page items: 20000", fake_sender.page(&tiny)));
     lies
 }
 
@@ -240,7 +247,7 @@ async fn start() -> (Field, Liar) {
 }
 
 /// Waits until the fake node receives the wanted message.
-async fn hear(liar: &mut Liar, what: &str, wanted: impl Fn(&Heard) -> bool) -> Heard {
+async fn until_received(liar: &mut Liar, what: &str, wanted: impl Fn(&Heard) -> bool) -> Heard {
     let heard = async {
         loop {
             let heard = liar.hear().await.unwrap();
@@ -254,21 +261,22 @@ async fn hear(liar: &mut Liar, what: &str, wanted: impl Fn(&Heard) -> bool) -> H
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nothing_of_a_page_that_is_not_as_it_must_be_is_kept() {
+async fn nothing_of_an_invalid_page_is_stored() {
     let (field, mut liar) = start().await;
-    let (staff, mut teller) = (Staff::of(&field.federation, member("DE")).unwrap(), Teller::of(&field.federation));
+    let (staff, mut fake_sender) =
+        (Staff::of(&field.federation, member("DE")).unwrap(), FakeSender::of(&field.federation));
     let words = json!({
         "title": "A title of DE", "marking": { "tier": "restricted", "releasable_to": ["FR"] },
         "date": "2017-04-04", "place": "Somewhere",
     });
     let own = staff.draft(v1::RecordKind::Incident, &words.to_string()).await.unwrap();
-    let lies = lies(&mut teller, &field.federation, own.id.parse().unwrap());
+    let lies = lies(&mut fake_sender, &field.federation, own.id.parse().unwrap());
     let count = lies.len();
     for (word, lie) in lies {
         liar.say(lie);
-        let opened = hear(&mut liar, word, |heard| matches!(heard, Heard::Opened(_))).await;
+        let opened = until_received(&mut liar, word, |heard| matches!(heard, Heard::Opened(_))).await;
         assert_eq!(opened, Heard::Opened(Vec::new()), "something was kept before `{word}`");
-        hear(&mut liar, word, |heard| *heard == Heard::Left).await;
+        until_received(&mut liar, word, |heard| *heard == Heard::Left).await;
         // The status shows the problem only until the next stream is opened.
         let status = until_problem(&staff, word).await;
         assert_eq!(status.copies, 0, "{word}: {status:?}");
@@ -280,11 +288,11 @@ async fn nothing_of_a_page_that_is_not_as_it_must_be_is_kept() {
     field.ok("DE", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
 
     // A valid page is stored and gets a receipt. Sending its number again changes nothing.
-    let record = teller.id("FR");
-    let first = teller.item(1, record);
-    let first = teller.page(&[first]);
+    let record = fake_sender.id("FR");
+    let first = fake_sender.item(1, record);
+    let first = fake_sender.page(&[first]);
     liar.say(first.clone());
-    let receipt = hear(&mut liar, "a page that is right", |heard| matches!(heard, Heard::Receipt(_))).await;
+    let receipt = until_received(&mut liar, "a page that is right", |heard| matches!(heard, Heard::Receipt(_))).await;
     let (Heard::Receipt(receipt), Some(Answer::Page(page))) = (receipt, first.message) else { panic!() };
     let key = field.federation.genesis.member(member("DE")).unwrap().node_key;
     let receipt = verify_receipt(&Envelope::from_bytes(&receipt).unwrap(), &key.0).unwrap();
@@ -293,14 +301,14 @@ async fn nothing_of_a_page_that_is_not_as_it_must_be_is_kept() {
     assert_eq!((receipt.root, receipt.last_number, receipt.to), (page.root, 1, member("DE")));
     let taken = staff.get(record).await.unwrap();
     assert_eq!((taken.title.as_str(), staff.partner(member("FR")).await.unwrap().copies), ("A title of FR", 1));
-    let again = with_document(teller.item(1, record), 0, |d| d["marking"]["tier"] = "official".into());
-    let again = teller.page(&[again]);
+    let again = with_document(fake_sender.item(1, record), 0, |d| d["marking"]["tier"] = "official".into());
+    let again = fake_sender.page(&[again]);
     liar.say(again);
-    hear(&mut liar, "again", |heard| matches!(heard, Heard::Receipt(_))).await;
+    until_received(&mut liar, "again", |heard| matches!(heard, Heard::Receipt(_))).await;
     assert_eq!(staff.get(record).await.unwrap(), taken);
     // The next stream continues from there.
     liar.say(v1::ExchangeResponse { message: None });
-    let opened = hear(&mut liar, "the next stream", |heard| matches!(heard, Heard::Opened(_))).await;
+    let opened = until_received(&mut liar, "the next stream", |heard| matches!(heard, Heard::Opened(_))).await;
     assert_eq!(opened, Heard::Opened(b"a cursor".to_vec()));
 }
 
@@ -318,7 +326,7 @@ async fn until_problem(staff: &Staff, word: &str) -> v1::PeerStatus {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nobody_but_its_originator_has_a_record_given_back() {
+async fn only_the_originator_can_recall_a_record() {
     let (field, mut liar) = start().await;
     let (ca, de) =
         (Staff::of(&field.federation, member("CA")).unwrap(), Staff::of(&field.federation, member("DE")).unwrap());
@@ -351,7 +359,7 @@ async fn nobody_but_its_originator_has_a_record_given_back() {
         // When the node asks for the third time, it has received and processed this answer at least once.
         for _ in 0..3 {
             liar.say(recalls());
-            hear(&mut liar, "recalls", |heard| *heard == Heard::AskedForRecalls).await;
+            until_received(&mut liar, "recalls", |heard| *heard == Heard::AskedForRecalls).await;
         }
         assert!(de.get(record).await.is_ok(), "{lie:?}");
     }
@@ -364,7 +372,7 @@ async fn nobody_but_its_originator_has_a_record_given_back() {
     let right = RecallStatement { record: own, ..statement };
     liar.recall(vec![sign_recall(&right, &fr).to_bytes()]);
     // Without a new notice, the node asks again for recalls that it could not carry out.
-    hear(&mut liar, "an answer", |heard| matches!(heard, Heard::AnsweredRecall(_))).await;
+    until_received(&mut liar, "an answer", |heard| matches!(heard, Heard::AnsweredRecall(_))).await;
     field.refused(Exit::NotFound, "DE", Role::Operator, &["incident", "show", &own.to_string()], &[]).await;
     assert!(de.get(record).await.is_ok());
 }

@@ -65,7 +65,7 @@ fn lines(gaps: &Value, kind: &str) -> Vec<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_the_list_lacks_is_named_drafted_voted_on_or_dismissed() {
+async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let of_us = field.file("us.xml", &list(&[CENTRE, FACTORY, GENERAL, BYSTANDER]));
     let of_au = field.file("au.xml", &list(&[CENTRE_THERE, GENERAL_THERE]));

@@ -110,7 +110,7 @@ async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
 
 /// The roster file is needed only if the log is gone.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_kept_roster_that_is_half_written_or_another_federations_is_passed_over_and_written_anew() {
+async fn a_damaged_or_foreign_roster_file_is_ignored_and_rewritten() {
     let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let (fr, name) = (field.seat_of("FR"), field.federation.genesis.federation().to_string());

@@ -50,7 +50,7 @@ async fn refused(field: &Field, member: &str, role: Role, arguments: &[&str]) ->
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_to_be_typed_next_works_where_it_is_said() {
+async fn the_suggested_next_command_works_after_each_refusal() {
     let mut field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let own = field.draft("FR", &["DE"]).await;
     let ballot = field.table("FR", &own).await;

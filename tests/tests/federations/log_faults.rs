@@ -59,14 +59,14 @@ impl SmallDisk {
         mounted.is_ok_and(|status| status.success()).then_some(Self(at))
     }
 
-    fn ballast(&self) -> PathBuf {
+    fn filler_file(&self) -> PathBuf {
         self.0.join("ballast")
     }
 
     /// Uses up all free space.
     fn fill(&self) {
         use std::io::Write as _;
-        let mut file = std::fs::File::create(self.ballast()).unwrap();
+        let mut file = std::fs::File::create(self.filler_file()).unwrap();
         for size in [64 * 1024, 4096, 1] {
             while file.write_all(&vec![1; size]).is_ok() {}
         }
@@ -144,7 +144,7 @@ async fn refused_while<T>(field: &Field, what: &str, why: &str, trouble: T) {
 }
 
 /// How many outages of the access log are recorded in it.
-async fn written_again(field: &Field) -> usize {
+async fn recorded_outages(field: &Field) -> usize {
     let command = ["audit", "log", "--action", LOG_WRITTEN_AGAIN, "--limit", "1000"];
     let log = field.ok("FR", Role::Auditor, &command).await;
     log["records"].as_array().unwrap().len()
@@ -158,7 +158,7 @@ async fn a_log_whose_file_is_gone_answers_nothing_until_it_is_back() {
     refused_while(&field, "the file is gone", "moved, removed or replaced", Moved::away(store.clone())).await;
     let log = store.with_extension("db-wal");
     refused_while(&field, "its log is gone", "moved, removed or replaced", Moved::away(log)).await;
-    assert_eq!(written_again(&field).await, 2);
+    assert_eq!(recorded_outages(&field).await, 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -180,7 +180,7 @@ async fn a_log_whose_disk_fails_answers_nothing_until_it_works_again() {
         let injected = Injected::into(process, &log, calls).await;
         refused_while(&field, what, why, injected).await;
     }
-    assert_eq!(written_again(&field).await, causes.len());
+    assert_eq!(recorded_outages(&field).await, causes.len());
     // The next process does not treat a half-written record from the failure as written.
     let process = field.federation.process_id(FR).unwrap();
     let injected = Injected::into(process, &log, "fsync,fdatasync:error=EIO").await;
@@ -209,12 +209,12 @@ async fn a_log_whose_disk_is_full_answers_nothing_until_there_is_room() {
     struct Full<'a>(&'a SmallDisk);
     impl Drop for Full<'_> {
         fn drop(&mut self) {
-            std::fs::remove_file(self.0.ballast()).unwrap();
+            std::fs::remove_file(self.0.filler_file()).unwrap();
         }
     }
     disk.fill();
     refused_while(&field, "the disk is full", "the disk is full", Full(&disk)).await;
-    assert_eq!(written_again(&field).await, 1);
+    assert_eq!(recorded_outages(&field).await, 1);
 
     // A node that starts on a full disk says so, and serves when there is room.
     field.federation.stop(FR, Duration::from_secs(20)).await;
@@ -282,7 +282,7 @@ fn bound_by_permissions() -> Option<NodeProgram> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_log_that_may_not_be_opened_answers_nothing_until_it_may() {
+async fn a_log_without_file_permissions_answers_nothing_until_they_are_back() {
     let Some(program) = bound_by_permissions() else {
         eprintln!("skipped: nothing here makes a process heed permissions");
         return;
@@ -297,7 +297,7 @@ async fn a_log_that_may_not_be_opened_answers_nothing_until_it_may() {
     field.federation.start(PATIENCE).await.unwrap();
     field.draft("FR", &[]).await;
     refused_while(&field, "its folder is closed", "may not open its file", Closed::now(&own)).await;
-    assert_eq!(written_again(&field).await, 1);
+    assert_eq!(recorded_outages(&field).await, 1);
     // A file that is already open can still be written. A restarted node cannot open it, and names the file.
     mode(&own.join("national.db"), 0o000);
     field.federation.stop(FR, Duration::from_secs(20)).await;
@@ -357,7 +357,7 @@ async fn until_answered(field: &Field) {
 /// An action is carried out outside the store whose disk fails. Its answer is withheld, but its access record is not
 /// lost.
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_done_and_not_answered_is_in_the_log_afterwards() {
+async fn an_action_whose_answer_was_withheld_is_recorded_later() {
     if !has_strace() {
         eprintln!("skipped: there is no strace");
         return;

@@ -78,7 +78,7 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
     field.federation.start(PATIENCE).await.unwrap();
     over.store(true, Ordering::Relaxed);
     while people.join_next().await.transpose().unwrap().is_some() {}
-    until_told_all(&field.federation, fr, de).await;
+    until_all_acknowledged(&field.federation, fr, de).await;
     field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
     field.federation.shut_down(Duration::from_secs(20)).await;
 
@@ -129,7 +129,7 @@ async fn share(staff: Staff, with: MemberId, over: Arc<AtomicBool>) {
     }
 }
 
-async fn until_told_all(federation: &Federation, of: MemberId, partner: MemberId) {
+async fn until_all_acknowledged(federation: &Federation, of: MemberId, partner: MemberId) {
     let (staff, begin) = (Staff::of(federation, of).unwrap(), Instant::now());
     loop {
         match staff.partner(partner).await {

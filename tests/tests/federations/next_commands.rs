@@ -19,7 +19,7 @@ fn typed(folder: &Path, line: &str) -> (bool, String) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_member_joins_with_the_keys_that_were_agreed_on_by_an_invitation_that_has_them() {
+async fn a_member_joins_with_its_agreed_keys_from_an_invitation_that_has_them() {
     let mut field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let (folder, de) = (field.federation.folder.clone(), field.federation.seat("DE").unwrap().clone());
     let seat = field.seat_of("DE");
@@ -51,7 +51,7 @@ async fn a_member_joins_with_the_keys_that_were_agreed_on_by_an_invitation_that_
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_recipient_that_joins_once_more_stays_the_node_that_it_is() {
+async fn a_recipient_that_joins_again_keeps_its_node() {
     let field = Field::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
     let (folder, opcw) = (field.federation.folder.clone(), field.federation.seat("OPCW").unwrap().clone());
     let row = field.federation.genesis.member("OPCW".parse().unwrap()).unwrap();

@@ -22,17 +22,17 @@ fn script(path: &Path, text: &str) {
 }
 
 /// The messages that a script received for `whom`.
-fn told(script: &Path, whom: &str) -> Vec<String> {
+fn messages_for(script: &Path, whom: &str) -> Vec<String> {
     let begin = format!("{}.told.", script.file_name().unwrap().to_str().unwrap());
     let files = fs::read_dir(script.parent().unwrap()).unwrap().map(|entry| entry.unwrap().path());
     let files = files.filter(|path| path.file_name().unwrap().to_str().unwrap().starts_with(&begin));
     files.map(|path| fs::read_to_string(path).unwrap()).filter(|text| text.contains(whom)).collect()
 }
 
-async fn until_told(script: &Path, whom: &str, times: usize) -> Vec<String> {
+async fn until_notified(script: &Path, whom: &str, times: usize) -> Vec<String> {
     let begin = Instant::now();
     loop {
-        let told = told(script, whom);
+        let told = messages_for(script, whom);
         if told.len() >= times {
             assert_eq!(told.len(), times, "{told:#?}");
             return told;
@@ -63,7 +63,7 @@ fn node_command(field: &Field, member: &str, words: &[&str], more: &[&str]) -> O
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() {
+async fn people_are_notified_once_and_without_details() {
     let mut field = Field::laid_out(&["FR", "DE"], "unanimity");
     let people = [("approver", "desk-2", "fr"), ("approver", "desk-1", "en"), ("operator", "desk-1", "en")];
     let tell = notify(&field, "FR", "command = [\"tell\"]", &people).join("tell");
@@ -83,7 +83,7 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
     // An administrator sends a test message.
     let tried = node_command(&field, "FR", &["notify", "test"], &["--to", "approver/desk-2"]);
     assert!(tried.status.success(), "{}", String::from_utf8_lossy(&tried.stderr));
-    let test = until_told(&tell, "Ceci est un essai", 1).await.remove(0);
+    let test = until_notified(&tell, "Ceci est un essai", 1).await.remove(0);
     assert!(test.starts_with("desk-2@fr.example approver/desk-2\n"), "{test}");
     for (member, to, why) in
         [("FR", "desk-3", "expected one of approver/desk-2"), ("DE", "desk-1", "exit code 75: the queue is closed")]
@@ -100,7 +100,7 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
         asked["id"].as_str().unwrap().to_owned()
     };
     let first = table("QASRELI, Bahur").await;
-    let message = until_told(&tell, "Quelque chose", 1).await.remove(0);
+    let message = until_notified(&tell, "Quelque chose", 1).await.remove(0);
     let (head, text) = message.split_once('\n').unwrap();
     assert_eq!(head, "desk-2@fr.example approver/desk-2");
     assert!(text.starts_with("Quelque chose vous attend dans comity. La première échéance est le "), "{text}");
@@ -112,7 +112,7 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
     // Once it is tabled, it waits for the operators of both members. One member's mail program fails at first.
     field.ok("FR", Approver, &["approve", "yes", &first]).await;
     let operator = "desk-1@fr.example operator/desk-1";
-    until_told(&tell, operator, 1).await;
+    until_notified(&tell, operator, 1).await;
     let warned = |status: &Value| {
         let said = status["warnings"].as_array().unwrap().iter().find(|it| it["reason"] == "NOT_TOLD");
         said.is_some_and(|it| it["message"].as_str().unwrap().contains("send ended with exit code 75"))
@@ -120,7 +120,7 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
     let admin = field.context("DE", Admin);
     field.desk.until("the warning", &admin, &["node", "status"], warned).await.unwrap();
     fs::write(send.with_extension("works"), "").unwrap();
-    let mail = until_told(&send, "", 1).await.remove(0);
+    let mail = until_notified(&send, "", 1).await.remove(0);
     let head = "-t -i\nTo: desk-1@de.example\nSubject: Quelque chose vous attend dans comity\n";
     assert!(mail.starts_with(head) && mail.is_ascii(), "{mail}");
     field.desk.until("no warning", &admin, &["node", "status"], |status| !warned(status)).await.unwrap();
@@ -134,14 +134,14 @@ async fn whoever_has_something_waiting_is_told_once_and_nothing_of_what_it_is() 
         asked["id"].as_str().unwrap().to_owned()
     };
     let second = table("DOE, Ada").await;
-    until_told(&tell, "Quelque chose", 2).await;
+    until_notified(&tell, "Quelque chose", 2).await;
     field.ok("FR", Approver, &["approve", "yes", &second]).await;
-    until_told(&tell, operator, 2).await;
+    until_notified(&tell, operator, 2).await;
     // When somebody else is notified of a third item, the node has completed another check.
     table("ROE, Max").await;
-    until_told(&tell, "Quelque chose", 3).await;
-    assert_eq!(told(&tell, operator).len(), 2);
-    until_told(&send, "", 2).await;
+    until_notified(&tell, "Quelque chose", 3).await;
+    assert_eq!(messages_for(&tell, operator).len(), 2);
+    until_notified(&send, "", 2).await;
     // Nobody can approve their own request, so they are not notified of it.
-    assert_eq!(told(&tell, "approver/desk-1").len(), 0);
+    assert_eq!(messages_for(&tell, "approver/desk-1").len(), 0);
 }

@@ -32,7 +32,7 @@ async fn held(field: &Field, member: &str, id: &str) -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_record_goes_further_only_from_its_originator_and_until_its_end() {
+async fn only_the_originator_releases_a_record_onward_and_the_release_expires() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     policies(&field, &[("FR", "DE"), ("DE", "FR")]).await;
     let proposal = field.draft("FR", &["DE"]).await;

@@ -15,7 +15,7 @@ fn channel(field: &Field) -> Channel {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn each_ballot_that_a_filter_leaves_is_on_one_page() {
+async fn each_ballot_that_matches_a_filter_is_on_exactly_one_page() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let mut wanted = Vec::new();
     for (name, is_wanted) in [("ROE, Rita", true), ("DOE, Ada", false), ("ROE, Max", true), ("DOE, Bo", false)] {
@@ -36,7 +36,7 @@ async fn each_ballot_that_a_filter_leaves_is_on_one_page() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_page_begins_where_it_did_though_the_last_item_was_dealt_with() {
+async fn a_page_token_still_works_after_its_last_item_is_removed() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let (mut gaps, mut found) = (GapServiceClient::new(channel(&field)), Vec::new());
     let mut page_token = String::new();
@@ -58,7 +58,7 @@ async fn a_page_begins_where_it_did_though_the_last_item_was_dealt_with() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_list_names_those_alone_that_see_something_of_a_record() {
+async fn a_list_names_only_partners_that_can_see_the_record() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let proposal = field.draft("FR", &["DE"]).await;
     let asked = field.ok("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;

@@ -62,7 +62,7 @@ impl Signer {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn two_people_sign_what_decides_and_one_takes_notice() {
+async fn decisions_need_two_signatures_and_acknowledgements_one() {
     let silence = [(BallotKind::List, "no_objection(period=10,notice=5)")];
     let field = Field::start_by(&MEMBERS, "quorum(2/3)", &silence).await;
     let (desk_1, desk_2) = (

@@ -74,7 +74,7 @@ async fn is_healthy(field: &Field, member: &str) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_server_that_is_away_is_waited_for_and_its_restart_fails_no_request() {
+async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
     if !has("initdb") {
         eprintln!("skipped: there is no initdb");
         return;
@@ -120,7 +120,7 @@ async fn a_server_that_is_away_is_waited_for_and_its_restart_fails_no_request() 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn behind_a_pooler_sessions_work_and_anything_else_is_named() {
+async fn a_pooler_works_with_sessions_and_other_modes_are_reported() {
     if !has("initdb") || !has("pgbouncer") {
         eprintln!("skipped: there is no initdb or no pgbouncer");
         return;

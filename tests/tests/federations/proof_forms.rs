@@ -17,7 +17,7 @@ const PYTHON: &str = "COMITY_TEST_PYTHON";
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/examples/verify_list.py");
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_proof_in_another_form_is_refused_by_everybody() {
+async fn a_proof_in_another_form_is_refused_by_both_verifiers() {
     let Some(python) = std::env::var_os(PYTHON) else {
         eprintln!("skipped: set {PYTHON} to a Python with the package cryptography");
         return;

@@ -54,7 +54,7 @@ fn own_certificate() -> TlsAcceptor {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_proxy_in_the_place_of_a_node_is_named() {
+async fn a_proxy_in_the_place_of_a_node_is_reported() {
     let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let seat = field.seat_of("DE");
     let address = field.federation.seats[seat].peer.clone();

@@ -14,7 +14,7 @@ const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 const VOTERS: [&str; 2] = ["FR", "DE"];
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_list_is_published_decided_on_further_and_published_again() {
+async fn the_list_is_published_changed_and_published_again() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let (dir, genesis) = (field.file_at("public"), field.file_at("genesis.json").display().to_string());
     let shown = dir.display().to_string();

@@ -71,7 +71,7 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leader_that_dies_costs_a_moment_and_nothing_is_done_twice() {
+async fn a_lost_leader_causes_a_short_delay_and_nothing_is_done_twice() {
     let mut field = Field::start(&MEMBERS, "quorum(4/4)").await;
     for round in 0..3 {
         let proposal = field.draft_of("FR", &format!("DOE, Ada {round}"), "The case for publication.").await;

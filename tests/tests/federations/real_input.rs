@@ -13,7 +13,7 @@ use comity_import::{Format, Progress};
 const UIDS: [u64; 6] = [21623, 16235, 9352, 22253, 20069, 28264];
 
 #[tokio::test(flavor = "multi_thread")]
-async fn six_real_subjects_stand_whole_on_every_members_list() {
+async fn six_real_subjects_are_complete_on_every_members_list() {
     let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../shared/data/lists/us-ofac-sdn-2021-07"));
     if !folder.is_dir() {
         eprintln!("SKIPPED: {} is not there, so no real list was read", folder.display());

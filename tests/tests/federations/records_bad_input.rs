@@ -58,7 +58,7 @@ fn words() -> Value {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_record_that_is_not_as_it_must_be_is_refused_by_name_and_nothing_of_it_is_kept() {
+async fn an_invalid_record_is_refused_with_its_field_and_not_stored() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let staff = Staff::of(&field.federation, member("FR")).unwrap();
     let bent = |change: fn(&mut Value)| {
@@ -229,7 +229,7 @@ async fn a_batch_is_shared_whole_or_not_at_all() {
 }
 
 /// The parts of an answer by which a caller could distinguish it from another, without the id that the caller sent.
-fn told(answer: &Result<(), Status>, id: RecordId) -> (Code, String, String) {
+fn visible_parts(answer: &Result<(), Status>, id: RecordId) -> (Code, String, String) {
     match answer {
         Ok(()) => (Code::Ok, String::new(), String::new()),
         Err(status) => {
@@ -241,7 +241,7 @@ fn told(answer: &Result<(), Status>, id: RecordId) -> (Code, String, String) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn another_members_id_is_refused_wherever_one_is_taken_and_tells_nothing() {
+async fn another_members_record_id_is_refused_by_every_call_and_reveals_nothing() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let (staff, copy, hidden) = with_foreign(&field).await;
     let before = waiting(&staff).await;
@@ -349,7 +349,7 @@ async fn another_members_id_is_refused_wherever_one_is_taken_and_tells_nothing()
         // A record that DE did not share, and one that never existed.
         let (denied, missing) = (call(name, hidden).await, call(name, absent).await);
         assert!(denied.is_err(), "{name}");
-        assert_eq!(told(&denied, hidden), told(&missing, absent), "{name}");
+        assert_eq!(visible_parts(&denied, hidden), visible_parts(&missing, absent), "{name}");
         if !of_copies.contains(&name) {
             assert!(call(name, copy).await.is_err(), "{name} of a copy");
         } else if !reading.contains(&name) {

@@ -167,7 +167,7 @@ async fn approved(joined: &Joined, arguments: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn after_the_recovery_of_a_folder_a_partner_holds_what_is_allowed_and_what_is_lost_is_recalled() {
+async fn after_a_recovery_a_partner_holds_what_is_allowed_and_lost_records_are_recalled() {
     let (mut field, staff) = start().await;
     let kept = shared(&staff, 3).await;
     let draft = drafted(&staff, 1).await;
@@ -281,7 +281,7 @@ async fn until_read(field: &Field, id: RecordId, is_read: bool) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_a_policy_narrowed_after_the_copy_was_made_stays_narrow() {
+async fn a_restore_does_not_undo_a_narrowed_policy() {
     let (mut field, staff) = start().await;
     let first = shared(&staff, 1).await;
     until_read(&field, first[0], true).await;

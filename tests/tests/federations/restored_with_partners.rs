@@ -81,7 +81,7 @@ async fn a_partner_whose_store_is_gone_too_is_not_given_what_was_withdrawn() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_waited_for_a_partner_in_the_copy_is_not_given_after_it_was_withdrawn() {
+async fn a_record_queued_in_the_copy_is_not_sent_after_it_was_withdrawn() {
     let (mut field, staff) = start().await;
     let first = shared(&staff, 1).await;
     until_held(&field, &names(&[&first])).await;
@@ -116,7 +116,7 @@ async fn cursor_of_de(field: &Field) -> Vec<u8> {
 }
 
 /// Reads a stream until there is nothing new. Returns for each record whether the partner should hold it.
-async fn told(partner: &Partner, stream: &mut Stream) -> BTreeMap<RecordId, bool> {
+async fn read_updates(partner: &Partner, stream: &mut Stream) -> BTreeMap<RecordId, bool> {
     let mut told = BTreeMap::new();
     loop {
         match stream.next().await.unwrap() {
@@ -147,7 +147,7 @@ async fn a_partner_that_cannot_say_what_it_holds_is_not_given_what_was_withdrawn
     let new = shared(&staff, 1).await;
     let partner = Partner::of(&field.federation, "DE").await;
     let mut stream = partner.open(&cursor).await.unwrap();
-    assert_eq!(told(&partner, &mut stream).await, BTreeMap::from([(new[0], true)]));
+    assert_eq!(read_updates(&partner, &mut stream).await, BTreeMap::from([(new[0], true)]));
     drop(stream);
     until_withheld(&field, &names(&[&kept])).await;
     until_warned(&field, "FR", "HOLDINGS_UNKNOWN", true).await;
@@ -162,7 +162,7 @@ async fn a_partner_that_cannot_say_what_it_holds_is_not_given_what_was_withdrawn
 
 /// The partner needs several messages to report what it holds.
 #[tokio::test(flavor = "multi_thread")]
-async fn all_that_a_partner_holds_is_proven_however_much_it_is() {
+async fn a_partner_proves_all_its_copies_even_if_there_are_many() {
     const RECORDS: usize = 1_100;
     let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
     let parties = vec![member("DE")];

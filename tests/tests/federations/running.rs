@@ -99,26 +99,26 @@ async fn until_health(field: &Field, member: &str, part: &str, wanted: bool) {
     }
 }
 
-fn hang_up(field: &Field, member: &str) {
+fn send_sighup(field: &Field, member: &str) {
     let process = field.federation.process_id(field.seat_of(member)).unwrap();
     assert!(Command::new("kill").args(["-HUP", &process.to_string()]).status().unwrap().success());
 }
 
 /// Asks a member's node on its own machine.
-fn asked_here(field: &Field, member: &str, more: &[&str]) -> Output {
+fn run_local_status(field: &Field, member: &str, more: &[&str]) -> Output {
     let mut command = Command::new(program());
     command.args([NODE_PROCESS, "status", "--config"]).arg(field.federation.seat(member).unwrap().config());
     command.args(more).output().unwrap()
 }
 
-fn told_here(field: &Field, member: &str) -> String {
-    let output = asked_here(field, member, &[]);
+fn local_status_text(field: &Field, member: &str) -> String {
+    let output = run_local_status(field, member, &[]);
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_certificate_is_taken_up_while_the_node_runs_and_a_wrong_one_is_named() {
+async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let (fr, process) = (folder(&field, "FR"), field.federation.process_id(0));
     assert_eq!(shown(&field, "FR").await, hash_of(&fr));
@@ -166,7 +166,7 @@ async fn a_certificate_is_taken_up_while_the_node_runs_and_a_wrong_one_is_named(
     }
 
     // On SIGHUP the node reads all files again, and keeps running.
-    hang_up(&field, "FR");
+    send_sighup(&field, "FR");
     let begin = Instant::now();
     while !log(&field, "FR").contains("read again: as before") {
         assert!(begin.elapsed() < PATIENCE, "{}", log(&field, "FR"));
@@ -177,7 +177,7 @@ async fn a_certificate_is_taken_up_while_the_node_runs_and_a_wrong_one_is_named(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_whose_certificate_has_ended_answers_on_its_own_machine_alone_until_it_has_another() {
+async fn a_node_whose_certificate_has_ended_answers_only_locally_until_it_is_renewed() {
     let mut field = Field::laid_out(&MEMBERS, "quorum(2/3)");
     // A connection lasts until the certificate that it began with ends, or until its maximum age.
     for seat in &field.federation.seats {
@@ -187,7 +187,7 @@ async fn a_node_whose_certificate_has_ended_answers_on_its_own_machine_alone_unt
     field.federation.start(PATIENCE).await.unwrap();
     let (fr, process) = (folder(&field, "FR"), field.federation.process_id(0));
     issue(&field, "FR", &fr, Duration::from_secs(15));
-    hang_up(&field, "FR");
+    send_sighup(&field, "FR");
     until_shown(&field, "FR", hash_of(&fr)).await;
     let begin = Instant::now();
     let refused = loop {
@@ -200,13 +200,13 @@ async fn a_node_whose_certificate_has_ended_answers_on_its_own_machine_alone_unt
     };
     assert!(flat(&refused).contains("comity-node status --config FILE"), "{refused}");
     until_health(&field, "FR", "", false).await;
-    let told = told_here(&field, "FR");
+    let told = local_status_text(&field, "FR");
     assert!(told.contains("node of FR") && told.contains("this node's certificate ended at"), "{told}");
     // The others do not accept it any more, and say why.
     warned(&field, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node ended at"]).await;
     let begin = Instant::now();
     loop {
-        let told: Value = serde_json::from_slice(&asked_here(&field, "FR", &["--json"]).stdout).unwrap();
+        let told: Value = serde_json::from_slice(&run_local_status(&field, "FR", &["--json"]).stdout).unwrap();
         let unreachable = told["unreachable"].as_array().unwrap();
         if unreachable.len() == 2 && unreachable.iter().all(|it| it["message"].to_string().contains("expired")) {
             break;
@@ -230,20 +230,20 @@ async fn a_node_whose_disk_is_full_answers_on_its_own_machine() {
     }
     let mut field = Field::start(&MEMBERS, "quorum(2/3)").await;
     field.draft("FR", &[]).await;
-    assert!(told_here(&field, "FR").contains("can be written"));
+    assert!(local_status_text(&field, "FR").contains("can be written"));
     let log = folder(&field, "FR").join("data").join("national.db-wal");
     let full = Injected::into(field.federation.process_id(0).unwrap(), &log, "pwrite64:error=ENOSPC").await;
     let begin = Instant::now();
     while field.run("FR", Admin, &["node", "status"]).await.exit == Exit::Ok {
         assert!(begin.elapsed() < PATIENCE, "its disk is full, and it answers");
     }
-    let told = told_here(&field, "FR");
+    let told = local_status_text(&field, "FR");
     assert!(told.contains("CANNOT BE WRITTEN") && told.contains("the disk is full"), "{told}");
     drop(full);
     until_health(&field, "FR", "", true).await;
     // The caller is recorded like callers of the health port, at the latest when the node stops.
     field.federation.stop(0, Duration::from_secs(20)).await;
-    let gone = asked_here(&field, "FR", &[]);
+    let gone = run_local_status(&field, "FR", &[]);
     let said = String::from_utf8_lossy(&gone.stderr);
     assert!(!gone.status.success() && said.contains("no node is running on"), "{said}");
     field.federation.start(PATIENCE).await.unwrap();
@@ -252,7 +252,7 @@ async fn a_node_whose_disk_is_full_answers_on_its_own_machine() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_policy_that_was_changed_by_hand_is_named_and_the_approved_one_stays() {
+async fn a_policy_that_was_changed_by_hand_is_reported_and_the_approved_one_stays() {
     let field = Field::start(&MEMBERS, "quorum(2/3)").await;
     let text = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 4 };"#;
     let file = field.file("de.cedar", text);
@@ -272,7 +272,7 @@ async fn a_policy_that_was_changed_by_hand_is_named_and_the_approved_one_stays()
 
 /// A recipient has no log. It learns whom to trust from the list that it was given.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_recipient_takes_up_a_newer_roster_while_it_runs() {
+async fn a_recipient_loads_a_newer_roster_while_it_runs() {
     let mut field = Field::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
     field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let older = field.export("FR", "older.json", &["--commands"]).await;

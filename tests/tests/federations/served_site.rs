@@ -98,14 +98,14 @@ async fn a_site_is_kept_up_to_date_while_it_is_served() {
 }
 
 /// A proxy in front of a node, whose connections can stop forwarding without being closed.
-struct Way {
+struct StallingProxy {
     address: String,
     lines: Arc<AtomicUsize>,
     /// This many of the oldest connections forward nothing any more.
     dead: Arc<AtomicUsize>,
 }
 
-impl Way {
+impl StallingProxy {
     async fn to(node: String) -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap().to_string();
@@ -132,13 +132,13 @@ impl Way {
         way
     }
 
-    fn die(&self) {
+    fn stall(&self) {
         self.dead.store(self.lines.load(Ordering::SeqCst), Ordering::SeqCst);
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn neither_a_dead_line_nor_a_node_that_is_behind_ends_it() {
+async fn updates_continue_despite_a_stalled_connection_or_a_node_that_is_behind() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     field.listed("FR", &VOTERS, "DOE, Ada").await;
     field.agreed("CA").await;
@@ -150,7 +150,7 @@ async fn neither_a_dead_line_nor_a_node_that_is_behind_ends_it() {
     let index = fs::read_to_string(dir.join("index.json")).unwrap();
     fs::write(dir.join("index.json"), index.replacen("\"size\": 1,", "\"size\": 999,", 1)).unwrap();
     let node = field.federation.seat("CA").unwrap().operator.clone();
-    let way = Way::to(node.clone()).await;
+    let way = StallingProxy::to(node.clone()).await;
     let contexts = fs::read_to_string(field.federation.contexts()).unwrap().replace(&node, &way.address);
     let contexts = field.file("contexts-of-another-way.toml", &contexts);
     let said = field.file_at("said");
@@ -172,7 +172,7 @@ async fn neither_a_dead_line_nor_a_node_that_is_behind_ends_it() {
     until("it did not go on once the node had caught up", || page(&rita).exists()).await;
 
     tokio::time::sleep(Duration::from_secs(2)).await;
-    way.die();
+    way.stall();
     let paul = field.listed("FR", &VOTERS, "POE, Paul").await;
     until("a dead line was not noticed", || page(&paul).exists()).await;
 }

@@ -58,7 +58,7 @@ async fn an_amendment_is_approved_as_it_was_shown_or_not_at_all() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_comes_to_nothing_says_so() {
+async fn actions_without_effect_are_shown_as_such() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(1/2)").await;
     let proposal = field.draft("FR", &["DE"]).await;
 

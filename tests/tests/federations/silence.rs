@@ -45,7 +45,7 @@ fn names(of: &Value) -> Vec<&str> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn silence_adopts_once_those_who_are_present_have_let_it_run() {
+async fn a_ballot_is_adopted_if_no_present_member_objects_in_time() {
     let field = field().await;
     let ballot = tabled(&field).await;
     let shown = field.ok("DE", Operator, &["ballot", "show", &ballot]).await;
@@ -159,7 +159,7 @@ async fn a_hold_that_nobody_lifts_lapses() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_objection_ends_it_and_its_text_is_erased() {
+async fn an_objection_rejects_the_ballot_and_its_text_is_erased() {
     let field = field().await;
     let ballot = tabled(&field).await;
     let object = ["ballot", "object", &ballot, "--reason", "It was another man."];
@@ -191,7 +191,7 @@ async fn nothing_is_adopted_where_too_few_took_notice() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_tabled_takes_back_and_votes_are_corrected() {
+async fn the_proposer_withdraws_and_votes_are_corrected() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let proposal = field.draft_of("FR", "DOE, Ada", "The case for publication.").await;
     let ballot = field.table("FR", &proposal).await;

@@ -31,7 +31,7 @@ fn numbers(files: &str) -> BTreeSet<String> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_ofac_changed_from_2019_to_2021_is_told() {
+async fn ofacs_changes_from_2019_to_2021_are_reported() {
     let [before, after] = ["us-ofac-sdn-2019-01", "us-ofac-sdn-2021-07"].map(|list| format!("{FOLDER}/{list}"));
     if !Path::new(&before).is_dir() {
         eprintln!("SKIPPED: {before} is not there, so no official list was read");

@@ -42,7 +42,7 @@ async fn back(field: &mut Field) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_taken_back_shortly_before_the_loss_is_taken_back_after_it() {
+async fn a_retraction_shortly_before_the_loss_is_repeated_after_it() {
     let (mut field, staff) = start().await;
     let all = shared(&staff, 4).await;
     until_held(&field, &names(&[&all])).await;
@@ -71,7 +71,7 @@ async fn what_was_taken_back_shortly_before_the_loss_is_taken_back_after_it() {
 
 /// The list of what was taken back is lost with the folder, so nobody can know what was on it.
 #[tokio::test(flavor = "multi_thread")]
-async fn where_nobody_can_know_what_was_taken_back_both_sides_say_so() {
+async fn both_sides_warn_if_the_list_of_retractions_is_lost() {
     let (mut field, staff) = start().await;
     let all = shared(&staff, 2).await;
     until_held(&field, &names(&[&all])).await;
@@ -96,7 +96,7 @@ async fn where_nobody_can_know_what_was_taken_back_both_sides_say_so() {
 
 /// The copy has the text of a record from before its correction.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_text_that_was_replaced_is_not_given_again_in_the_place_of_the_newer_one() {
+async fn an_old_text_from_the_copy_does_not_replace_the_newer_one() {
     let (mut field, staff) = start().await;
     let first = shared(&staff, 1).await;
     until_held(&field, &names(&[&first])).await;

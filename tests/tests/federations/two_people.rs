@@ -12,7 +12,7 @@ const FORBID: &str =
     r#"@id("de-never") forbid (principal == Party::"DE", action, resource) when { resource.tier >= 0 };"#;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_record_goes_where_two_people_and_the_policy_let_it_go() {
+async fn a_record_is_released_only_if_two_people_and_the_policy_allow_it() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let proposal = field.draft("FR", &["DE"]).await;
     let de = field.context("DE", Role::Operator);
@@ -113,7 +113,7 @@ async fn until_hidden(field: &Field, member: &str, proposal: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nobody_is_their_own_second_person() {
+async fn nobody_approves_their_own_request() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let proposal = field.draft("FR", &["DE"]).await;
     let asked = field.ok("FR", Role::Operator, &["proposal", "table", &proposal]).await;

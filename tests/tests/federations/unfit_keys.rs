@@ -34,7 +34,7 @@ async fn refused(field: &mut Field, what: &str, words: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn keys_that_do_not_fit_are_named_by_the_check_and_at_the_start() {
+async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
     let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     field.federation.stop(FR, Duration::from_secs(20)).await;

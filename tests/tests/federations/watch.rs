@@ -11,7 +11,7 @@ use serde_json::Value;
 const VOTERS: [&str; 2] = ["FR", "DE"];
 
 #[tokio::test(flavor = "multi_thread")]
-async fn every_leaf_is_told_once_whatever_happens_to_the_nodes() {
+async fn a_watch_shows_every_leaf_once_despite_restarts() {
     let mut field = Field::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
     field.listed("FR", &VOTERS, "DOE, Ada").await;
     let watch = ["list", "watch", "--agreed", "--limit", "6", "--patience-s", "60", "-o", "json"];

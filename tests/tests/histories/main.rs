@@ -38,17 +38,17 @@ const READERS: usize = 2;
 const LOOKS: usize = 4;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_people_are_told_is_explained_by_one_order() {
-    explained(BALLOTS, 0).await;
+async fn answers_about_ballots_are_linearizable() {
+    assert_linearizable(BALLOTS, 0).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_people_in_ottawa_paris_and_tokyo_are_told_is_explained_by_one_order() {
-    explained(FAR_BALLOTS, distance_percent()).await;
+async fn answers_in_ottawa_paris_and_tokyo_are_linearizable() {
+    assert_linearizable(FAR_BALLOTS, distance_percent()).await;
 }
 
 /// People decide ballots at nodes that are this percentage of the real distances apart. Checks each history.
-async fn explained(ballots: usize, distance_percent: u32) {
+async fn assert_linearizable(ballots: usize, distance_percent: u32) {
     let ballots = std::env::var("COMITY_BALLOTS").map_or(ballots, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
     let mut field = Field::laid_out(&MEMBERS, "quorum(2/3)");
@@ -72,7 +72,7 @@ async fn explained(ballots: usize, distance_percent: u32) {
         tokio::select! {
             Some(done) = streams.join_next() => known += done.unwrap(),
             () = tokio::time::sleep(Duration::from_millis(200 + dice.below(800) as u64)) => {
-                trouble(&mut field, &net, &mut dice).await;
+                cause_fault(&mut field, &net, &mut dice).await;
             }
         }
     }
@@ -81,7 +81,7 @@ async fn explained(ballots: usize, distance_percent: u32) {
 }
 
 /// Causes one fault, and ends it.
-async fn trouble(field: &mut Field, net: &Net, dice: &mut Dice) {
+async fn cause_fault(field: &mut Field, net: &Net, dice: &mut Dice) {
     let seat = dice.below(MEMBERS.len());
     let length = Duration::from_millis(500 + dice.below(2_000) as u64);
     match dice.below(3) {

@@ -152,7 +152,7 @@ mod tests {
     }
 
     #[test]
-    fn an_acknowledged_vote_that_is_not_seen_is_found_out() {
+    fn an_acknowledged_vote_that_is_not_seen_is_detected() {
         let history = History::default();
         let begun = history.begin();
         history.record(vote("FR"), begun, Some(Answer::Accepted));
@@ -162,7 +162,7 @@ mod tests {
     }
 
     #[test]
-    fn a_vote_too_many_is_found_out() {
+    fn a_vote_too_many_is_detected() {
         let history = History::default();
         for member in ["FR", "DE", "CA"] {
             let begun = history.begin();

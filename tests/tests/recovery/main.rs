@@ -138,7 +138,7 @@ impl Ministry {
 }
 
 #[test]
-fn what_the_text_names_is_a_command() {
+fn commands_mentioned_in_the_text_exist() {
     let mut named = 0;
     for page in fs::read_dir(page::folder()).unwrap().map(|entry| entry.unwrap().path()) {
         for line in page::named_in_text(&page) {

@@ -51,7 +51,7 @@ pub(crate) fn named_in_text(page: &Path) -> Vec<String> {
 }
 
 /// Checks that a placeholder on the pages is explained to the reader.
-fn explained(shown: &str) {
+fn assert_explained(shown: &str) {
     let text = fs::read_to_string(folder().join("README.md")).unwrap();
     assert!(text.contains(&format!("| `{shown}` |")), "README.md does not say what `{shown}` stands for");
 }
@@ -117,7 +117,7 @@ impl Shell {
     }
 
     /// The command with this test's real values in place of the page's placeholders.
-    fn as_it_is_here(&self, field: &Field, typed: &Typed) -> String {
+    fn with_real_values(&self, field: &Field, typed: &Typed) -> String {
         let seat = field.federation.seat("FR").unwrap();
         let name = field.federation.genesis.federation().to_string();
         let last = |ids: &BTreeMap<String, String>| ids.get(&typed.member).cloned().unwrap_or_default();
@@ -137,7 +137,7 @@ impl Shell {
             ("3f9a01c2", last(&self.ballot)),
         ] {
             if command.contains(shown) {
-                explained(shown);
+                assert_explained(shown);
                 assert!(
                     !here.is_empty(),
                     "`{}`: nothing was printed before that `{shown}` could stand for",
@@ -150,7 +150,7 @@ impl Shell {
     }
 
     async fn run(&mut self, field: &mut Field, page: &str, typed: &Typed) {
-        let command = self.as_it_is_here(field, typed);
+        let command = self.with_real_values(field, typed);
         let fr = field.seat_of("FR");
         match command.as_str() {
             // What systemd does with the unit of `deploy`.
@@ -170,7 +170,7 @@ impl Shell {
             let said =
                 format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
             if output.status.success() {
-                return self.hear(typed, &said);
+                return self.remember_ids(typed, &said);
             }
             // The page says to repeat the command. That does not help for other programs, for example if a file is
             // missing.
@@ -202,7 +202,7 @@ impl Shell {
     }
 
     /// Remembers the ids that were printed, for the next commands.
-    fn hear(&mut self, typed: &Typed, said: &str) {
+    fn remember_ids(&mut self, typed: &Typed, said: &str) {
         let words = || said.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
         if let Some(id) = words().find(|word| word.starts_with("A-") && word.len() == 10) {
             self.approval.insert(typed.member.clone(), id.to_owned());

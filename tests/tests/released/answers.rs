@@ -14,7 +14,7 @@ pub fn questions(table: &str) -> Vec<[&str; 3]> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn todays_nodes_answer_the_same_or_more_on_the_folders_of_then() {
+async fn todays_nodes_answer_the_same_or_more_with_released_data() {
     for release in releases() {
         let Some(kept) = Kept::start(&release).await else { continue };
         let mut different = Vec::new();

@@ -25,7 +25,7 @@ const LEFT: [&str; 3] = ["FR", "CA", "AU"];
 const NEEDED: &str = "the members raised the rules version to 2";
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_rules_are_raised_once_nobody_is_behind_and_what_was_open_goes_on() {
+async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue() {
     for release in releases() {
         let folder = tempfile::tempdir().unwrap();
         let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
