@@ -1,4 +1,4 @@
-//! The lines themselves, between this process, which calls, and itself, which answers with what it is sent.
+//! Tests the simulated connections themselves. This process is both the caller and an echo server.
 
 use std::io;
 use std::path::Path;
@@ -16,7 +16,7 @@ const ROUND_TRIP: Duration = Duration::from_millis(200);
 const A_WHILE: Duration = Duration::from_millis(300);
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// A net with a node that echoes; the address at which others reach it.
+/// A network with an echo server, and the address at which others reach it.
 async fn echo() -> (Net, String) {
     let mut net = Net::default();
     // This process has its own path on its command line.
@@ -54,7 +54,7 @@ async fn an_answer_takes_a_round_trip_and_connecting_takes_another() {
 }
 
 #[tokio::test]
-async fn a_long_line_delays_much_data_no_longer_than_little() {
+async fn the_delay_does_not_grow_with_the_amount_of_data() {
     let (net, address) = echo().await;
     net.set_round_trip(CALLER, CALLED, ROUND_TRIP);
     let (mut reader, mut writer) = TcpStream::connect(&address).await.unwrap().into_split();
@@ -73,7 +73,7 @@ async fn a_long_line_delays_much_data_no_longer_than_little() {
 }
 
 #[tokio::test]
-async fn what_crosses_a_cut_line_arrives_once_it_is_mended() {
+async fn data_sent_during_a_cut_arrives_after_it() {
     let (net, address) = echo().await;
     let mut line = TcpStream::connect(&address).await.unwrap();
     ask(&mut line).await.unwrap();
@@ -84,13 +84,13 @@ async fn what_crosses_a_cut_line_arrives_once_it_is_mended() {
         net.mend();
         timeout(PATIENCE, line.read_u8()).await.unwrap().unwrap();
     }
-    // Only who opens connections is cut off.
+    // A cut in the other direction does not affect the connections that the caller opens.
     net.cut_one_way(CALLED, CALLER);
     timeout(PATIENCE, ask(&mut line)).await.unwrap().unwrap();
 }
 
 #[tokio::test]
-async fn refused_connections_break_until_the_line_is_mended() {
+async fn refused_connections_fail_until_the_fault_ends() {
     let (net, address) = echo().await;
     let mut line = TcpStream::connect(&address).await.unwrap();
     ask(&mut line).await.unwrap();
@@ -104,7 +104,7 @@ async fn refused_connections_break_until_the_line_is_mended() {
 }
 
 #[tokio::test]
-async fn chance_breaks_connections_and_loses_data() {
+async fn random_faults_break_connections_and_lose_data() {
     let (net, address) = echo().await;
     let mut line = TcpStream::connect(&address).await.unwrap();
     net.leave_to(Chance { lost_one_in: 1, ..Chance::default() });

@@ -1,4 +1,4 @@
-//! Calls that are made again, since their first answer was lost: they are carried out once, and answered alike.
+//! Calls that are repeated because their first answer was lost are carried out once, and get the same answer.
 
 use crate::support::Field;
 use comity_core::{RecordId, Role};
@@ -12,13 +12,13 @@ use tonic_types::StatusExt as _;
 const DRAFT: &str = r#"{"title":"A draft","marking":{"tier":"official"},"subject":{"kind":"person","names":[{"full":"DOE, Ada","kind":"primary"}]},"statement_of_case":"x"}"#;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_asked_again_is_done_once() {
+async fn a_repeated_request_is_carried_out_once() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let staff = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap();
     let draft = staff.draft(v1::RecordKind::Proposal, DRAFT).await.unwrap();
     let id: RecordId = draft.id.parse().unwrap();
 
-    // Without the id the second one comes too late: the version that it replaces is gone.
+    // Without the request id the second call would fail, because the version that it replaces is gone.
     let revise = v1::UpdateRecordRequest {
         id: draft.id.clone(),
         etag: draft.etag,
@@ -48,9 +48,10 @@ async fn what_is_asked_again_is_done_once() {
     assert!(staff.records().withdraw_record(again).await.is_err(), "it is withdrawn");
 }
 
-/// An answer that goes into headers is cut to what clients take of them: nobody is left with a broken connection and no reason.
+/// An error is sent in headers, so it is cut to a size that clients accept. Otherwise the connection would break
+/// without a reason.
 #[tokio::test(flavor = "multi_thread")]
-async fn however_much_is_wrong_with_a_document_its_author_is_told() {
+async fn a_document_with_very_many_errors_still_gets_an_answer() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let staff = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap();
     let wrong = r#"{"kind":"passport","value":"","country":"SY","scheme":""}"#;
@@ -78,9 +79,9 @@ fn designations(names: &[&str]) -> Vec<Vec<u8>> {
     names.iter().zip(1..).map(designation).collect()
 }
 
-/// What makes two lists one is what they say, and not how they were cut into messages.
+/// Two lists are the same if their contents are, no matter how they were split into messages.
 #[tokio::test(flavor = "multi_thread")]
-async fn a_list_that_is_sent_again_is_taken_once_and_another_under_its_id_is_refused() {
+async fn a_repeated_list_is_imported_once_and_another_with_its_id_is_refused() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let seat = field.federation.seat("FR").unwrap();
     let certificate = certificate(&field.federation, "FR", Role::Operator, "desk-1");

@@ -1,5 +1,6 @@
-//! Words planted in everything that is above public, looked for wherever they must not be: what nodes print at their most talkative,
-//! what they say of their health, what partners and strangers are told, every file of every node. And what a recall leaves behind.
+//! Canaries (marker words) are put into everything that is above public. They must not appear in the nodes' most
+//! verbose logs, in health answers, in answers to partners and strangers, or in any node's files. Also tests what a
+//! recall leaves behind.
 
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
@@ -21,7 +22,7 @@ const READS: &str = r#"@id("reads") permit (principal, action, resource) when { 
 const MEMBERS: [&str; 4] = ["FR", "DE", "CA", "GB"];
 const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n[access_log]\ncheckpoint_interval_s = 1\n";
 
-/// Nodes that print all that they can.
+/// Starts nodes with the most verbose logging.
 async fn start() -> Field {
     let mut plan = plan(&MEMBERS, "quorum(1/2)").unwrap();
     plan.settings.push_str(BRISK);
@@ -40,7 +41,7 @@ async fn start() -> Field {
     field
 }
 
-/// The member's policy lets these read, and says so in a comment that names the canary of what is not secret.
+/// Applies policies that let these partners read. A comment in each contains the public canary.
 async fn policies(field: &Field, pairs: &[(&str, &str)], known: &Canary) {
     for (of, party) in pairs {
         let text = format!("// {}\n{READS}", known.planted("policy"));
@@ -54,7 +55,7 @@ fn id(record: &Value) -> String {
 }
 
 /// Writes a description for a command to read.
-fn described(field: &Field, name: &str, document: &Value) -> String {
+fn write_description(field: &Field, name: &str, document: &Value) -> String {
     field.file(name, &document.to_string())
 }
 
@@ -78,13 +79,13 @@ fn proposal(secret: &Canary, title: &str) -> Value {
     })
 }
 
-/// What FR has that is secret, planted everywhere: the ids of the proposal and of the evidence, both shared with DE.
+/// FR drafts a proposal and evidence with secret canaries in all texts, and shares both with DE. Returns their ids.
 async fn plant(field: &Field, secret: &Canary) -> (String, String) {
     let p = |place: &str| secret.planted(place);
     let operator = Role::Operator;
-    let draft = described(field, "proposal.json", &proposal(secret, "first-title"));
+    let draft = write_description(field, "proposal.json", &proposal(secret, "first-title"));
     let drafted = id(&field.ok("FR", operator, &["proposal", "draft", "-f", &draft]).await);
-    let revised = described(field, "revised.json", &proposal(secret, "title"));
+    let revised = write_description(field, "revised.json", &proposal(secret, "title"));
     field.ok("FR", operator, &["proposal", "edit", &drafted, "-f", &revised]).await;
 
     let incident = json!({
@@ -92,7 +93,7 @@ async fn plant(field: &Field, secret: &Canary) -> (String, String) {
         "attributions": [{ "by": p("by"), "to": p("to"), "finding": p("report") }],
         "sources": [{ "description": p("witness") }],
     });
-    let incident = described(field, "incident.json", &incident);
+    let incident = write_description(field, "incident.json", &incident);
     let incident = id(&field.ok("FR", operator, &["incident", "add", "-f", &incident]).await);
 
     let material = field.file("material.bin", &p("material"));
@@ -103,7 +104,7 @@ async fn plant(field: &Field, secret: &Canary) -> (String, String) {
             "hash_checked": true, "note": p("custody") }],
         "links": [drafted, incident],
     });
-    let evidence = described(field, "evidence.json", &evidence);
+    let evidence = write_description(field, "evidence.json", &evidence);
     let evidence = id(&field.ok("FR", operator, &["evidence", "add", &material, "-f", &evidence]).await);
     let (from, to) = (p("second-giver"), p("second-taker"));
     field.ok("FR", operator, &["evidence", "custody", &evidence, "--from", &from, "--to", &to]).await;
@@ -111,12 +112,12 @@ async fn plant(field: &Field, secret: &Canary) -> (String, String) {
     field.approved("FR", operator, &["proposal", "share", &drafted, "--with", "DE"]).await;
     field.approved("FR", operator, &["incident", "share", &incident, "--with", "DE"]).await;
     field.approved("FR", operator, &["evidence", "share", &evidence, "--with", "DE"]).await;
-    let waits = described(field, "waiting.json", &proposal(secret, "never-shared"));
+    let waits = write_description(field, "waiting.json", &proposal(secret, "never-shared"));
     field.ok("FR", operator, &["proposal", "draft", "-f", &waits]).await;
     (drafted, evidence)
 }
 
-/// What follows: an opinion, requests, a grant and a refusal, each with words of its own; and what fails.
+/// Adds an opinion, requests, a grant and a refusal, each with its own canaries, and some commands that fail.
 async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &str) {
     let p = |place: &str| secret.planted(place);
     let operator = Role::Operator;
@@ -146,15 +147,15 @@ async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &s
     let answered = |l: &Value| l.to_string().contains(&because);
     field.desk.until("the refusal", &context("DE"), &["release", "list"], answered).await.unwrap();
 
-    // What is refused, and what another person has still to look at.
+    // Drafts that are refused, and actions that still wait for approval.
     let mut bad: Value =
         serde_json::from_str(&std::fs::read_to_string(field.file_at("revised.json")).unwrap()).unwrap();
     bad["marking"]["tier"] = "top_secret".into();
-    let above = described(field, "above.json", &bad);
+    let above = write_description(field, "above.json", &bad);
     field.refused(Exit::Error, "FR", operator, &["proposal", "draft", "-f", &above], &["accreditation"]).await;
     bad[p("unknown-field")] = p("unknown").into();
     bad["marking"]["tier"] = p("unknown-tier").into();
-    let unknown = described(field, "unknown.json", &bad);
+    let unknown = write_description(field, "unknown.json", &bad);
     field.run("FR", operator, &["proposal", "draft", "-f", &unknown]).await;
     field.ok("FR", operator, &["evidence", "share", evidence, "--with", "DE", "--until", "30d"]).await;
     let refused = field.ok("FR", operator, &["proposal", "share", proposal, "--with", "DE", "--until", "30d"]).await;
@@ -168,8 +169,8 @@ async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &s
     field.run("FR", Role::Policy, &["policy", "simulate", "--party", "DE", &narrow]).await;
 }
 
-/// What people who have no business with it are told, and what partners' nodes are.
-async fn said(field: &Field, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
+/// Collects the answers to people who may not see the proposal, and to partners' nodes.
+async fn answers_to_outsiders(field: &Field, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let mut said = Vec::new();
     let log: [&[&str]; 3] = [&["audit", "log", "--limit", "1000"], &["audit", "verify"], &["audit", "checkpoint"]];
     for member in MEMBERS {
@@ -221,14 +222,14 @@ async fn said(field: &Field, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
 async fn health(field: &Field, member: &str) -> Vec<u8> {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
     let mut line = tokio::net::TcpStream::connect(&field.federation.seat(member).unwrap().health).await.unwrap();
-    // Whatever it says to one who asks for metrics as a browser does.
+    // Also its answer to a plain HTTP request for metrics.
     line.write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n").await.unwrap();
     let mut said = Vec::new();
     let _ = tokio::time::timeout(Duration::from_secs(2), line.read_to_end(&mut said)).await;
     said
 }
 
-/// Every file of every node, and what the command keeps of its own.
+/// Searches every file of every node, and the files that the `comity` command keeps.
 fn nowhere_in_files(field: &Field, secret: &Canary, when: &str) {
     let mut folders: Vec<PathBuf> = field.federation.seats.iter().map(|seat| seat.folder.clone()).collect();
     folders.push(field.federation.folder.join("state"));
@@ -239,7 +240,7 @@ fn nowhere_in_files(field: &Field, secret: &Canary, when: &str) {
 }
 
 async fn nowhere(field: &Field, secret: &Canary, proposal: &str, when: &str) {
-    for (what, bytes) in said(field, proposal).await {
+    for (what, bytes) in answers_to_outsiders(field, proposal).await {
         let seen = secret.sightings(&what, &bytes);
         assert!(seen.is_empty(), "{when}: {seen:#?}");
     }
@@ -253,7 +254,7 @@ async fn what_is_secret_turns_up_nowhere() {
     policies(&field, &[("FR", "DE"), ("FR", "CA"), ("DE", "FR"), ("CA", "FR")], &known).await;
     let (proposal, evidence) = plant(&field, &secret).await;
     correspond(&field, &secret, &proposal, &evidence).await;
-    // The search sees what there is to see: what people are shown, what they wrote for it, what is public.
+    // The search works: it finds the canaries in what people are shown, in what they wrote, and in what is public.
     let shown = field.run("DE", Role::Operator, &["proposal", "show", &proposal, "-o", "json"]).await;
     assert!(!secret.sightings(Path::new("shown"), shown.out.as_bytes()).is_empty());
     assert!(secret.sightings_in(&field.federation.folder).unwrap().iter().any(|s| s.place.ends_with("evidence.json")));
@@ -273,7 +274,7 @@ async fn what_is_secret_turns_up_nowhere() {
 
     nowhere(&field, &secret, &proposal, "while all is shared").await;
     field.ok("FR", Role::Admin, &["node", "rotate-store-key"]).await;
-    // Killed, a node leaves its write-ahead log as it is.
+    // A killed node leaves its write-ahead log on disk.
     for seat in 0..MEMBERS.len() {
         field.federation.kill(seat);
     }
@@ -292,14 +293,14 @@ async fn what_is_secret_turns_up_nowhere() {
     nowhere_in_files(&field, &secret, "once stopped");
 }
 
-/// Tables a proposal whose public part names the canary of what is not secret.
+/// Tables a proposal whose public part contains the public canary.
 async fn publish(field: &Field, known: &Canary) -> String {
     let draft = json!({
         "title": "Public", "marking": { "tier": "official", "releasable_to": [] },
         "subject": { "kind": "person", "names": [{ "full": "DOE, Ada", "kind": "primary" }] },
         "statement_of_case": known.planted("case"), "involvement": ["produces"],
     });
-    let draft = described(field, "public.json", &draft);
+    let draft = write_description(field, "public.json", &draft);
     let drafted = id(&field.ok("FR", Role::Operator, &["proposal", "draft", "-f", &draft]).await);
     let ballot = field.table("FR", &drafted).await;
     for member in MEMBERS {
@@ -318,8 +319,8 @@ async fn sealed(federation: &Federation, member: &str, record: &str) -> Option<(
     row.map(|row| (row.get(0), row.get(1)))
 }
 
-/// Whether bytes stand in any file of a folder.
-fn stands_in(folder: &Path, needle: &[u8]) -> bool {
+/// Whether any file in a folder contains these bytes.
+fn any_file_contains(folder: &Path, needle: &[u8]) -> bool {
     std::fs::read_dir(folder).unwrap().any(|entry| {
         let bytes = std::fs::read(entry.unwrap().path()).unwrap_or_default();
         let (first, rest) = needle.split_first().unwrap();
@@ -341,7 +342,7 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     policies(&field, &[("FR", "DE")], &known).await;
     let mut records = Vec::new();
     for title in ["recalled", "kept"] {
-        let draft = described(&field, "draft.json", &proposal(&known, title));
+        let draft = write_description(&field, "draft.json", &proposal(&known, title));
         let drafted = id(&field.ok("FR", Role::Operator, &["proposal", "draft", "-f", &draft]).await);
         field.approved("FR", Role::Operator, &["proposal", "share", &drafted, "--with", "DE"]).await;
         let context = field.context("DE", Role::Operator);
@@ -352,9 +353,9 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     let mut before = Vec::new();
     for record in &records {
         let (key, text) = sealed(&field.federation, "DE", record).await.unwrap();
-        // Of the sealed text one piece is enough, which one page of the database holds.
+        // Search for a piece of the sealed text that is small enough to lie in one page of the database.
         let piece = text[200..232].to_vec();
-        assert!(stands_in(&data, &key) && stands_in(&data, &piece), "the search sees what is there");
+        assert!(any_file_contains(&data, &key) && any_file_contains(&data, &piece), "the search sees what is there");
         before.push((key, piece));
     }
     let recalled = records[0].clone();
@@ -366,17 +367,17 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     assert_eq!(sealed(&field.federation, "DE", &recalled).await, None);
     let (key, piece) = &before[0];
     let begin = Instant::now();
-    // Whoever reads the database meanwhile keeps a little of its log; and answers when it is gone.
-    while stands_in(&data, key) || stands_in(&data, piece) {
+    // A concurrent reader of the database can keep part of the write-ahead log for a moment, so wait.
+    while any_file_contains(&data, key) || any_file_contains(&data, piece) {
         assert!(begin.elapsed() < PATIENCE, "what was destroyed is on the disk still");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     let (key, piece) = &before[1];
-    assert!(stands_in(&data, key) && stands_in(&data, piece), "what is kept is there still");
-    // Nor does it come back, by itself or from a copy of the database that was made before.
+    assert!(any_file_contains(&data, key) && any_file_contains(&data, piece), "what is kept is there still");
+    // The record does not come back, neither by itself nor from an earlier copy of the database.
     let de = field.seat_of("DE");
     field.federation.stop(de, Duration::from_secs(20)).await;
-    assert!(!stands_in(&data, &before[0].0) && !stands_in(&data, &before[0].1));
+    assert!(!any_file_contains(&data, &before[0].0) && !any_file_contains(&data, &before[0].1));
     let store = comity_tests::stores::open(&field.federation, "DE".parse::<MemberId>().unwrap()).await.unwrap();
     assert!(store.copies().get(recalled.parse().unwrap()).await.unwrap().is_none());
     assert!(store.copies().get(records[1].parse().unwrap()).await.unwrap().is_some());

@@ -1,4 +1,4 @@
-//! The client as a program uses it that is no command: contexts, a connection, answers in types, refusals by reason.
+//! The client as a library for other programs: contexts, a connection, typed answers, and refusals with their reasons.
 
 use comity_client::answer::{Ballot, WrongBallot};
 use comity_client::{
@@ -20,7 +20,7 @@ async fn connect(context: &Context) -> Result<Node, NotConnected> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_program_reads_a_ballot_that_its_id_stands_for() {
+async fn a_program_reads_a_ballot_that_matches_its_id() {
     let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
     let proposal = field.draft("FR", &[]).await;
     let id = field.table("FR", &proposal).await;
@@ -43,7 +43,7 @@ async fn a_program_reads_a_ballot_that_its_id_stands_for() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_program_is_told_apart_a_refusal_and_a_node_that_is_not_reached() {
+async fn a_program_can_distinguish_a_refusal_from_an_unreachable_node() {
     let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
     let french = context(&field, "FR");
     let node = connect(&french).await.unwrap();
@@ -51,7 +51,7 @@ async fn a_program_is_told_apart_a_refusal_and_a_node_that_is_not_reached() {
     let CallError::Refused(refusal) = CallError::from(status) else { panic!("the node was reached") };
     assert_eq!((refusal.code, refusal.reason.as_str()), (Code::PermissionDenied, "ROLE_NOT_ALLOWED"));
 
-    // The port is another member's: its node is not taken for the own one.
+    // This is another member's port. Its node is not accepted as the member's own.
     let elsewhere = Context { endpoint: context(&field, "DE").endpoint, ..french.clone() };
     let Err(NotConnected::Unreachable(Unreachable { cause, .. })) = connect(&elsewhere).await else {
         panic!("DE's node was taken for FR's")

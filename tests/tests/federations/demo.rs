@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 const COMITY: &str = env!("CARGO_BIN_EXE_comity-under-test");
 
 #[test]
-fn the_demo_tells_its_story_and_leaves_nothing_behind() {
+fn the_demo_runs_to_its_end_and_leaves_nothing_behind() {
     let folder = tempfile::tempdir().unwrap();
     let keep = folder.path().join("kept");
     let output =
@@ -15,7 +15,7 @@ fn the_demo_tells_its_story_and_leaves_nothing_behind() {
     for word in ["CW-2", "agreed", "exit code 8", "Germany's node pulled it"] {
         assert!(told.contains(word), "{word} in:\n{told}");
     }
-    // No node of this federation runs on: each has its configuration's path on its command line.
+    // No node of this federation is still running. Each would have its configuration's path on its command line.
     let path = keep.canonicalize().unwrap().display().to_string();
     let left = std::fs::read_dir("/proc").unwrap().filter_map(|entry| {
         let line = std::fs::read(entry.ok()?.path().join("cmdline")).ok()?;

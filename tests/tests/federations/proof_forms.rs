@@ -1,5 +1,5 @@
-//! A proof has one form: what has more fields, or others first, is taken neither by comity nor by the verifier that was written from
-//! `docs/proof.md`, even where the rest of the folder was made to fit.
+//! A proof has only one valid form. With more fields or another order of fields, both comity and the verifier that was
+//! written from `docs/proof.md` refuse it, even if the rest of the folder was changed to match.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::fs;
@@ -17,7 +17,7 @@ const PYTHON: &str = "COMITY_TEST_PYTHON";
 const SCRIPT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/examples/verify_list.py");
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_proof_in_another_form_is_refused_by_everybody() {
+async fn a_proof_in_another_form_is_refused_by_both_verifiers() {
     let Some(python) = std::env::var_os(PYTHON) else {
         eprintln!("skipped: set {PYTHON} to a Python with the package cryptography");
         return;

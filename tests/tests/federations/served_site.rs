@@ -12,10 +12,10 @@ use crate::support::{Field, program};
 use comity_core::Role::Operator;
 
 const VOTERS: [&str; 2] = ["FR", "DE"];
-/// As long as a machine with much else to do may take.
+/// Long enough for a busy machine.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// A command that goes on until it is stopped.
+/// A command that runs until it is stopped.
 pub struct Running(Child);
 
 impl Drop for Running {
@@ -35,7 +35,7 @@ pub fn serve(mut comity: Command, folder: &str) -> (Running, String) {
     (serving, address)
 }
 
-/// The answer of a server to a request for a path, its headers in small letters.
+/// The answer of a server to a request for a path, with its headers in lower case.
 fn get(address: &str, path: &str) -> String {
     let mut stream = TcpStream::connect(address).unwrap();
     write!(stream, "GET {path} HTTP/1.1\r\nHost: {address}\r\nConnection: close\r\n\r\n").unwrap();
@@ -92,20 +92,20 @@ async fn a_site_is_kept_up_to_date_while_it_is_served() {
     let proved = field.ok("DE", Operator, &["list", "verify", &shown, "--genesis", &genesis]).await;
     assert!(proved["pages"].as_u64().unwrap() > 40, "{proved}");
 
-    // A link in the folder may lead anywhere: it is not followed.
+    // A symbolic link in the folder could point anywhere, so it is not followed.
     std::os::unix::fs::symlink(field.file_at("genesis.json"), dir.join("en/genesis.json")).unwrap();
     assert!(get(&address, "/en/genesis.json").starts_with("http/1.1 404"));
 }
 
-/// A way to a node on which lines can die without a word.
-struct Way {
+/// A proxy in front of a node, whose connections can stop forwarding without being closed.
+struct StallingProxy {
     address: String,
     lines: Arc<AtomicUsize>,
-    /// So many lines, the oldest, pass nothing on any more.
+    /// This many of the oldest connections forward nothing any more.
     dead: Arc<AtomicUsize>,
 }
 
-impl Way {
+impl StallingProxy {
     async fn to(node: String) -> Self {
         let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
         let address = listener.local_addr().unwrap().to_string();
@@ -123,7 +123,7 @@ impl Way {
                     };
                     tokio::select! {
                         _ = tokio::io::copy_bidirectional(&mut caller, &mut called) => {}
-                        // Both ends stay open, and neither hears anything.
+                        // Both ends stay open, and neither receives anything.
                         () = died => tokio::time::sleep(PATIENCE * 2).await,
                     }
                 });
@@ -132,13 +132,13 @@ impl Way {
         way
     }
 
-    fn die(&self) {
+    fn stall(&self) {
         self.dead.store(self.lines.load(Ordering::SeqCst), Ordering::SeqCst);
     }
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn neither_a_dead_line_nor_a_node_that_is_behind_ends_it() {
+async fn updates_continue_despite_a_stalled_connection_or_a_node_that_is_behind() {
     let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     field.listed("FR", &VOTERS, "DOE, Ada").await;
     field.agreed("CA").await;
@@ -150,7 +150,7 @@ async fn neither_a_dead_line_nor_a_node_that_is_behind_ends_it() {
     let index = fs::read_to_string(dir.join("index.json")).unwrap();
     fs::write(dir.join("index.json"), index.replacen("\"size\": 1,", "\"size\": 999,", 1)).unwrap();
     let node = field.federation.seat("CA").unwrap().operator.clone();
-    let way = Way::to(node.clone()).await;
+    let way = StallingProxy::to(node.clone()).await;
     let contexts = fs::read_to_string(field.federation.contexts()).unwrap().replace(&node, &way.address);
     let contexts = field.file("contexts-of-another-way.toml", &contexts);
     let said = field.file_at("said");
@@ -172,7 +172,7 @@ async fn neither_a_dead_line_nor_a_node_that_is_behind_ends_it() {
     until("it did not go on once the node had caught up", || page(&rita).exists()).await;
 
     tokio::time::sleep(Duration::from_secs(2)).await;
-    way.die();
+    way.stall();
     let paul = field.listed("FR", &VOTERS, "POE, Paul").await;
     until("a dead line was not noticed", || page(&paul).exists()).await;
 }

@@ -1,4 +1,4 @@
-//! A page of `docs/recovery`, typed as it stands: each line by the person that its prompt names, in a shell of its own.
+//! Runs a page of `docs/recovery` unchanged. Each line runs in its own shell, as the person that its prompt names.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -14,7 +14,7 @@ use crate::support::{Field, PATIENCE, program};
 
 const STOP: Duration = Duration::from_secs(20);
 
-/// Who types, and what.
+/// A command, and the person who types it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Typed {
     member: String,
@@ -42,7 +42,7 @@ pub(crate) fn commands(page: &str) -> Vec<Typed> {
     typed
 }
 
-/// The commands of the program that a page names within its text.
+/// The `comity` commands that a page mentions in its text.
 pub(crate) fn named_in_text(page: &Path) -> Vec<String> {
     let text = fs::read_to_string(page).unwrap();
     let outside: String = text.split("```").step_by(2).collect();
@@ -50,13 +50,13 @@ pub(crate) fn named_in_text(page: &Path) -> Vec<String> {
     spans.filter(|span| span.starts_with("comity ")).collect()
 }
 
-/// What the pages write in the place of what is different everywhere: each must be explained to the reader.
-fn explained(shown: &str) {
+/// Checks that a placeholder on the pages is explained to the reader.
+fn assert_explained(shown: &str) {
     let text = fs::read_to_string(folder().join("README.md")).unwrap();
     assert!(text.contains(&format!("| `{shown}` |")), "README.md does not say what `{shown}` stands for");
 }
 
-/// The people who type, their files, and what they were told last.
+/// The people who type the commands, their files, and the last ids that they were shown.
 pub(crate) struct Shell {
     programs: PathBuf,
     usb: PathBuf,
@@ -106,7 +106,7 @@ impl Shell {
         }
     }
 
-    /// Types a page but for one command, which it says to leave out in some case.
+    /// Types a page except for one command, which the page says to leave out in some cases.
     pub(crate) async fn type_page_without(&mut self, field: &mut Field, page: &str, left_out: &str) {
         let (skipped, rest): (Vec<Typed>, Vec<Typed>) =
             commands(page).into_iter().partition(|typed| typed.command == left_out);
@@ -116,8 +116,8 @@ impl Shell {
         }
     }
 
-    /// The command with what is so here in the place of what the page shows.
-    fn as_it_is_here(&self, field: &Field, typed: &Typed) -> String {
+    /// The command with this test's real values in place of the page's placeholders.
+    fn with_real_values(&self, field: &Field, typed: &Typed) -> String {
         let seat = field.federation.seat("FR").unwrap();
         let name = field.federation.genesis.federation().to_string();
         let last = |ids: &BTreeMap<String, String>| ids.get(&typed.member).cloned().unwrap_or_default();
@@ -137,7 +137,7 @@ impl Shell {
             ("3f9a01c2", last(&self.ballot)),
         ] {
             if command.contains(shown) {
-                explained(shown);
+                assert_explained(shown);
                 assert!(
                     !here.is_empty(),
                     "`{}`: nothing was printed before that `{shown}` could stand for",
@@ -150,7 +150,7 @@ impl Shell {
     }
 
     async fn run(&mut self, field: &mut Field, page: &str, typed: &Typed) {
-        let command = self.as_it_is_here(field, typed);
+        let command = self.with_real_values(field, typed);
         let fr = field.seat_of("FR");
         match command.as_str() {
             // What systemd does with the unit of `deploy`.
@@ -170,9 +170,10 @@ impl Shell {
             let said =
                 format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
             if output.status.success() {
-                return self.hear(typed, &said);
+                return self.remember_ids(typed, &said);
             }
-            // The page says to type it again; a file that is not there does not come.
+            // The page says to repeat the command. That does not help for other programs, for example if a file is
+            // missing.
             let log = fs::read_to_string(field.file_at("by-hand.log")).unwrap_or_default();
             assert!(
                 command.starts_with("comity ") && begin.elapsed() < PATIENCE,
@@ -183,7 +184,7 @@ impl Shell {
         }
     }
 
-    /// A shell of the person's own, in the folder of its member's node, with its own context in use.
+    /// A shell for one person, in the folder of their member's node and with their context selected.
     fn shell(&self, field: &Field, typed: &Typed, command: &str) -> Command {
         let seat = field.federation.seat(&typed.member).unwrap();
         let contexts = field.file_at(&format!("{}-{}.toml", typed.member.to_lowercase(), typed.role));
@@ -200,8 +201,8 @@ impl Shell {
         shell
     }
 
-    /// Keeps the ids that were printed, as a person does who has to type them next.
-    fn hear(&mut self, typed: &Typed, said: &str) {
+    /// Remembers the ids that were printed, for the next commands.
+    fn remember_ids(&mut self, typed: &Typed, said: &str) {
         let words = || said.split(|c: char| !c.is_ascii_alphanumeric() && c != '-');
         if let Some(id) = words().find(|word| word.starts_with("A-") && word.len() == 10) {
             self.approval.insert(typed.member.clone(), id.to_owned());
