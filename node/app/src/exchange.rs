@@ -1,10 +1,13 @@
 //! The exchange of records with partners' nodes: sending and receiving pages, and each partner's position.
 
+mod decide;
+mod decision;
 pub(crate) mod held;
 mod loss_warnings;
 pub(crate) mod partner_state;
 mod receipts;
 pub(crate) mod receive;
+mod record_size;
 mod refusals;
 pub(crate) mod release;
 mod resend;
@@ -20,7 +23,7 @@ use std::time::Duration;
 use comity_consensus::Consensus;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_store::NationalStore;
-use comity_store::outbox::Lag;
+use comity_store::outbox::{Lag, OutboxError};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 use crate::access_log::AccessLog;
@@ -201,4 +204,11 @@ impl Exchange {
     pub fn outbox_changed(&self) -> watch::Receiver<u64> {
         self.store.outbox().watch()
     }
+}
+
+fn outbox_error(error: OutboxError) -> AppError {
+    AppError::Internal(match error {
+        OutboxError::Store(error) => InternalError::Store(error),
+        other => InternalError::Corrupt { what: "outbox", problem: other.to_string() },
+    })
 }

@@ -3,12 +3,15 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub(crate) mod gap_drafts;
+pub(crate) mod gap_report;
 pub(crate) mod gaps;
+mod judgements;
 mod listed_measure;
 pub(crate) mod matches;
 mod missing_entries;
 mod reused_ids;
 pub(crate) mod scopes;
+pub(crate) mod search;
 mod subjects;
 
 use std::collections::BTreeMap;

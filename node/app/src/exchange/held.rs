@@ -13,7 +13,7 @@ use ed25519_dalek::VerifyingKey;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::exchange::release::{Decision, shown};
+use crate::exchange::decision::{Decision, shown};
 use crate::fresh;
 
 /// A notice to a partner, sent between pages, that this node's store was restored.

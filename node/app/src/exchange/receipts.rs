@@ -6,8 +6,8 @@ use comity_core::{MemberId, Violations};
 use comity_store::outbox::{OutboxError, Receipt};
 
 use crate::error::AppError;
-use crate::exchange::Exchange;
-use crate::exchange::release::{SentPage, outbox_error};
+use crate::exchange::release::SentPage;
+use crate::exchange::{Exchange, outbox_error};
 use crate::fresh;
 
 impl Exchange {

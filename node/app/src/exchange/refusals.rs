@@ -10,8 +10,9 @@ use comity_store::outbox::Candidate;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
+use crate::exchange::decision::Decision;
 use crate::exchange::partner_state::{PartnerState, Refused};
-use crate::exchange::release::{Decision, REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
+use crate::exchange::record_size::{REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
 
 /// How many refusals wait in memory: beyond that they are recorded at once.
 const WAITING_MAX: usize = 1_024;

@@ -5,32 +5,27 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use comity_core::access::{ExchangedPage, Touched};
-use comity_core::canonical::{self, Hex32};
-use comity_core::document::LinkTarget;
+use comity_core::canonical::Hex32;
 use comity_core::release::{Action as View, Party};
-use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Terms, Views, sign_page};
-use comity_core::{MemberId, RecordId, Timestamp, merkle};
-use comity_policy::Level;
-use comity_store::outbox::{Candidate, Decided, Numbered, OutboxError, PartyAccess, ReleasedChange};
-use comity_store::records::StoredShare;
+use comity_core::view::{Change, PageItem, PageStatement, SealedItem, Views, sign_page};
+use comity_core::{MemberId, RecordId, merkle};
+use comity_store::outbox::{Candidate, Decided, ReleasedChange};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
+use crate::exchange::decision::{Decision, Released};
 use crate::exchange::partner_state::{PagingState, PartnerState};
+use crate::exchange::record_size::{REASONS_MAX, RECORD_FULL_BYTES, size_in_record};
 use crate::fresh;
 
 /// The fewest rows of the queue that are looked at in one step.
 const PENDING_MIN: usize = 64;
-/// The most reasons that the access record names for one item.
-pub(super) const REASONS_MAX: usize = 16;
 /// A page ends when it reaches this size. Its last item may exceed it.
 const PAGE_FULL_BYTES: usize = 1024 * 1024;
-/// A page also ends when its access record reaches this size.
-pub(super) const RECORD_FULL_BYTES: usize = 160 * 1024;
 
 /// A signed page.
 #[derive(Debug, Clone)]
@@ -60,29 +55,6 @@ impl SentPage {
     pub fn exchanged(self) -> ExchangedPage {
         ExchangedPage { root: self.root, last_number: self.last_number }
     }
-}
-
-/// The release decision on one record, with its reasons.
-pub(super) struct Decision {
-    pub(super) level: Option<View>,
-    pub(super) because: Vec<String>,
-    pub(super) until: Option<Timestamp>,
-    pub(super) terms: Option<Terms>,
-    pub(super) links: Vec<LinkTarget>,
-}
-
-impl Decision {
-    pub(super) fn access(&self) -> Option<PartyAccess> {
-        let level = self.level?;
-        Some(PartyAccess { level, shown: shown(self.terms.as_ref(), &self.links), until: self.until })
-    }
-}
-
-/// A numbered row, with its candidate and the decision on it.
-pub(super) struct Released {
-    pub(super) row: Numbered,
-    pub(super) candidate: Option<Candidate>,
-    pub(super) decision: Decision,
 }
 
 impl Exchange {
@@ -234,43 +206,6 @@ impl Exchange {
         Ok((released.collect(), taken))
     }
 
-    /// What a party may have of records now.
-    pub(super) async fn decide_all(&self, party: &Party, candidates: &[Candidate]) -> Result<Vec<Decision>, AppError> {
-        let now = fresh::now();
-        let levels: Vec<Level> =
-            candidates.iter().map(|candidate| self.policies.level(party, candidate, now)).collect();
-        let targets: BTreeSet<RecordId> = candidates
-            .iter()
-            .flat_map(|candidate| &candidate.links)
-            .filter_map(own_target(self.members.member()))
-            .collect();
-        let mut discovers = BTreeSet::new();
-        if !targets.is_empty() {
-            let targets: Vec<RecordId> = targets.into_iter().collect();
-            let found = self.store.outbox().candidates(party.member, &targets).await.map_err(InternalError::Store)?;
-            discovers
-                .extend(found.iter().filter(|t| self.policies.level(party, t, now).action.is_some()).map(|t| t.record));
-            let withheld = self.withheld(party.member, discovers.clone()).await?;
-            discovers.retain(|record| !withheld.contains(record));
-        }
-        // INVARIANT: no view links to a record that its reader may not discover.
-        let named = |target: &LinkTarget| match target {
-            LinkTarget::Entry(_) => true,
-            LinkTarget::Record(record) => discovers.contains(record) || record.originator() == party.member,
-        };
-        let decisions = candidates.iter().zip(levels).map(|(candidate, level)| Decision {
-            links: match level.action {
-                Some(View::Read | View::ReadSources) => candidate.links.iter().filter(|l| named(l)).cloned().collect(),
-                _ => Vec::new(),
-            },
-            terms: level.action.and(candidate.share.as_ref()).and_then(terms),
-            level: level.action,
-            because: level.because,
-            until: level.until,
-        });
-        Ok(decisions.collect())
-    }
-
     async fn page(&self, partner: MemberId, released: Vec<Released>) -> Result<Page, AppError> {
         let (mut items, mut touched) = (Vec::with_capacity(released.len()), Vec::with_capacity(released.len()));
         let (mut bytes, mut record_bytes) = (0, 0);
@@ -329,41 +264,4 @@ fn upsert(views: Option<Views>, level: View, candidate: &Candidate, decision: De
 fn retracted(record: RecordId, because: Vec<String>) -> Touched {
     let because = because.into_iter().take(REASONS_MAX).collect();
     Touched { resource: record.to_string(), version: None, view: Some("retract".to_owned()), because }
-}
-
-pub(super) fn denied(because: &str) -> Decision {
-    Decision { level: None, because: vec![because.to_owned()], until: None, terms: None, links: Vec::new() }
-}
-
-fn own_target(own: MemberId) -> impl Fn(&LinkTarget) -> Option<RecordId> {
-    move |target| match target {
-        LinkTarget::Record(record) if record.originator() == own => Some(*record),
-        _ => None,
-    }
-}
-
-/// The terms of a release, as the receiver sees them.
-fn terms(share: &StoredShare) -> Option<Terms> {
-    let purpose = share.onward.as_ref().map(|onward| onward.purpose.clone());
-    (share.until.is_some() || purpose.is_some()).then_some(Terms { until: share.until, purpose })
-}
-
-/// A digest of terms and links, so that a change of only these is sent, too.
-pub(super) fn shown(terms: Option<&Terms>, links: &[LinkTarget]) -> Option<Hex32> {
-    if terms.is_none() && links.is_empty() {
-        return None;
-    }
-    Some(Hex32(comity_core::sha256(&canonical::to_vec(&(terms, links)))))
-}
-
-/// About how many bytes of the access record something takes.
-pub(super) fn size_in_record(touched: &Touched) -> usize {
-    120 + touched.resource.len() + touched.because.iter().map(|because| because.len() + 3).sum::<usize>()
-}
-
-pub(super) fn outbox_error(error: OutboxError) -> AppError {
-    AppError::Internal(match error {
-        OutboxError::Store(error) => InternalError::Store(error),
-        other => InternalError::Corrupt { what: "outbox", problem: other.to_string() },
-    })
 }

@@ -7,8 +7,8 @@ use comity_core::release::Party;
 use comity_store::outbox::{Candidate, Numbered, ReleasedChange};
 
 use crate::error::{AppError, InternalError};
-use crate::exchange::Exchange;
-use crate::exchange::release::{Decision, Released, denied, outbox_error};
+use crate::exchange::decision::{Decision, Released, denied};
+use crate::exchange::{Exchange, outbox_error};
 
 impl Exchange {
     /// The rows that were released but did not arrive, each decided again.

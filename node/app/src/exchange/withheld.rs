@@ -8,7 +8,7 @@ use comity_store::outbox::{Candidate, Restored};
 
 use crate::error::{AppError, InternalError};
 use crate::exchange::Exchange;
-use crate::exchange::release::Decision;
+use crate::exchange::decision::Decision;
 use crate::fresh;
 
 /// For how long administrators are told that this node's store was restored.

@@ -18,7 +18,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::official_lists::gaps::{GapFilter, SurveyResult};
-use crate::official_lists::matches::{judgement, parse_judgement};
+use crate::official_lists::judgements::{judgement, parse_judgement};
 use crate::official_lists::{OfficialLists, listed_measure};
 
 const KIND: &str = "draft";

@@ -1,4 +1,4 @@
-//! The gap report, and people's decisions to dismiss false gaps.
+//! Finds the gaps, and stores people's decisions to dismiss false gaps.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::agreed_list::EntryView;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::official_lists::matches::{check_because, judgement, parse_judgement};
+use crate::official_lists::judgements::{check_because, judgement, parse_judgement};
 use crate::official_lists::subjects::Subjects;
 use crate::official_lists::{MissingEntries, OfficialLists};
 
@@ -45,22 +45,11 @@ impl GapFilter {
     }
 
     /// Whether the filter selects exactly all missing entries.
-    fn is_missing_entries(&self) -> bool {
+    pub(super) fn is_missing_entries(&self) -> bool {
         let Self { ids, kinds, members, entries, programmes, name } = self;
         let is_narrower = !(ids.is_empty() && members.is_empty() && entries.is_empty() && programmes.is_empty());
         kinds.iter().eq([&GapKind::MissingEntry]) && !is_narrower && name.is_none()
     }
-}
-
-/// The gaps that were asked for.
-#[derive(Debug, Clone)]
-pub struct GapReport {
-    /// Each gap, with the id of the open proposal or approval that would close it.
-    pub gaps: Vec<(Gap, Option<String>)>,
-    /// How many match and were dismissed.
-    pub dismissed: usize,
-    /// The rules of the scope that match no subject.
-    pub idle_rules: Vec<String>,
 }
 
 /// What a person decided on a gap.
@@ -97,31 +86,10 @@ pub(crate) struct SurveyResult {
     pub(crate) subjects: Subjects,
     pub(crate) report: Report,
     pub(crate) dismissed: BTreeSet<GapId>,
-    idle_rules: Vec<String>,
+    pub(crate) idle_rules: Vec<String>,
 }
 
 impl OfficialLists {
-    /// The current gaps, with the open drafts that this person may know of.
-    ///
-    /// # Errors
-    /// The lists cannot be read.
-    #[boxed]
-    pub async fn gaps(&self, person: &SpiffeId, filter: &GapFilter) -> Result<GapReport, AppError> {
-        let drafted = self.open_drafts(person).await?;
-        if filter.is_missing_entries() {
-            let found = self.missing_entries().await?;
-            let gaps = found.gaps.iter().map(|gap| (gap.clone(), drafted.of(gap).map(str::to_owned))).collect();
-            return Ok(GapReport { gaps, dismissed: found.dismissed, idle_rules: found.idle_rules.clone() });
-        }
-        // Comparing details reads every entry, so do it only if they are asked for.
-        let wants_details = filter.kinds.is_empty() || filter.kinds.contains(&GapKind::MissingDetail);
-        let surveyed = self.survey_of(wants_details).await?;
-        let gaps = surveyed.wanted(&surveyed.report.gaps, filter).into_iter();
-        let gaps = gaps.map(|gap| (gap.clone(), drafted.of(gap).map(str::to_owned))).collect();
-        let dismissed = surveyed.wanted(&surveyed.report.dismissed, filter).len();
-        Ok(GapReport { gaps, dismissed, idle_rules: surveyed.idle_rules })
-    }
-
     pub(crate) async fn survey(&self) -> Result<SurveyResult, AppError> {
         self.survey_of(true).await
     }
@@ -134,7 +102,7 @@ impl OfficialLists {
         Ok(MissingEntries { gaps, dismissed, idle_rules: surveyed.idle_rules })
     }
 
-    async fn survey_of(&self, with_details: bool) -> Result<SurveyResult, AppError> {
+    pub(super) async fn survey_of(&self, with_details: bool) -> Result<SurveyResult, AppError> {
         let subjects = self.subjects().await?;
         let judged = self.judged_gaps().await?;
         let dismissed = judged.into_iter().filter(|judged| judged.gap.is_dismissed);

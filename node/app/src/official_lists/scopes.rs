@@ -9,7 +9,7 @@ use comity_store::judgements::Judgement;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
-use crate::official_lists::matches::{judgement, parse_judgement};
+use crate::official_lists::judgements::{judgement, parse_judgement};
 
 pub(super) const KIND: &str = "scope";
 

@@ -1,0 +1,42 @@
+//! Judgements: the stored form of what people decide about lists.
+
+use comity_core::scope::Scope;
+use comity_core::{SpiffeId, Violations, canonical};
+use comity_store::judgements::{Judgement, JudgementError};
+
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+
+/// A new judgement with the current time.
+pub(crate) fn judgement(kind: &'static str, matter: String, document: Vec<u8>, author: &SpiffeId) -> Judgement {
+    Judgement { position: 0, kind, matter, document, author: author.clone(), at: fresh::now() }
+}
+
+/// Parses a judgement's document.
+pub(crate) fn parse_judgement<T: serde::de::DeserializeOwned>(judgement: &Judgement) -> Result<T, InternalError> {
+    canonical::from_slice(&judgement.document)
+        .map_err(|error| InternalError::Corrupt { what: "judgement", problem: error.to_string() })
+}
+
+/// Checks the reason that every decision about lists needs.
+pub(crate) fn check_because(because: &str, violations: &mut Violations) {
+    let chars = because.chars().count();
+    if because.trim().is_empty() || chars > Scope::BECAUSE_MAX_CHARS {
+        let problem = format!("expected the reason, in 1 to {} characters", Scope::BECAUSE_MAX_CHARS);
+        violations.push("because", problem);
+    }
+}
+
+impl From<JudgementError> for AppError {
+    fn from(error: JudgementError) -> Self {
+        let problem = error.to_string();
+        match error {
+            JudgementError::Conflict => Self::Conflict {
+                reason: "VERSION_CHANGED",
+                problem: format!("{problem}: see how it stands now, then try again"),
+            },
+            JudgementError::TooMany => Self::Exhausted { reason: "TOO_MANY", problem },
+            JudgementError::Store(error) => InternalError::Store(error).into(),
+        }
+    }
+}

@@ -1,0 +1,101 @@
+//! Finds subjects by name or by record, and pairs of subjects that may be the same.
+
+use comity_core::same_subject::{Candidate, Group, NameSearch};
+use comity_core::scope::Standing;
+use comity_core::subject::SourceRecord;
+
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::official_lists::OfficialLists;
+
+/// The most candidates of one answer.
+const CANDIDATES_MAX: usize = 1_000;
+
+/// Two subjects that may be the same, with their names.
+#[derive(Debug, Clone)]
+pub struct NamedCandidate {
+    /// A record of each, and the evidence for a match.
+    pub candidate: Candidate,
+    /// The names of the two subjects.
+    pub names: [String; 2],
+}
+
+/// A subject with all its records.
+#[derive(Debug, Clone)]
+pub struct MatchedSubject {
+    /// Its records, and what joins them.
+    pub group: Group,
+    /// Why it concerns the coalition, or does not.
+    pub because: Option<String>,
+    /// Whether it concerns the coalition.
+    pub is_in_scope: bool,
+}
+
+impl OfficialLists {
+    /// Pairs of subjects that may be the same, the likeliest first. Without `all`, only pairs of which one subject is
+    /// in the scope or on the agreed list.
+    ///
+    /// # Errors
+    /// The lists cannot be read.
+    #[boxed]
+    pub async fn match_candidates(&self, all: bool, limit: usize) -> Result<Vec<NamedCandidate>, AppError> {
+        let subjects = self.subjects().await?;
+        let look = tokio::task::spawn_blocking(move || {
+            let standing = subjects.scope.apply(&subjects.groups);
+            let matters = |group: &Group| {
+                let first = group.records().next().and_then(|record| subjects.groups.position(record));
+                let in_scope = first.and_then(|at| standing.get(at)).is_some_and(Standing::is_in_scope);
+                all || in_scope || group.entry().is_some()
+            };
+            let found = subjects.groups.candidates(matters, limit.min(CANDIDATES_MAX));
+            let name = |record: &SourceRecord| {
+                let group = subjects.groups.of(record);
+                group.map(|group| group.name().to_owned()).unwrap_or_default()
+            };
+            let named = |candidate: Candidate| {
+                let names = [name(&candidate.a), name(&candidate.b)];
+                NamedCandidate { candidate, names }
+            };
+            found.into_iter().map(named).collect()
+        });
+        look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
+    }
+
+    /// The subjects that match a name search, in no order.
+    ///
+    /// # Errors
+    /// The lists cannot be read.
+    #[boxed]
+    pub async fn search_subjects(&self, sought: NameSearch) -> Result<Vec<MatchedSubject>, AppError> {
+        let subjects = self.subjects().await?;
+        let look = tokio::task::spawn_blocking(move || {
+            let standing = subjects.scope.apply(&subjects.groups);
+            let found = subjects.groups.all().iter().zip(&standing).filter(|(group, _)| group.matches_search(&sought));
+            found.map(|(group, standing)| MatchedSubject::new(group, Some(standing))).collect()
+        });
+        look.await.map_err(|error| InternalError::Stopped(error.to_string()).into())
+    }
+
+    /// The subject of a record.
+    ///
+    /// # Errors
+    /// No list has the record.
+    #[boxed]
+    pub async fn matched_subject(&self, record: &SourceRecord) -> Result<MatchedSubject, AppError> {
+        let subjects = self.subjects().await?;
+        let at = subjects.groups.position(record).ok_or(AppError::NotFound("record in an imported list"))?;
+        let group = subjects.groups.all().get(at).ok_or(AppError::NotFound("record in an imported list"))?;
+        Ok(MatchedSubject::new(group, subjects.scope.apply(&subjects.groups).get(at)))
+    }
+}
+
+impl MatchedSubject {
+    fn new(group: &Group, standing: Option<&Standing<'_>>) -> Self {
+        let (is_in_scope, because) = match standing {
+            Some(Standing::Included(rule)) => (true, Some(rule.because.clone())),
+            Some(Standing::Excluded(rule)) => (false, Some(rule.because.clone())),
+            Some(Standing::Outside) | None => (false, None),
+        };
+        Self { group: group.clone(), because, is_in_scope }
+    }
+}
