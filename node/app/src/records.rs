@@ -82,7 +82,7 @@ impl Records {
         document: &[u8],
         request_id: Option<String>,
     ) -> Result<OwnRecord, AppError> {
-        if matches!(kind, RecordKind::Grant | RecordKind::Recall) {
+        if has_own_command(kind) {
             return Err(Violations::one("kind", format!("a {kind} is made by its own command, and approved")).into());
         }
         let document = self.read_document(author, kind, document).await?;
@@ -351,6 +351,18 @@ impl Position {
 
     fn of(number: u64) -> Self {
         Self { received: number & Self::RECEIVED_BIT != 0, below: Some(number & !Self::RECEIVED_BIT) }
+    }
+}
+
+/// Whether records of a kind are made only by an approved action, and never as drafts.
+fn has_own_command(kind: RecordKind) -> bool {
+    match kind {
+        RecordKind::Grant | RecordKind::Recall => true,
+        RecordKind::Proposal
+        | RecordKind::Opinion
+        | RecordKind::Incident
+        | RecordKind::Evidence
+        | RecordKind::Request => false,
     }
 }
 
