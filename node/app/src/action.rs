@@ -130,49 +130,125 @@ impl Action {
 
 #[cfg(test)]
 mod tests {
+    use comity_core::action_name::ActionName;
+    use comity_core::{Marking, Tier};
     use comity_store::approvals::ApprovalKind;
 
     use super::*;
 
-    /// The stored JSON of each kind does not name its group.
-    #[test]
-    fn every_kind_is_stored_as_it_was_before_there_were_groups() {
+    /// An action of this name: its kind of approval, its resource, and its stored JSON.
+    fn stored(name: ActionName) -> (ApprovalKind, String, String) {
         let (id, hex, version) = ("FR-P-0000000000000000", "ab".repeat(32), "cd".repeat(16));
-        let stored = [
-            (
+        let (ballot, entry) = (hex.as_str(), "CW-2026-0001");
+        let marking =
+            String::from_utf8(comity_core::canonical::to_vec(&Marking::originator_only(Tier::Secret))).unwrap();
+        let grant = format!(r#"{{"marking":{marking},"about":"{id}","to":"DE","decision":"granted","purpose":"p"}}"#);
+        let recall = format!(r#"{{"marking":{marking},"about":"{id}","reason":"r"}}"#);
+        let measure = r#"{"id":"m-1","programme":"p","legal_act":"a","imposes":["asset_freeze"],"from":"2026-11-01"}"#;
+        let (salts, command) = (format!(r#""salts":["{hex}","{hex}"]"#), format!(r#""command_id":"{version}""#));
+        let (kind, resource, text) = match name {
+            ActionName::Share => (
                 ApprovalKind::Share,
                 id,
                 format!(r#"{{"share":{{"records":[{{"record":"{id}","version":"{version}"}}],"parties":["DE"]}}}}"#),
             ),
-            (
+            ActionName::Grant => (
+                ApprovalKind::Grant,
+                id,
+                format!(
+                    r#"{{"grant":{{"grant":{grant},"id":"{id}","version":"{version}","grant_version":"{version}",{salts}}}}}"#
+                ),
+            ),
+            ActionName::Table => (
+                ApprovalKind::Table,
+                id,
+                format!(r#"{{"table":{{"proposal":"{id}","version":"{version}",{command},"salt":"{hex}"}}}}"#),
+            ),
+            ActionName::Motion => (
+                ApprovalKind::Motion,
+                "member/DE",
+                format!(
+                    r#"{{"motion":{{"motion":{{"suspend":{{"target":"DE"}}}},"statement":"s",{command},"salt":"{hex}"}}}}"#
+                ),
+            ),
+            ActionName::Vote => (
+                ApprovalKind::Vote,
+                ballot,
+                format!(r#"{{"vote":{{"ballot":"{ballot}","choice":"yes","reason":null,"replaces":null,{command}}}}}"#),
+            ),
+            ActionName::Withdraw => {
+                (ApprovalKind::Withdraw, ballot, format!(r#"{{"withdraw":{{"ballot":"{ballot}",{command}}}}}"#))
+            }
+            ActionName::Hold => {
+                (ApprovalKind::Hold, ballot, format!(r#"{{"hold":{{"ballot":"{ballot}","reason":"r",{command}}}}}"#))
+            }
+            ActionName::ExtendHold => (
+                ApprovalKind::ExtendHold,
+                ballot,
+                format!(r#"{{"extend_hold":{{"ballot":"{ballot}","holder":"DE",{command}}}}}"#),
+            ),
+            ActionName::LiftHold => {
+                (ApprovalKind::LiftHold, ballot, format!(r#"{{"lift_hold":{{"ballot":"{ballot}",{command}}}}}"#))
+            }
+            ActionName::Object => (
+                ApprovalKind::Object,
+                ballot,
+                format!(r#"{{"object":{{"ballot":"{ballot}","reason":"r",{command}}}}}"#),
+            ),
+            ActionName::AttachMeasure => (
+                ApprovalKind::Measure,
+                entry,
+                format!(r#"{{"attach_measure":{{"entry":"{entry}","measure":{measure},{command}}}}}"#),
+            ),
+            ActionName::EndMeasure => (
+                ApprovalKind::Measure,
+                entry,
+                format!(r#"{{"end_measure":{{"entry":"{entry}","measure":"m-1","ended":"2026-12-01",{command}}}}}"#),
+            ),
+            ActionName::Review => {
+                (ApprovalKind::Review, entry, format!(r#"{{"review":{{"entry":"{entry}",{command}}}}}"#))
+            }
+            ActionName::Keys => (
+                ApprovalKind::Keys,
+                "keys",
+                r#"{"keys":{"payload_type":"t","payload":"p","signatures":[]}}"#.to_owned(),
+            ),
+            ActionName::Recall => (
+                ApprovalKind::Recall,
+                id,
+                format!(r#"{{"recall":{{"recall":{recall},"id":"{id}","version":"{version}",{salts}}}}}"#),
+            ),
+            ActionName::RecallLost => (
                 ApprovalKind::Recall,
                 "lost records",
                 format!(r#"{{"recall_lost":{{"until":"2026-11-01T12:00:00Z","reason":"r","seed":"{hex}"}}}}"#),
             ),
-            (ApprovalKind::Recall, id, format!(r#"{{"hold_copy":{{"record":"{id}"}}}}"#)),
-            (ApprovalKind::Recall, id, format!(r#"{{"cannot_comply":{{"recall":"{id}","because":"b"}}}}"#)),
-            (ApprovalKind::Policy, "policy/DE", r#"{"policy":{"party":"DE","text":""}}"#.to_owned()),
-            (ApprovalKind::Policy, "people", r#"{"people":{"document":"{}"}}"#.to_owned()),
-            (ApprovalKind::Restore, "access-log", r#"{"declare_loss":{"lost":[],"reason":"r"}}"#.to_owned()),
-            (
-                ApprovalKind::Object,
-                &hex,
-                format!(r#"{{"object":{{"ballot":"{hex}","reason":"r","command_id":"{version}"}}}}"#),
-            ),
-            (ApprovalKind::LiftHold, &hex, format!(r#"{{"lift_hold":{{"ballot":"{hex}","command_id":"{version}"}}}}"#)),
-            (
-                ApprovalKind::Review,
-                "CW-2026-0001",
-                format!(r#"{{"review":{{"entry":"CW-2026-0001","command_id":"{version}"}}}}"#),
-            ),
-            (ApprovalKind::Keys, "keys", r#"{"keys":{"payload_type":"t","payload":"p","signatures":[]}}"#.to_owned()),
-        ];
-        for (kind, resource, text) in stored {
+            ActionName::HoldCopy => (ApprovalKind::Recall, id, format!(r#"{{"hold_copy":{{"record":"{id}"}}}}"#)),
+            ActionName::CannotComply => {
+                (ApprovalKind::Recall, id, format!(r#"{{"cannot_comply":{{"recall":"{id}","because":"b"}}}}"#))
+            }
+            ActionName::Policy => {
+                (ApprovalKind::Policy, "policy/DE", r#"{"policy":{"party":"DE","text":""}}"#.to_owned())
+            }
+            ActionName::People => (ApprovalKind::Policy, "people", r#"{"people":{"document":"{}"}}"#.to_owned()),
+            ActionName::DeclareLoss => {
+                (ApprovalKind::Restore, "access-log", r#"{"declare_loss":{"lost":[],"reason":"r"}}"#.to_owned())
+            }
+        };
+        (kind, resource.to_owned(), text)
+    }
+
+    /// The stored JSON of each kind has its [`ActionName`], and does not name its group.
+    #[test]
+    fn every_kind_is_stored_as_it_was_before_there_were_groups() {
+        for name in ActionName::ALL {
+            let (kind, resource, text) = stored(*name);
             let action: Action = comity_core::canonical::from_slice(text.as_bytes()).unwrap();
             assert_eq!(String::from_utf8(comity_core::canonical::to_vec(&action)).unwrap(), text);
             assert!(text.starts_with(&format!(r#"{{"{}":"#, action.act().kind)), "{text}");
+            assert_eq!(action.act().kind, name.as_str());
             let about = action.about();
-            assert_eq!((about.kind, about.resource.as_str()), (kind, resource));
+            assert_eq!((about.kind, about.resource), (kind, resource));
         }
         let unknown = r#"{"hold_copy":{"record":"FR-P-0000000000000000","more":1}}"#;
         assert!(comity_core::canonical::from_slice::<Action>(unknown.as_bytes()).is_err());
