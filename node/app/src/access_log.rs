@@ -126,3 +126,6 @@ impl AccessLog {
         Ok(self.stored.latest_cosigned(self.witnesses_needed()).await.map_err(InternalError::from)?)
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -440,22 +440,4 @@ impl From<ApprovalError> for AppError {
 }
 
 #[cfg(test)]
-mod tests {
-    use comity_core::canonical::Hex32;
-    use comity_core::list::Choice;
-    use comity_core::testing::command_id;
-
-    use super::*;
-
-    #[test]
-    fn only_a_refused_vote_is_explained_as_one_that_does_not_count() {
-        let (ballot, command_id) = (Hex32([1; 32]), command_id(1));
-        let refused = || AppError::Refused(Refusal::NothingToReplace(command_id));
-        let vote = CommandAction::Vote { ballot, choice: Choice::Yes, reason: None, replaces: None, command_id };
-        let explained = explain_lost_vote(&vote.into(), refused());
-        assert!(matches!(explained, AppError::Precondition { reason: "NOTHING_TO_REPLACE", .. }), "{explained:?}");
-        assert!(explained.to_string().starts_with("the vote does not count"), "{explained}");
-        let other = explain_lost_vote(&CommandAction::LiftHold { ballot, command_id }.into(), refused());
-        assert!(matches!(other, AppError::Refused(_)), "{other:?}");
-    }
-}
+mod tests;

@@ -234,3 +234,6 @@ impl Ballots {
 pub(crate) fn subject_name(text: &[u8]) -> String {
     PublicPart::from_json(text).map(|p| p.subject.primary_name().to_owned()).unwrap_or_default()
 }
+
+#[cfg(test)]
+mod tests;

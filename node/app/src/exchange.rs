@@ -212,3 +212,6 @@ fn outbox_error(error: OutboxError) -> AppError {
         other => InternalError::Corrupt { what: "outbox", problem: other.to_string() },
     })
 }
+
+#[cfg(test)]
+mod tests;

@@ -22,6 +22,8 @@ mod recalls;
 mod records;
 mod reminders;
 mod room;
+#[cfg(test)]
+mod test_node;
 mod upkeep;
 mod watchers;
 mod witness;

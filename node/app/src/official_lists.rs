@@ -269,3 +269,6 @@ impl From<ImportError> for AppError {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -276,3 +276,6 @@ impl Policies {
 fn invalid(error: &InvalidPolicy) -> AppError {
     comity_core::Violations::one("text", error.to_string()).into()
 }
+
+#[cfg(test)]
+mod tests;

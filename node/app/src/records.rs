@@ -404,3 +404,6 @@ impl From<RecordError> for AppError {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,145 @@
+//! A separate node for each test of a room, and sample data.
+//!
+//! The node is that of FR, with a SQLite store in a temporary folder and the list's log in memory. DE and CA are
+//! recipients. So FR decides alone, and calls no other node.
+
+use std::ops::Deref;
+use std::sync::Arc;
+use std::time::Duration;
+
+use comity_consensus::cosign::Cosigner;
+use comity_consensus::simulation::{Dialler, DiskHabits, SimulatedConfig, SimulatedDisk};
+use comity_consensus::{Consensus, Timing, Tuning};
+use comity_core::marking::equivalence::Equivalences;
+use comity_core::testing::{Federation, member, roster_member};
+use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_store::records::StoredRecord;
+use comity_store::{KeyFile, NationalStore, StoreLocation};
+use tempfile::TempDir;
+
+use crate::action::Asked;
+use crate::approvals::view::Decided;
+use crate::members::Keys;
+use crate::node::{Node, NodeParts};
+use crate::policies::files::load_policies;
+
+/// The folder is deleted when this is dropped.
+pub(crate) struct TestNode {
+    node: Node,
+    store: NationalStore,
+    pub(crate) folder: TempDir,
+}
+
+impl Deref for TestNode {
+    type Target = Node;
+
+    fn deref(&self) -> &Node {
+        &self.node
+    }
+}
+
+impl TestNode {
+    pub(crate) async fn new() -> Self {
+        let fr = member("FR");
+        let federation = Federation::with(3, |document| {
+            for row in &mut document.members {
+                row.voting = row.member == fr;
+            }
+        });
+        let (own, keys) = (roster_member(0, fr), federation.keys(fr));
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path();
+        let (location, key) = (StoreLocation::File(path.join("store.db")), KeyFile::at(path.join("store.key")));
+        let store = NationalStore::open(&location, key, path.join("erasures"), fr, federation.genesis.federation());
+        let store = store.await.unwrap();
+        let (policies, people) = load_policies(&store, &path.join("policies")).await.unwrap();
+        let cosigner = Cosigner::open(path, own.clone(), keys.node.clone()).await.unwrap();
+        let consensus = started_consensus(&federation).await;
+        let node = Node::new(NodeParts {
+            own,
+            genesis: Arc::clone(&federation.genesis),
+            genesis_file: federation.bytes.clone(),
+            store: store.clone(),
+            consensus,
+            cosigner,
+            policies,
+            people,
+            equivalences: Equivalences::from_json(Equivalences::BUILT_IN.as_bytes()).unwrap(),
+            backup_days: 0,
+            receipt_timeout: Duration::from_secs(60),
+            answer_tick: Duration::ZERO,
+            checkpoint_interval: Duration::from_secs(60),
+            archive_dir: path.join("access-archive"),
+            archive_age: Duration::from_secs(24 * 3_600),
+            policy_dir: path.join("policies"),
+            keys: Keys { decision: keys.decision.clone(), node: keys.node.clone() },
+        });
+        Self { node, store, folder }
+    }
+
+    /// Stores a request, and lets [`approver`] approve it.
+    pub(crate) async fn approve(&self, asked: Asked) {
+        let id = self.approvals.ask(asked).await.unwrap().approval.id;
+        self.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+    }
+
+    /// A new [`proposal`] by [`operator`].
+    pub(crate) async fn draft(&self) -> StoredRecord {
+        let document = proposal("A title");
+        self.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().row
+    }
+
+    /// A record as it is in the store, without a check of who may see it.
+    pub(crate) async fn stored(&self, record: RecordId) -> StoredRecord {
+        self.store.records().get(record).await.unwrap().unwrap()
+    }
+}
+
+async fn started_consensus(federation: &Federation) -> Consensus {
+    // A channel connects at its first call, and consensus never calls a recipient.
+    let dialler: Dialler = Arc::new(|_, endpoint| endpoint.connect_lazy());
+    let config = SimulatedConfig {
+        disk: SimulatedDisk::new(DiskHabits { sync_max_ms: 0, dies_once_in: 0 }),
+        genesis: Arc::clone(&federation.genesis),
+        member: member("FR"),
+        incarnation: 1,
+        bootstrap: None,
+        dialler,
+        timing: Timing::default(),
+        tuning: Tuning::default(),
+    };
+    let consensus = Consensus::open_simulated(config).await.unwrap();
+    consensus.start().await.unwrap();
+    consensus
+}
+
+pub(crate) fn person(role: &str, name: &str) -> SpiffeId {
+    format!("spiffe://fr.comity.example/{role}/{name}").parse().unwrap()
+}
+
+pub(crate) fn operator() -> SpiffeId {
+    person("operator", "desk-1")
+}
+
+pub(crate) fn approver() -> SpiffeId {
+    person("approver", "desk-2")
+}
+
+pub(crate) fn policy_officer() -> SpiffeId {
+    person("policy", "legal-1")
+}
+
+/// The JSON of a confidential proposal that can be tabled, and shared with DE and CA.
+pub(crate) fn proposal(title: &str) -> String {
+    format!(
+        r#"{{"title":"{title}","marking":{{"tier":"confidential","releasable_to":["DE","CA"]}},
+        "subject":{{"kind":"person","names":[{{"full":"DOE, Ada","kind":"primary"}}]}},
+        "statement_of_case":"The case.","involvement":["uses"]}}"#
+    )
+}
+
+/// A policy that allows a party these actions on every record that is shared with it.
+pub(crate) fn policy(party: &str, actions: &[&str]) -> String {
+    let actions: Vec<String> = actions.iter().map(|action| format!(r#"Action::"{action}""#)).collect();
+    format!(r#"@id("shared") permit(principal == Party::"{party}", action in [{}], resource);"#, actions.join(", "))
+}
