@@ -82,7 +82,7 @@ impl Records {
         document: &[u8],
         request_id: Option<String>,
     ) -> Result<OwnRecord, AppError> {
-        if matches!(kind, RecordKind::Grant | RecordKind::Recall) {
+        if has_own_command(kind) {
             return Err(Violations::one("kind", format!("a {kind} is made by its own command, and approved")).into());
         }
         let document = self.read_document(author, kind, document).await?;
@@ -354,6 +354,18 @@ impl Position {
     }
 }
 
+/// Whether records of a kind are made only by an approved action, and never as drafts.
+fn has_own_command(kind: RecordKind) -> bool {
+    match kind {
+        RecordKind::Grant | RecordKind::Recall => true,
+        RecordKind::Proposal
+        | RecordKind::Opinion
+        | RecordKind::Incident
+        | RecordKind::Evidence
+        | RecordKind::Request => false,
+    }
+}
+
 pub(crate) fn ensure_not_taken_back(row: &StoredRecord) -> Result<(), AppError> {
     let (reason, what) = match (row.recalled, row.state) {
         (Some(_), _) => ("RECORD_RECALLED", "recalled"),
@@ -392,3 +404,6 @@ impl From<RecordError> for AppError {
         }
     }
 }
+
+#[cfg(test)]
+mod tests;
