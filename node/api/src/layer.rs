@@ -233,7 +233,7 @@ impl Shared {
 
     fn log_unavailable(&self) -> Status {
         let own = self.listener == Listener::Operator;
-        status::access_log_unavailable(own.then(|| self.node.access_log.log_trouble()).flatten())
+        status::access_log_unavailable(own.then(|| self.node.access_log.write_problem()).flatten())
     }
 
     async fn run<S>(&self, rpc: &'static Rpc, member: MemberId, mut inner: S, request: Request<Body>) -> Answer

@@ -157,8 +157,8 @@ impl Members {
     }
 
     /// Whether this member is suspended or expelled. It then receives only recalls.
-    pub fn is_left_out(&self) -> bool {
-        self.roster(|roster| parties::is_left_out(roster, self.member()))
+    pub fn is_suspended_or_expelled(&self) -> bool {
+        self.roster(|roster| parties::is_suspended_or_expelled(roster, self.member()))
     }
 
     /// Whether this node signs with the keys that a row names.

@@ -79,7 +79,7 @@ fn status(serves: bool) -> ServingStatus {
 pub(crate) async fn try_log_again(node: Arc<Node>, shutdown: CancellationToken) {
     loop {
         let (since, why) = tokio::select! {
-            trouble = node.access_log.wait_for_write_failure() => trouble,
+            problem = node.access_log.wait_for_write_failure() => problem,
             () = shutdown.cancelled() => return,
         };
         tracing::error!(why, "the access log cannot be written: nothing is answered until it can");

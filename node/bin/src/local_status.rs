@@ -52,7 +52,7 @@ impl LocalStatus {
         let status = node.agreed_list.consensus().status();
         let notice = |about: String, message: String| Notice { about, message };
         Self {
-            access_log_problem: node.access_log.log_trouble().unwrap_or_default().to_owned(),
+            access_log_problem: node.access_log.write_problem().unwrap_or_default().to_owned(),
             leader: node.agreed_list.list_view().leader.map(|leader| leader.to_string()).unwrap_or_default(),
             recipient: node.agreed_list.consensus().observes(),
             certificate_ends: Some(certificate_ends),

@@ -29,7 +29,7 @@ use tokio::sync::{Mutex, Notify, mpsc, watch};
 
 pub use filter::{AccessFilter, ActionFilter, Order};
 pub use handle::AccessLog;
-pub use types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, StoredLeaf, Tampering, Trouble};
+pub use types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, StoredLeaf, Tampering, WriteProblem};
 pub use verify::{FAULTS_MAX, Verification};
 
 use crate::database::Database;
@@ -48,16 +48,16 @@ impl AccessLog {
             head: watch::Sender::new(Head { size: frontier.size(), root: frontier.root() }),
             incarnation: watch::Sender::new(incarnation::restore(&mut database.read().await?).await?),
             archived: watch::Sender::new(segments::restore(&mut database.read().await?).await?),
-            trouble: watch::Sender::new(None),
+            problem: watch::Sender::new(None),
         };
-        let (head, trouble) = (senders.head.subscribe(), senders.trouble.subscribe());
+        let (head, problem) = (senders.head.subscribe(), senders.problem.subscribe());
         let (incarnation, archived) = (senders.incarnation.subscribe(), senders.archived.subscribe());
         let (appends, queue) = mpsc::channel(QUEUE_MAX);
         let closing = Arc::new(Notify::new());
         let writer = Writer::new(database.clone(), frontier, run, senders);
         let task = tokio::spawn(writer.run(queue, Arc::clone(&closing)));
         let inner =
-            Inner { database, appends, head, incarnation, archived, trouble, closing, writer: Mutex::new(Some(task)) };
+            Inner { database, appends, head, incarnation, archived, problem, closing, writer: Mutex::new(Some(task)) };
         Ok(Self { inner: KnownSync::new(inner) })
     }
 }

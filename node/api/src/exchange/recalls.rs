@@ -40,7 +40,8 @@ pub async fn follow_recalls(node: Arc<Node>, mut told: watch::Receiver<u64>, shu
         let mut due = false;
         for origin in node.members.recall_sources() {
             let answers = node.recalls.answers_due(origin).await.map(|due| !due.is_empty()).unwrap_or(false);
-            let is_told = node.exchange.peer_health(origin).problem.is_none() && !node.members.is_left_out();
+            let is_told =
+                node.exchange.peer_health(origin).problem.is_none() && !node.members.is_suspended_or_expelled();
             if !all && !answers && is_told && !failed.contains(&origin) {
                 continue;
             }

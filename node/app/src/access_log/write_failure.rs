@@ -3,7 +3,7 @@
 
 use comity_core::Timestamp;
 use comity_core::access::{AccessRecord, LOG_WRITTEN_AGAIN, Touched};
-use comity_store::access_log::Trouble;
+use comity_store::access_log::WriteProblem;
 
 use crate::access_log::AccessLog;
 use crate::boxed::boxed;
@@ -12,8 +12,8 @@ use crate::fresh;
 
 impl AccessLog {
     /// Why the last write to the access log failed, if it did. The text is only for this member's own people.
-    pub fn log_trouble(&self) -> Option<&'static str> {
-        self.stored.trouble().map(Trouble::as_str)
+    pub fn write_problem(&self) -> Option<&'static str> {
+        self.stored.write_problem().map(WriteProblem::as_str)
     }
 
     /// If the database's server has just come back, waits until the access log is written again.
@@ -24,9 +24,9 @@ impl AccessLog {
     /// Waits until a write to the access log fails, and returns the time and the reason.
     #[boxed]
     pub async fn wait_for_write_failure(&self) -> (Timestamp, &'static str) {
-        let mut trouble = self.stored.watch_trouble();
-        let why = trouble.wait_for(Option::is_some).await.ok().and_then(|why| *why);
-        (fresh::now(), why.unwrap_or(Trouble::Closed).as_str())
+        let mut problem = self.stored.watch_write_problem();
+        let why = problem.wait_for(Option::is_some).await.ok().and_then(|why| *why);
+        (fresh::now(), why.unwrap_or(WriteProblem::Closed).as_str())
     }
 
     /// Tries to record that the access log works again, and when the failure began.

@@ -45,7 +45,7 @@ pub(super) fn exchanges_with(roster: &Roster, own: MemberId, partner: MemberId) 
     partner != own && roster.get(partner).is_some_and(|standing| standing.status == MemberStatus::Active)
 }
 
-pub(super) fn is_left_out(roster: &Roster, own: MemberId) -> bool {
+pub(super) fn is_suspended_or_expelled(roster: &Roster, own: MemberId) -> bool {
     roster.get(own).is_some_and(|standing| standing.status != MemberStatus::Active)
 }
 
@@ -132,7 +132,7 @@ mod tests {
     #[test]
     fn a_member_that_awaits_admission_is_not_left_out() {
         let history = history();
-        assert_eq!(those(|own| is_left_out(history.state.roster(), own)), ["AU", "CA"]);
+        assert_eq!(those(|own| is_suspended_or_expelled(history.state.roster(), own)), ["AU", "CA"]);
     }
 
     #[test]

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use comity_core::access::AccessRecord;
 
-use super::{AccessLogError, Trouble};
+use super::{AccessLogError, WriteProblem};
 use crate::error::StoreError;
 use crate::test_store::{TestStore, at, skipped_without_a_file};
 
@@ -35,14 +35,14 @@ async fn a_log_whose_file_was_moved_refuses_records_until_it_is_back() {
         let name = path.file_name().unwrap().to_string_lossy().into_owned();
         let gone = log.append(access(1)).await.unwrap_err();
         assert!(moves(&gone, &name), "{gone:?}");
-        assert_eq!((log.trouble(), log.head().size), (Some(Trouble::Moved), 1));
+        assert_eq!((log.write_problem(), log.head().size), (Some(WriteProblem::Moved), 1));
         // A copy of the file is not the file that the log writes to.
         std::fs::copy(&aside, &path).unwrap();
         let copied = log.append(access(1)).await.unwrap_err();
         assert!(moves(&copied, &name), "{copied:?}");
         std::fs::rename(&aside, &path).unwrap();
         assert_eq!(log.append(access(1)).await.unwrap(), 1);
-        assert_eq!(log.trouble(), None);
+        assert_eq!(log.write_problem(), None);
         assert!(log.verify_stored().await.unwrap().is_sound());
         // Nothing else was written in the meantime, either.
         let test = test.reopen().await;

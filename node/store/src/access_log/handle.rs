@@ -11,7 +11,7 @@ use tokio::sync::{Mutex, Notify, mpsc, oneshot, watch};
 use tokio::task::JoinHandle;
 
 use crate::access_log::append::{Append, DeclaredChange, PreparedLeaf};
-use crate::access_log::types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, Trouble};
+use crate::access_log::types::{AccessLogError, Head, Incarnation, RECORD_MAX_BYTES, WriteProblem};
 use crate::boxed::boxed;
 use crate::database::Database;
 use crate::reachability::Reachability;
@@ -33,7 +33,7 @@ pub(super) struct Inner {
     pub(super) incarnation: watch::Receiver<Incarnation>,
     /// The first leaf that is not in an archive.
     pub(super) archived: watch::Receiver<u64>,
-    pub(super) trouble: watch::Receiver<Option<Trouble>>,
+    pub(super) problem: watch::Receiver<Option<WriteProblem>>,
     pub(super) closing: Arc<Notify>,
     pub(super) writer: Mutex<Option<JoinHandle<()>>>,
 }
@@ -72,35 +72,35 @@ impl AccessLog {
     /// Whether the last append could be written. Only another append can find out that the log works again. So a caller that refuses to
     /// append while the log is not healthy must make sure that somebody else tries.
     pub fn is_healthy(&self) -> bool {
-        self.trouble().is_none()
+        self.write_problem().is_none()
     }
 
     /// Why the last append failed, if it did, or that the database's server was found away since.
-    pub fn trouble(&self) -> Option<Trouble> {
+    pub fn write_problem(&self) -> Option<WriteProblem> {
         if self.inner.appends.is_closed() {
-            return Some(Trouble::Closed);
+            return Some(WriteProblem::Closed);
         }
         let is_server_away = self.inner.database.server().is_some_and(Reachability::is_away);
-        self.inner.trouble.borrow().or(is_server_away.then_some(Trouble::ServerAway))
+        self.inner.problem.borrow().or(is_server_away.then_some(WriteProblem::ServerAway))
     }
 
     /// If the database's server was away and is back, waits until the log is written again, so that no call is refused for an outage that is
     /// over. Otherwise returns without waiting for the log.
     #[boxed]
     pub async fn wait_if_recovering(&self) {
-        if self.trouble() == Some(Trouble::ServerAway)
+        if self.write_problem() == Some(WriteProblem::ServerAway)
             && let Some(server) = self.inner.database.server()
             && server.probe().await
         {
-            let mut trouble = self.watch_trouble();
-            let recovered = trouble.wait_for(|trouble| *trouble != Some(Trouble::ServerAway));
+            let mut problem = self.watch_write_problem();
+            let recovered = problem.wait_for(|problem| *problem != Some(WriteProblem::ServerAway));
             tokio::time::timeout(RECOVERY_TIMEOUT, recovered).await.ok();
         }
     }
 
     /// Changes when the log begins to fail, fails for another reason, or works again.
-    pub fn watch_trouble(&self) -> watch::Receiver<Option<Trouble>> {
-        self.inner.trouble.clone()
+    pub fn watch_write_problem(&self) -> watch::Receiver<Option<WriteProblem>> {
+        self.inner.problem.clone()
     }
 
     pub fn head(&self) -> Head {

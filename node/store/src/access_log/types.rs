@@ -125,7 +125,7 @@ pub enum AccessLogError {
 
 /// Why the log cannot be written. This may be shown to the member's own people.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Trouble {
+pub enum WriteProblem {
     DiskFull,
     ReadOnly,
     Moved,
@@ -140,7 +140,7 @@ pub enum Trouble {
     Other,
 }
 
-impl Trouble {
+impl WriteProblem {
     /// The cause that an error stands for.
     pub(super) fn of(error: &AccessLogError) -> Self {
         match error {

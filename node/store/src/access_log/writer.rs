@@ -8,7 +8,7 @@ use tokio::sync::{Notify, mpsc, watch};
 
 use crate::access_log::append::{Append, DeclaredChange, PreparedLeaf};
 use crate::access_log::index::{self, Run};
-use crate::access_log::types::{AccessLogError, Head, Incarnation, Trouble};
+use crate::access_log::types::{AccessLogError, Head, Incarnation, WriteProblem};
 use crate::access_log::{incarnation, segments, state};
 use crate::columns::sql_int;
 use crate::database::{Connection, Database, Writing};
@@ -33,7 +33,7 @@ pub(super) struct StateSenders {
     pub(super) head: watch::Sender<Head>,
     pub(super) incarnation: watch::Sender<Incarnation>,
     pub(super) archived: watch::Sender<u64>,
-    pub(super) trouble: watch::Sender<Option<Trouble>>,
+    pub(super) problem: watch::Sender<Option<WriteProblem>>,
 }
 
 impl Writer {
@@ -63,8 +63,8 @@ impl Writer {
                 Ok(writing) => self.commit(writing, leaves).await,
                 Err(error) => Err(error),
             };
-            let trouble = result.as_ref().err().map(Trouble::of);
-            self.senders.trouble.send_if_modified(|known| std::mem::replace(known, trouble) != trouble);
+            let problem = result.as_ref().err().map(WriteProblem::of);
+            self.senders.problem.send_if_modified(|known| std::mem::replace(known, problem) != problem);
             if let Err(error) = &result {
                 tracing::error!(leaves = waiting.len(), error = %cause(error), "access log not written");
             }
