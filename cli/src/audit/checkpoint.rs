@@ -10,8 +10,8 @@ use crate::session::Session;
 pub(crate) async fn run(session: &mut Session<'_>, out: Option<&Path>) -> Result<(), Failure> {
     let node = session.node().await?;
     let remembered = Remembered::for_node(session, &node)?;
-    let signed = TrustOptions::without_cosignatures().signed(&node, &[], &remembered).await?;
-    let note = signed.head;
+    let (heads, _) = TrustOptions::without_cosignatures().verified_heads(&node, &[], &remembered).await?;
+    let note = heads.head;
     match out {
         None => session.output.bytes(&note.to_bytes()),
         Some(path) => {

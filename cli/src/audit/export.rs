@@ -4,7 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use comity_client::bundle::{Checker, Trust, Verified};
-use comity_client::log_proof::Losses;
+use comity_client::continuity::Continued;
+use comity_client::heads::VerifiedHeads;
+use comity_client::log_proof::{Losses, Older};
 use comity_core::MemberId;
 use comity_core::access::AccessRecord;
 use comity_core::access::bundle::Shape;
@@ -13,7 +15,7 @@ use indicatif::ProgressBar;
 use serde::Serialize;
 
 use super::remembered::Remembered;
-use super::trust::{Continues, OlderNote, Signed, TrustOptions, continues, losses_of, unproven};
+use super::trust::{TrustOptions, not_continued, unproven};
 use super::verdict::{AccessView, BundleView};
 use super::verify::progress;
 use crate::failure::Failure;
@@ -133,7 +135,7 @@ fn refuse_to_replace(out: &Path, force: bool) -> Result<(), Failure> {
 struct Fetched {
     verified: Verified,
     /// The older checkpoints that the log is proven to continue.
-    continued: Vec<OlderNote>,
+    continued: Vec<Older>,
     /// The leaf, if the bundle has exactly one.
     only: Option<(u64, AccessRecord)>,
     /// What its leaves declare as lost.
@@ -151,7 +153,7 @@ async fn fetch(
     let remembered = Remembered::for_node(session, &node)?;
     // Cosignatures are required when the bundle is verified, not when it is exported.
     let options = TrustOptions::without_cosignatures();
-    let Signed { trust, head, older, .. } = options.signed(&node, against, &remembered).await?;
+    let (VerifiedHeads { trust, head, .. }, older) = options.verified_heads(&node, against, &remembered).await?;
     let sizes: Vec<u64> = older.iter().map(|older| older.checkpoint.size).collect();
     let asked = Asked::about("access log", "comity audit log");
     let is_one_leaf = request.leaf.is_some();
@@ -178,33 +180,15 @@ async fn fetch(
             now.size
         ));
     }
-    let mut continued = Vec::new();
-    for older in older {
-        match continues(&verified, &losses, &older, Some(head.checkpoint.size))? {
-            Continues::Yes | Continues::ExceptLoss => continued.push(older),
-            // The log was restored since, and the declaration of the loss may be outside the requested range.
-            Continues::Unknown if !older.is_named && older.checkpoint.origin != now.origin => {
-                session.output.note("the log was restored since it was last verified here: comity audit verify");
-            }
-            // The bundle ends at the last cosigned head, and this machine has verified a later one.
-            Continues::Unknown if !older.is_named && older.checkpoint.size > now.size => {}
-            Continues::Unknown if older.checkpoint.size > now.size => {
-                let message = format!(
-                    "{}: is of {} leaves, and enough other members have cosigned {} so far: the bundle cannot show that it continues it",
-                    older.source, older.checkpoint.size, now.size
-                );
-                return Err(Failure::error(message).next("comity audit witnesses, then the same again"));
-            }
-            Continues::Unknown => {
-                let message = format!("access log: NOT PROVEN: the node left out how it continues {}", older.source);
-                return Err(Failure::new(crate::exit::Exit::VerificationFailed, message).next("comity audit verify"));
-            }
-        }
+    let continued = Continued::of_export(&verified, &losses, older, head.checkpoint.size)
+        .map_err(|problem| not_continued("access log", &problem))?;
+    if continued.was_restored {
+        session.output.note("the log was restored since it was last verified here: comity audit verify");
     }
     if let Some(file) = file {
         file.finish()?;
     }
-    Ok(Fetched { verified, continued, only, losses })
+    Ok(Fetched { verified, continued: continued.older, only, losses })
 }
 
 struct Received {
@@ -231,7 +215,7 @@ impl Receiving<'_> {
         sizes: Vec<u64>,
         mut file: Option<PartFile>,
     ) -> Result<Received, Failure> {
-        let mut losses = losses_of(self.trust, self.member);
+        let mut losses = self.trust.losses_of(self.member);
         let mut checker = Checker::new(self.trust, sizes);
         let (mut bar, mut bytes, mut first, mut archived): (Option<ProgressBar>, _, _, _) = (None, 0, None, 0);
         while let Some(part) = chunks.message().await.map_err(|s| self.asked.refused(s))? {

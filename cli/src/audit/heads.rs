@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use comity_client::log_trust::{Heads, NoHeads};
+use comity_client::heads::{Heads, NoHeads};
 use comity_client::{Node, read_bounded};
 use comity_core::checkpoint::SignedCheckpoint;
 

@@ -3,13 +3,14 @@
 use std::path::{Path, PathBuf};
 
 use comity_client::bundle::{self, Trust, Verified};
-use comity_client::log_proof::incarnation;
+use comity_client::continuity::Continued;
+use comity_client::log_proof::{Older, incarnation};
 use comity_core::access::parse_log_origin;
 
+use super::heads::read_note;
 use super::remembered::Remembered;
-use super::trust::{Continues, EXPORT_AGAIN, OlderNote, TrustOptions, continues, losses_of, unproven};
+use super::trust::{EXPORT_AGAIN, TrustOptions, named_older, not_continued, unproven};
 use super::verdict::BundleView;
-use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::Page;
 use crate::session::Session;
@@ -22,35 +23,22 @@ pub(crate) fn run(
     save: Option<&Path>,
 ) -> Result<(), Failure> {
     let trust = trust_options.read(session)?;
-    let mut older = against.iter().map(|path| OlderNote::read(path, &trust)).collect::<Result<Vec<_>, _>>()?;
+    let older = against.iter().map(|path| named_older(path, read_note(path)?, &trust));
+    let mut older = older.collect::<Result<Vec<_>, Failure>>()?;
     let what = file.display().to_string();
     // Load the remembered heads of all logs, because the bundle's owner is known only after reading it.
     let remembered = Remembered::all(session, &trust)?;
-    older.extend(remembered.into_iter().map(|(remembered, note)| OlderNote::remembered(&remembered, note)));
+    older.extend(remembered.into_iter().map(|(remembered, note)| remembered.older(note)));
     let sizes = older.iter().map(|older| older.checkpoint.size).collect();
     let owner = bundle::peek(file, &trust).map_err(|problem| unproven(&what, &problem))?.member;
-    let mut losses = losses_of(&trust, owner);
+    let mut losses = trust.losses_of(owner);
     let verified = bundle::verify(file, &trust, sizes, |leaf| {
         losses.look(leaf.number, leaf.record(), || leaf.read().ok());
     });
     let verified = verified.map_err(|problem| unproven(&what, &problem))?;
     trust_options.expect_witnesses(&what, &verified.attested, EXPORT_AGAIN)?;
-    let (named, mut continued) = (against.len(), Vec::new());
-    for (n, older) in older.into_iter().enumerate() {
-        match continues(&verified, &losses, &older, None)? {
-            Continues::Yes | Continues::ExceptLoss => continued.push(older),
-            Continues::Unknown if n < named => {
-                let size = older.checkpoint.size;
-                let message = format!(
-                    "{what}: NOT PROVEN: it holds, and does not tell what the log was at {size} leaves: whether it continues {} is open",
-                    older.source
-                );
-                return Err(Failure::new(Exit::VerificationFailed, message)
-                    .next(format!("comity audit export --against {} -O FILE", older.source)));
-            }
-            Continues::Unknown => {}
-        }
-    }
+    let continued =
+        Continued::of_file(&verified, &losses, older).map_err(|problem| not_continued(&what, &problem))?.older;
     let note = &verified.proven.header.note;
     if let Some(save) = save {
         session.write_new(save, &note.to_bytes(), false)?;
@@ -74,7 +62,7 @@ pub(crate) fn run(
 }
 
 /// Remembers the bundle's head if enough members cosigned it and it continues the remembered one.
-fn remember(session: &Session<'_>, trust: &Trust, verified: &Verified, continued: &[OlderNote]) -> Result<(), Failure> {
+fn remember(session: &Session<'_>, trust: &Trust, verified: &Verified, continued: &[Older]) -> Result<(), Failure> {
     let note = &verified.proven.header.note;
     let Some(party) = trust.roster.get(verified.attested.member) else { return Ok(()) };
     let remembered = Remembered::named(session, trust.federation, &party.trust_domain)?;

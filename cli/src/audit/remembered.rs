@@ -5,6 +5,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use comity_client::bundle::Trust;
+use comity_client::log_proof::Older;
 use comity_client::{Node, read_bounded, write_whole};
 use comity_core::TrustDomain;
 use comity_core::access::parse_log_origin;
@@ -53,8 +54,10 @@ impl Remembered {
         Self::of(session, node.genesis(), node.row())
     }
 
-    pub(crate) fn path(&self) -> &Path {
-        &self.path
+    /// The remembered checkpoint, as one that the log must continue.
+    pub(crate) fn older(&self, note: SignedCheckpoint) -> Older {
+        let source = format!("the checkpoint last verified here ({})", self.path.display());
+        Older { source, checkpoint: note.checkpoint, is_named: false }
     }
 
     /// The remembered checkpoint, if any. It was verified when it was stored, so a later change of keys does not

@@ -3,14 +3,13 @@
 use std::collections::BTreeMap;
 
 use comity_client::bundle::Verified;
-use comity_client::log_proof::{Declared, Losses};
+use comity_client::log_proof::{Declared, Losses, Older};
 use comity_core::Timestamp;
 use comity_core::access::bundle::Shape;
 use comity_core::access::{AccessRecord, LostRange};
 use comity_core::counted;
 use serde::Serialize;
 
-use super::trust::OlderNote;
 use crate::page::Page;
 use crate::when;
 use crate::wire;
@@ -114,7 +113,7 @@ struct ContinuesView {
 }
 
 impl BundleView {
-    pub(crate) fn new(verified: &Verified, continued: &[OlderNote], declared: &Losses) -> Self {
+    pub(crate) fn new(verified: &Verified, continued: &[Older], declared: &Losses) -> Self {
         let (proven, attested) = (&verified.proven, &verified.attested);
         let (header, checkpoint) = (&proven.header, &proven.header.note.checkpoint);
         let cosigner = |(member, seconds): &(comity_core::MemberId, u64)| CosignerView {

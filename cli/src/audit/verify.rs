@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use comity_client::Node;
-use comity_client::accesses::SentLeaf;
 use comity_client::answer::ArchivedSegment;
-use comity_client::log_proof::{LogProof, Older, Proof, Tampering};
+use comity_client::log_proof::Tampering;
+use comity_client::log_trust::{UnprovenLog, prove_whole_log};
 use comity_core::counted;
 use comity_proto::v1;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
@@ -13,16 +13,13 @@ use serde::Serialize;
 
 use super::remembered::Remembered;
 use super::segments;
-use super::trust::{Signed, TrustOptions, losses_of};
+use super::trust::TrustOptions;
 use super::verdict::{LossView, losses};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
-
-/// How many leaves are asked for at once.
-const PAGE_LEAVES: i32 = 1_000;
 
 pub(crate) async fn run(
     session: &mut Session<'_>,
@@ -35,20 +32,17 @@ pub(crate) async fn run(
     let node = session.node().await?;
     let remembered = Remembered::for_node(session, &node)?;
     let mut is_again = false;
-    let (Signed { head: note, witnessed, older, .. }, proven) = loop {
-        let signed = options.signed(&node, against, &remembered).await?;
-        let mut held: Vec<Older> =
-            signed.older.iter().map(|o| Older { source: o.source.clone(), checkpoint: o.checkpoint.clone() }).collect();
-        if let Some((witnessed, _)) = &signed.witnessed {
-            let source = "what other members cosigned".to_owned();
-            held.push(Older { source, checkpoint: witnessed.checkpoint.clone() });
-        }
-        match prove(session, &node, &signed, held).await {
-            Ok(proven) => break (signed, proven),
+    let (heads, older, proven) = loop {
+        let (heads, older) = options.verified_heads(&node, against, &remembered).await?;
+        let bar = progress(session, heads.head.checkpoint.size);
+        let proven = prove_whole_log(&node, &heads, older.clone(), |leaves| bar.set_position(leaves)).await;
+        bar.finish_and_clear();
+        match proven {
+            Ok(proven) => break (heads, older, proven),
             // Leaves may have been archived during the read. Only a newer head includes the record of that, so try once
             // more.
-            Err(Unproven::Tampering(Tampering::Withheld { .. })) if !is_again => is_again = true,
-            Err(Unproven::Tampering(tampering)) => {
+            Err(UnprovenLog::Tampering(Tampering::Withheld { .. })) if !is_again => is_again = true,
+            Err(UnprovenLog::Tampering(tampering)) => {
                 // The node's own check can name the changed leaf, if the node is honest.
                 let named = match tampering {
                     Tampering::Edited { .. } => check(session, &node).await.unwrap_or_default().into_iter().next(),
@@ -56,9 +50,16 @@ pub(crate) async fn run(
                 };
                 return Err(tampered(&tampering, named, !against.is_empty()));
             }
-            Err(Unproven::Failure(failure)) => return Err(failure),
+            Err(UnprovenLog::Leaf(error)) => {
+                let message = format!("access log: NOT PROVEN: {error}");
+                return Err(Failure::new(Exit::VerificationFailed, message).next("comity node status"));
+            }
+            Err(UnprovenLog::Status(status)) => {
+                return Err(Asked::about("access log", "comity node status").refused(status));
+            }
         }
     };
+    let note = heads.head;
     // The leaves are valid, but a changed search index could still hide some from `audit log`.
     if let Some(first) = check(session, &node).await?.first() {
         let message = format!(
@@ -74,8 +75,9 @@ pub(crate) async fn run(
     if let Some(path) = save {
         session.write_new(path, &note.to_bytes(), false)?;
     }
-    let cosigned = witnessed.as_ref().map(|(note, attested)| CosignedView {
-        size: note.checkpoint.size,
+    let attested = &heads.cosigned.attested;
+    let cosigned = heads.cosigned.is_confirmed.then(|| CosignedView {
+        size: heads.cosigned.checkpoint.size,
         cosigners: attested.cosigners.iter().map(|(member, _)| member.to_string()).collect(),
         others: attested.others,
         needed: attested.needed,
@@ -145,56 +147,6 @@ async fn check(session: &Session<'_>, node: &Node) -> Result<Vec<String>, Failur
     }
     Err(Failure::error("access log: the node stopped checking its indices before it was done")
         .next("comity node status, and the same again"))
-}
-
-enum Unproven {
-    Tampering(Tampering),
-    Failure(Failure),
-}
-
-impl From<Tampering> for Unproven {
-    fn from(tampering: Tampering) -> Self {
-        Self::Tampering(tampering)
-    }
-}
-
-impl From<Failure> for Unproven {
-    fn from(failure: Failure) -> Self {
-        Self::Failure(failure)
-    }
-}
-
-async fn prove(session: &Session<'_>, node: &Node, signed: &Signed, older: Vec<Older>) -> Result<Proof, Unproven> {
-    let note = &signed.head;
-    let mut proof = LogProof::new(note.checkpoint.clone(), older, losses_of(&signed.trust, node.member()))?;
-    let asked = Asked::about("access log", "comity node status");
-    let mut client = node.audit();
-    let bar = progress(session, note.checkpoint.size);
-    while let Some(first) = proof.wanted() {
-        let request = v1::ReadAccessLeavesRequest { first, limit: PAGE_LEAVES };
-        let page = client.read_access_leaves(request).await.map_err(|s| asked.refused(s))?.into_inner();
-        if page.leaves.is_empty() {
-            break;
-        }
-        for leaf in page.leaves {
-            // The log grows while it is read: what came after the checkpoint is not part of it.
-            if leaf.leaf >= note.checkpoint.size && proof.wanted().is_none() {
-                break;
-            }
-            let number = leaf.leaf;
-            let sent = SentLeaf::try_from(leaf).map_err(|error| {
-                Failure::new(Exit::VerificationFailed, format!("access log: NOT PROVEN: {error}"))
-                    .next("comity node status")
-            })?;
-            match sent {
-                SentLeaf::Whole(leaf) => proof.push(number, &leaf)?,
-                SentLeaf::Archived(hash) => proof.push_archived(number, hash)?,
-            }
-        }
-        bar.set_position(proof.wanted().unwrap_or(note.checkpoint.size));
-    }
-    bar.finish_and_clear();
-    Ok(proof.finish()?)
 }
 
 pub(crate) fn progress(session: &Session<'_>, leaves: u64) -> ProgressBar {

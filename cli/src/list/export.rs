@@ -1,8 +1,8 @@
 //! `comity list export`: the agreed list as one file, whole or not at all.
 
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
+use comity_client::list_export::{LIST_MAX_BYTES, NoList, exported_list};
 use comity_proto::v1;
 use tonic::Streaming;
 
@@ -12,9 +12,6 @@ use crate::following::{Ended, retry_or_fail, retry_or_refuse};
 use crate::part_file::PartFile;
 use crate::refusal::Asked;
 use crate::session::Session;
-
-/// The longest wait for the next part of an export.
-const IDLE_TIMEOUT: Duration = Duration::from_secs(120);
 
 pub(crate) async fn run(
     session: &mut Session<'_>,
@@ -59,25 +56,13 @@ pub(super) async fn collect(session: &Session<'_>) -> Result<Result<Vec<u8>, Box
         Ok(node) => node,
         Err(failure) => return later(retry_or_fail(failure)?),
     };
-    let request = v1::ExportListRequest { include_commands: false };
-    let mut chunks = match node.list().export_list(request).await {
-        Ok(answer) => answer.into_inner(),
-        Err(status) => return later(retry_or_refuse(&asked, status)?),
-    };
-    let mut bytes = Vec::new();
-    loop {
-        match tokio::time::timeout(IDLE_TIMEOUT, chunks.message()).await {
-            Ok(Ok(Some(part))) => bytes.extend(part.chunk),
-            Ok(Ok(None)) => return Ok(Ok(bytes)),
-            Ok(Err(status)) => return later(retry_or_refuse(&asked, status)?),
-            Err(_) => {
-                let silent = format!("export: the node said nothing for {} s", IDLE_TIMEOUT.as_secs());
-                return Ok(Err(Box::new(Failure::error(silent).next("comity node status"))));
-            }
+    match exported_list(&node).await {
+        Ok(bytes) => Ok(Ok(bytes)),
+        Err(NoList::Status(status)) => later(retry_or_refuse(&asked, status)?),
+        Err(error @ NoList::TimedOut) => {
+            Ok(Err(Box::new(Failure::error(format!("export: {error}")).next("comity node status"))))
         }
-        if bytes.len() as u64 > FILE_MAX_BYTES {
-            return Err(Failure::error(format!("the export is larger than {FILE_MAX_BYTES} bytes")));
-        }
+        Err(NoList::TooLarge) => Err(Failure::error(format!("the export is larger than {LIST_MAX_BYTES} bytes"))),
     }
 }
 

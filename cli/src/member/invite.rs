@@ -4,15 +4,13 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_client::answer::ListStatus;
+use comity_client::invitation::{Invitation, NoInvitation};
 use comity_client::{read_bounded, write_whole};
 use comity_core::MemberId;
-use comity_core::canonical::Hex32;
 use comity_core::counted;
 use comity_core::export::ListExport;
 use comity_core::genesis::Genesis;
 use comity_core::list::ListState;
-use comity_proto::v1;
-use comity_proto::v1::invite_response::Part;
 use serde::{Deserialize, Serialize};
 
 use crate::exit::Exit;
@@ -90,43 +88,12 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
             .next(format!("comity member invite -O {} --force", out.display())));
     }
     let node = session.node().await?;
-    let asked = Asked::about("invitation", "comity list status");
     // Without a quorum the latest position is unknown.
     let decided = ListStatus::get(&node).await.map_or(0, |status| status.commands);
-    let mut parts = node.members().invite(v1::InviteRequest {}).await.map_err(|s| asked.refused(s))?.into_inner();
-    let (mut genesis, mut export) = (Vec::new(), Vec::new());
-    while let Some(answer) = parts.message().await.map_err(|s| asked.refused(s))? {
-        match answer.part {
-            Some(Part::Genesis(bytes)) => genesis = bytes,
-            Some(Part::ExportChunk(bytes)) => export.extend_from_slice(&bytes),
-            None => {}
-        }
-        if (genesis.len() + export.len()) as u64 > FILE_MAX_BYTES {
-            return Err(Failure::error(format!(
-                "the invitation is larger than {FILE_MAX_BYTES} bytes: nothing was written"
-            )));
-        }
-    }
-    let not_proven = |problem: String| {
-        Failure::new(Exit::VerificationFailed, format!("invitation: NOT PROVEN: {problem}; nothing was written"))
-            .next("comity list export --commands -O FILE, and comity list verify FILE --genesis GENESIS")
-    };
-    if Hex32(comity_core::sha256(&genesis)) != node.genesis().federation() {
-        return Err(not_proven("the node sent another genesis than that of this context".into()));
-    }
-    // Run the new member's check here, where a problem can still be fixed.
-    let (state, _) =
-        ListExport::replay(&export, &Arc::new(node.genesis().clone())).map_err(|e| not_proven(e.to_string()))?;
-    let member = node.member();
-    let standing = state.roster().get(member);
-    let endpoint = standing.map_or_else(|| node.row().endpoint.clone(), |standing| standing.row.endpoint.clone());
-    let text = |bytes: Vec<u8>| String::from_utf8(bytes).map_err(|_| not_proven("it is no UTF-8".into()));
-    let invite = Invite {
-        format: Invite::FORMAT.to_owned(),
-        inviter: Inviter { member, endpoint },
-        genesis: text(genesis)?,
-        export: text(export)?,
-    };
+    let Invitation { genesis, export, endpoint, commands, publications } =
+        Invitation::fetch(&node).await.map_err(not_fetched)?;
+    let inviter = Inviter { member: node.member(), endpoint };
+    let invite = Invite { format: Invite::FORMAT.to_owned(), inviter, genesis, export };
     let bytes = serde_json::to_vec(&invite)
         .map_err(|e| Failure::error(format!("the invitation cannot be written as JSON: {e}")))?;
     write_whole(out, &bytes).map_err(|e| Failure::error(format!("{}: cannot be written: {e}", out.display())))?;
@@ -135,8 +102,8 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
         bytes: bytes.len(),
         federation: node.genesis().federation().to_string(),
         name: node.genesis().document().name.clone(),
-        commands: state.commands().size(),
-        publications: state.public_log().size(),
+        commands,
+        publications,
     };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
@@ -166,6 +133,17 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
         out.display()
     ));
     Ok(())
+}
+
+fn not_fetched(error: NoInvitation) -> Failure {
+    match error {
+        NoInvitation::Status(status) => Asked::about("invitation", "comity list status").refused(status),
+        NoInvitation::TooLarge => Failure::error(format!("{error}: nothing was written")),
+        NoInvitation::OtherGenesis | NoInvitation::Unproven(_) | NoInvitation::NotText => {
+            Failure::new(Exit::VerificationFailed, format!("invitation: NOT PROVEN: {error}; nothing was written"))
+                .next("comity list export --commands -O FILE, and comity list verify FILE --genesis GENESIS")
+        }
+    }
 }
 
 #[derive(Debug, Clone, Serialize)]

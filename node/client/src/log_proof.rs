@@ -89,6 +89,8 @@ pub struct Older {
     /// Where it comes from, for the result.
     pub source: String,
     pub checkpoint: Checkpoint,
+    /// Whether a person named it. Otherwise this machine remembers it, or other members cosigned it.
+    pub is_named: bool,
 }
 
 /// How the log was changed.

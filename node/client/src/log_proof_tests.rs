@@ -13,7 +13,7 @@ fn checkpoint(leaves: &[AccessLeaf]) -> Checkpoint {
 }
 
 fn older(leaves: &[AccessLeaf]) -> Older {
-    Older { source: "monday".into(), checkpoint: checkpoint(leaves) }
+    Older { source: "monday".into(), checkpoint: checkpoint(leaves), is_named: true }
 }
 
 fn prove(signed: Checkpoint, older: Vec<Older>, leaves: &[AccessLeaf]) -> Result<Proof, Tampering> {
@@ -151,7 +151,7 @@ fn a_restored_log_is_compared_with_known_checkpoints_and_its_declared_loss() {
         assert_eq!(prove(second(&bent), vec![older(&log[..seen])], &bent).is_ok(), holds, "{seen}");
     }
     // It must not return to the incarnation that has ended.
-    let known = Older { source: "today".into(), checkpoint: second(&now) };
+    let known = Older { source: "today".into(), checkpoint: second(&now), is_named: true };
     let back = prove(checkpoint(&log), vec![known], &log);
     assert!(matches!(back, Err(Tampering::ClosedAgain { .. })), "{back:?}");
 }

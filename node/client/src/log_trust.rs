@@ -1,90 +1,66 @@
-//! Finds out which members confirm a node's access log, and gets single leaves with their proofs.
+//! Proves a node's access log or single leaves of it, and finds out how much of it other members have cosigned.
 
-use std::sync::Arc;
-
-use comity_core::access::{Attested, LogRoster};
-use comity_core::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
-use comity_core::export::{ListExport, UnprovenExport, VerifiedList};
+use comity_core::access::Attested;
+use comity_core::checkpoint::InvalidCheckpoint;
 use comity_proto::v1;
 
-use crate::accesses::Access;
+use crate::accesses::{Access, InvalidLeaf, SentLeaf};
 use crate::bundle::{Checker, Trust, Unverified};
 use crate::connection::Node;
+use crate::heads::{Cosigned, Heads, NoHeads, UnverifiedHeads, VerifiedHeads};
+use crate::list_export::NoList;
+use crate::log_proof::{Older, Proof, Tampering};
 use crate::refusal::CallError;
 
-/// The largest export of the public list.
-pub const LIST_MAX_BYTES: u64 = 1024 * 1024 * 1024;
+/// How many leaves are asked for at once.
+const PAGE_LEAVES: i32 = 1_000;
 /// The largest proof of leaves.
 const LEAVES_MAX_BYTES: usize = 256 * 1024 * 1024;
 
-impl Trust {
-    /// Uses the genesis of the context and the member's own newest row.
-    pub fn of_genesis(node: &Node) -> Self {
-        let mut roster = LogRoster::of_genesis(node.genesis());
-        roster.put_newer(node.row());
-        Self { federation: node.genesis().federation(), roster }
-    }
-
-    /// Uses the public list, which is proved from the genesis. It includes members that joined, left or changed keys since. Either can be the
-    /// older one: the list, or the row that the context names.
-    pub fn of_list(list: VerifiedList, node: &Node) -> Self {
-        let mut roster = list.logs;
-        roster.put_unless_older(node.row());
-        Self { federation: node.genesis().federation(), roster }
-    }
-}
-
-/// Why the public list of a node could not be read.
 #[derive(Debug, thiserror::Error)]
-pub enum NoList {
+pub enum UnprovenLog {
     #[error("{0}")]
     Status(#[from] tonic::Status),
-    #[error("the list is larger than {LIST_MAX_BYTES} bytes")]
-    TooLarge,
+    #[error(transparent)]
+    Leaf(#[from] InvalidLeaf),
+    #[error(transparent)]
+    Tampering(#[from] Tampering),
 }
 
-/// The export of a node's public list. It is not verified yet.
-pub async fn exported_list(node: &Node) -> Result<Vec<u8>, NoList> {
-    let request = v1::ExportListRequest { include_commands: false };
-    let mut chunks = node.list().export_list(request).await?.into_inner();
-    let mut bytes = Vec::new();
-    while let Some(part) = chunks.message().await? {
-        if (bytes.len() + part.chunk.len()) as u64 > LIST_MAX_BYTES {
-            return Err(NoList::TooLarge);
+/// Reads every leaf that the present checkpoint covers. Proves that the leaves match it, and that they continue the cosigned checkpoint
+/// and the `older` ones. `progress` gets the number of leaves that were read so far.
+///
+/// # Errors
+/// The log was changed, or was not read completely.
+pub async fn prove_whole_log(
+    node: &Node,
+    heads: &VerifiedHeads,
+    older: Vec<Older>,
+    mut progress: impl FnMut(u64),
+) -> Result<Proof, UnprovenLog> {
+    let size = heads.head.checkpoint.size;
+    let mut proof = heads.begin_proof(older)?;
+    let mut client = node.audit();
+    while let Some(first) = proof.wanted() {
+        let request = v1::ReadAccessLeavesRequest { first, limit: PAGE_LEAVES };
+        let page = client.read_access_leaves(request).await?.into_inner();
+        if page.leaves.is_empty() {
+            break;
         }
-        bytes.extend(part.chunk);
+        for leaf in page.leaves {
+            let number = leaf.leaf;
+            // The log grows while it is read. Leaves after the checkpoint are not part of the proof.
+            if number >= size && proof.wanted().is_none() {
+                break;
+            }
+            match SentLeaf::try_from(leaf)? {
+                SentLeaf::Whole(leaf) => proof.push(number, &leaf)?,
+                SentLeaf::Archived(hash) => proof.push_archived(number, hash)?,
+            }
+        }
+        progress(proof.wanted().unwrap_or(size));
     }
-    Ok(bytes)
-}
-
-/// The signed checkpoints of a node's access log. They are not verified yet.
-#[derive(Debug, Clone)]
-pub struct Heads {
-    /// The present checkpoint.
-    pub head: SignedCheckpoint,
-    /// The newest checkpoint that enough members cosigned, according to the node.
-    pub witnessed: Option<SignedCheckpoint>,
-}
-
-/// Why there are no checkpoints.
-#[derive(Debug, thiserror::Error)]
-pub enum NoHeads {
-    #[error("{0}")]
-    Status(#[from] tonic::Status),
-    #[error("the node's checkpoint: {0}")]
-    Invalid(#[from] InvalidCheckpoint),
-}
-
-impl Heads {
-    /// Gets the node's newest checkpoints.
-    pub async fn fetch(node: &Node) -> Result<Self, NoHeads> {
-        let answer = node.audit().get_access_checkpoint(v1::GetAccessCheckpointRequest {}).await?.into_inner();
-        let witnessed = Some(&answer.witnessed).filter(|note| !note.is_empty());
-        Ok(Self {
-            witnessed: witnessed.map(|note| SignedCheckpoint::from_bytes(note)).transpose()?,
-            head: SignedCheckpoint::from_bytes(&answer.note)?,
-        })
-    }
+    Ok(proof.finish()?)
 }
 
 /// Leaves of a node's access log. Each is proved to be covered by the signed checkpoint.
@@ -106,14 +82,13 @@ pub enum NotProven {
     Unverified(#[from] Unverified),
     #[error("the node's checkpoint: {0}")]
     Checkpoint(InvalidCheckpoint),
-    #[error("the node's list: {0}")]
-    List(#[from] UnprovenExport),
+    #[error(transparent)]
+    Heads(UnverifiedHeads),
     #[error("the node proves other leaves of the access log than it was asked for")]
     Others,
 }
 
-/// Gets leaves of a node's access log with their proofs, at most 1,000. Verifies them with the genesis or, if that is not enough, with
-/// the public list.
+/// Gets leaves of a node's access log with their proofs, at most 1,000. Verifies them with the keys that [`Heads::verify`] chooses.
 ///
 /// # Errors
 /// They could not be proved.
@@ -128,42 +103,36 @@ pub async fn prove(node: &Node, leaves: Vec<u64>) -> Result<ProvenLeaves, NotPro
             return Err(NotProven::Others);
         }
     }
-    let proven = match verified(&Trust::of_genesis(node), &bundle) {
-        Ok(proven) if proven.attested.is_witnessed() => proven,
-        by_genesis => match newer_trust(node).await? {
-            Some(trust) => verified(&trust, &bundle)?,
-            None => by_genesis?,
-        },
-    };
+    let proven = verified(&verified_heads(node).await?.trust, &bundle)?;
     let is_asked = proven.accesses.iter().map(|access| access.leaf).eq(leaves);
     if is_asked && proven.attested.member == node.member() { Ok(proven) } else { Err(NotProven::Others) }
 }
 
-/// How many leaves of a node's access log other members confirm.
+/// The checkpoint of a node's access log that other members have cosigned, and who they are. No leaves are read.
 ///
 /// # Errors
-/// The node does not say it, or its proof is not valid.
-pub async fn vouched_for(node: &Node) -> Result<(u64, Attested), NotProven> {
+/// The node does not send its checkpoints, or they are not valid.
+pub async fn cosigned_checkpoint(node: &Node) -> Result<Cosigned, NotProven> {
+    let heads = verified_heads(node).await?;
+    if heads.cosigned.attested.member != node.member() {
+        return Err(NotProven::Others);
+    }
+    // Nothing is confirmed if the present checkpoint is older than the cosigned one. That is no error, because the node reads the two one
+    // after the other.
+    let is_confirmed = heads.cosigned.is_confirmed && heads.begin_proof(Vec::new()).is_ok();
+    Ok(Cosigned { is_confirmed, ..heads.cosigned })
+}
+
+/// Too few cosignatures are accepted, because the caller shows how many there are.
+async fn verified_heads(node: &Node) -> Result<VerifiedHeads, NotProven> {
     let heads = Heads::fetch(node).await.map_err(|error| match error {
         NoHeads::Status(status) => NotProven::Call(status.into()),
         NoHeads::Invalid(error) => NotProven::Checkpoint(error),
     })?;
-    let note = heads.witnessed.unwrap_or(heads.head);
-    let attested = match Trust::of_genesis(node).roster.attest(&note) {
-        Ok(attested) if attested.is_witnessed() => attested,
-        by_genesis => match newer_trust(node).await? {
-            Some(trust) => trust.roster.attest(&note).map_err(Unverified::from)?,
-            None => by_genesis.map_err(Unverified::from)?,
-        },
-    };
-    if attested.member == node.member() { Ok((note.checkpoint.size, attested)) } else { Err(NotProven::Others) }
-}
-
-/// The roster from the public list. `None` if nothing was agreed since the genesis, or the node has no list.
-async fn newer_trust(node: &Node) -> Result<Option<Trust>, UnprovenExport> {
-    let Ok(list) = exported_list(node).await else { return Ok(None) };
-    let list = ListExport::verify(&list, &Arc::new(node.genesis().clone()))?;
-    Ok(Some(Trust::of_list(list, node)))
+    heads.verify(node, None, &[], true).await.map_err(|error| match error {
+        UnverifiedHeads::NoList(NoList::Status(status)) => NotProven::Call(status.into()),
+        error => NotProven::Heads(error),
+    })
 }
 
 fn verified(trust: &Trust, bundle: &[u8]) -> Result<ProvenLeaves, Unverified> {

@@ -1,7 +1,7 @@
 //! Says whether the shown part of the log is proved, and which states have cosigned it until when.
 
 use comity_client::accesses::{Seen, Touch};
-use comity_client::log_trust::{prove, vouched_for};
+use comity_client::log_trust::{cosigned_checkpoint, prove};
 use comity_core::access::Attested;
 use jiff::Timestamp;
 
@@ -37,8 +37,8 @@ pub(super) struct Proof {
 
 /// For the log as a whole.
 pub(super) async fn of_log(visit: &Visit) -> Result<Vec<Fact>, Problem> {
-    let (size, attested) = vouched_for(visit.node()).await?;
-    Ok(facts(visit.language, size, &attested))
+    let cosigned = cosigned_checkpoint(visit.node()).await?;
+    Ok(facts(visit.language, cosigned.checkpoint.size, &cosigned.attested))
 }
 
 /// For the rows on a page. The first and the last entry of each row are fetched with their proofs, and must match the row. The times of the
@@ -49,12 +49,17 @@ pub(super) async fn of_rows(visit: &Visit, question: &Question, rows: &mut [(Tou
     leaves.sort_unstable();
     leaves.dedup();
     if leaves.is_empty() {
-        let (size, attested) = vouched_for(visit.node()).await?;
-        let (title, sentence, is_whole) = match attested.is_witnessed() {
+        let cosigned = cosigned_checkpoint(visit.node()).await?;
+        let (title, sentence, is_whole) = match cosigned.is_confirmed {
             true => (words.cosigned, words.cosigned_sentence, true),
             false => (words.alone, words.alone_sentence, false),
         };
-        return Ok(Proof { title, sentence, is_whole, facts: facts(language, size, &attested) });
+        return Ok(Proof {
+            title,
+            sentence,
+            is_whole,
+            facts: facts(language, cosigned.checkpoint.size, &cosigned.attested),
+        });
     }
     let proven = prove(visit.node(), leaves).await?;
     for (touch, seen) in rows {
