@@ -30,7 +30,7 @@ use std::path::PathBuf;
 use clap::Subcommand;
 use comity_core::RecordId;
 
-use self::filter::{Person, Stretch};
+use self::filter::{Period, Person};
 use self::summary::By;
 use self::trust::TrustOptions;
 use crate::failure::Failure;
@@ -41,16 +41,15 @@ use crate::session::Session;
 pub(crate) enum AuditCommand {
     /// Show who looked at what, and with what outcome; with --follow as it happens
     ///
-    /// Times are shown in the reader's zone with its offset from UTC; -o json has them in UTC. The ends of a stretch of time belong
-    /// to it. Each look into the log is itself in the log, with what was looked for. What was archived is searched with --in, here and in
-    /// the other reviews.
+    /// Times are shown in the reader's zone with its offset from UTC; -o json has them in UTC. A period includes both its ends.
+    /// Each search of the log is itself logged, with its filters. Use --in to search archives, here and in the other reviews.
     #[command(
         after_long_help = "Examples:\n  comity audit log --since 7d\n  comity audit log --outcome denied --partner CA --since 2026-11-01 --until 2026-11-07\n  comity audit log --person operator/desk-7 --action 'RecordService/*'\n  comity audit log --record FR-P-8K3M9QXT2V4N6R7W -o json\n  comity audit log --follow --outcome denied\n  comity audit log --in access-log-1-000000000000-000000008192-1f3a5c7e.bundle --person operator/desk-7"
     )]
     Log(log::LogOptions),
     /// Show everybody who saw a record: parties it was sent to, people, refusals; each version, when, under which policy
     ///
-    /// From this node's log alone: who saw a party's copy is in that party's log.
+    /// Only this node's log is read. Who saw a party's copy is in that party's log.
     #[command(
         name = "who-saw",
         after_long_help = "Examples:\n  comity audit who-saw FR-P-8K3M9QXT2V4N6R7W\n  comity audit who-saw FR-P-8K3M9QXT2V4N6R7W --since 2026-11-01 -o json"
@@ -59,7 +58,7 @@ pub(crate) enum AuditCommand {
         /// The record, as FR-P-8K3M9QXT2V4N6R7W
         record: RecordId,
         #[command(flatten)]
-        time: Stretch,
+        time: Period,
     },
     /// Show what a person or node did: by action and record, how often, with what outcome, from where
     #[command(
@@ -69,46 +68,46 @@ pub(crate) enum AuditCommand {
         /// operator/desk-7 of this member, or a SPIFFE id
         person: Person,
         #[command(flatten)]
-        time: Stretch,
+        time: Period,
     },
     /// Count accesses by partner, person, policy, record or action, and by day
     #[command(
         after_long_help = "Examples:\n  comity audit summary --by partner --since 7d\n  comity audit summary --by policy --since 2026-11-01 --until 2026-11-30"
     )]
     ///
-    /// The last seven days, unless --since says another beginning.
+    /// The last seven days, unless --since is given.
     Summary {
-        /// By what they are counted
+        /// What to group the accesses by
         #[arg(long, value_enum, default_value = "person")]
         by: By,
         #[command(flatten)]
-        time: Stretch,
+        time: Period,
     },
-    /// Find what deserves a second look: first-time readers, reads out of hours, runs of denials, mass export, reads after a policy change
+    /// Find unusual accesses: first-time readers, reads out of hours, runs of denials, mass export, reads after a policy change
     ///
-    /// Each finding names the rule that fired, the numbers, and the leaves that show it. The thresholds can be set in a file; a finding is no
-    /// accusation. The last thirty days, unless --since says another beginning; what came before them is read to know who was seen then.
+    /// Each finding names the rule that fired, the numbers, and the leaves that show it. The thresholds can be set in a file; a finding is not
+    /// an accusation. Covers the last thirty days, unless --since is given. Earlier accesses are read too, to know who had access before.
     #[command(
         after_long_help = "Examples:\n  comity audit anomalies\n  comity audit anomalies --example > thresholds.toml\n  comity audit anomalies --since 7d --rules thresholds.toml -o json"
     )]
     Anomalies {
         #[command(flatten)]
-        time: Stretch,
+        time: Period,
         /// The thresholds [default: those that --example prints]
         #[arg(long, value_name = "FILE")]
         rules: Option<PathBuf>,
-        /// Print a file of thresholds with every key and its default, and end
+        /// Print a file of thresholds with every key and its default, and exit
         #[arg(long)]
         example: bool,
     },
-    /// Prove that the access log was neither edited, nor shortened, nor rewritten; of a bundle, offline
+    /// Prove that the access log was not edited, shortened or rewritten; a bundle is verified offline
     ///
-    /// Of a bundle, no node is called: its leaves, its checkpoint and whoever signed and cosigned that are held against the genesis, or a
-    /// list that was exported since. Without one, the node's log is read.
+    /// With a bundle, no node is called: its leaves, its checkpoint and the checkpoint's signatures are verified with the genesis, or with
+    /// a list that was exported later. Without a bundle, the node's log is read.
     ///
     /// Reads every leaf, computes its hash and the root here, and compares with the checkpoint that the node signs. Then
     /// with older checkpoints: the one remembered from the last time on this machine, and any that you name. So even a
-    /// log that was rewritten and signed anew shows. Exit code 8 where something does not fit.
+    /// log that was rewritten and signed again is detected. Exit code 8 if something does not match.
     #[command(
         after_long_help = "Examples:\n  comity audit verify\n  comity audit verify --against monday.checkpoint\n  comity audit verify --save today.checkpoint\n  comity audit verify march.bundle --genesis genesis.json\n  comity audit verify march.bundle --list list.json --against february.checkpoint"
     )]
@@ -127,11 +126,11 @@ pub(crate) enum AuditCommand {
         #[arg(long, conflicts_with = "bundle")]
         archives_elsewhere: bool,
     },
-    /// Write a part of the access log as a file that proves itself
+    /// Write a part of the access log as a file that can be verified offline
     ///
-    /// Whoever holds it verifies it without any node: comity audit verify BUNDLE, or a program of their own by docs/access-bundle.md. With
-    /// --for it holds what was exchanged with one party alone, without what decided, so that the party can be given it and hold it
-    /// against its own log. Only what was verified here is put in place.
+    /// Anybody can verify the file without a node: with comity audit verify BUNDLE, or with their own program that follows
+    /// docs/access-bundle.md. With --for it has only what was exchanged with one party, without the reasons for each decision, so that
+    /// the party can get it and compare it with its own log. The file is kept only if it was verified here.
     #[command(
         after_long_help = "Examples:\n  comity audit export --since 30d -O march.bundle\n  comity audit export --against february.checkpoint -O march.bundle\n  comity audit export --for DE -O for-de.bundle"
     )]
@@ -160,28 +159,28 @@ pub(crate) enum AuditCommand {
     Reconcile {
         /// This member's bundle
         ours: PathBuf,
-        /// The other's
+        /// The other member's bundle
         theirs: PathBuf,
         #[command(flatten)]
         trust: TrustOptions,
-        /// Exit with 9 where they differ
+        /// Exit with 9 if they differ
         #[arg(long)]
         exit_code: bool,
     },
     /// Fetch the newest signed checkpoint, to keep where the node's administrator cannot reach it
     #[command(after_long_help = "Examples:\n  comity audit checkpoint -O monday.checkpoint")]
     Checkpoint {
-        /// Where to [default: stdout]
+        /// The file to write [default: stdout]
         #[arg(short = 'O', long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
     /// Show which members cosign the access log, how far each has got, and whose logs this node cosigns
     #[command(after_long_help = "Examples:\n  comity audit witnesses")]
     Witnesses,
-    /// Show which leaves lie in archives, in which files, and whether those are there
+    /// Show which leaves are archived, in which files, and whether the files exist
     #[command(after_long_help = "Examples:\n  comity audit segments\n  comity audit segments -o json")]
     Segments,
-    /// Show heads of other members' access logs that contradict what this node had cosigned
+    /// Show checkpoints of other members' access logs that contradict what this node had cosigned
     #[command(
         after_long_help = "Examples:\n  comity audit conflicts\n  comity audit conflicts -o json > evidence.json"
     )]

@@ -14,7 +14,7 @@ use crate::marking::MarkingOptions;
 use crate::selection::Selection;
 use crate::session::Session;
 
-/// What `comity gaps` takes.
+/// The arguments of `comity gaps`.
 #[derive(Debug, Clone, Args)]
 #[command(
     args_conflicts_with_subcommands = true,
@@ -28,7 +28,7 @@ pub(crate) struct GapsCommand {
     /// Show every gap, however many there are
     #[arg(long, conflicts_with = "apply")]
     all: bool,
-    /// Draft what mends the gaps: proposals, amendments, and this member's own measures
+    /// Make drafts that close the gaps: proposals, amendments, and this member's own measures
     #[arg(long, value_enum, requires = "tier", value_name = "WHAT")]
     apply: Option<Apply>,
     #[command(flatten)]
@@ -50,17 +50,17 @@ enum GapVerb {
     Dismiss(JudgeOptions),
     /// Reopen a gap that was dismissed
     Reopen(JudgeOptions),
-    /// What was dismissed, by whom and why
+    /// Show what was dismissed, by whom and why
     Dismissed(Selection),
-    /// What concerns the coalition
+    /// Show or change which subjects concern the coalition
     #[command(subcommand)]
     Scope(scope::ScopeCommand),
-    /// Bring a subject into scope that no rule brings in
+    /// Add a subject to the scope although no rule includes it
     #[command(
         after_long_help = "Examples:\n  comity gaps include us-ofac-sdn:900002 --because 'commands the unit that filled the munitions'"
     )]
     Include(SubjectOptions),
-    /// Rule a subject out of scope that a rule brings in
+    /// Remove a subject from the scope although a rule includes it
     #[command(
         after_long_help = "Examples:\n  comity gaps exclude us-ofac-sdn:900003 --because 'listed for another matter'"
     )]
@@ -73,7 +73,7 @@ struct SubjectOptions {
     /// Any record of the subject: the list, and its id there
     #[arg(value_name = "LIST:ID")]
     record: SourceRecord,
-    /// Why, for whoever asks later
+    /// The reason, which is recorded
     #[arg(long, value_name = "TEXT")]
     because: String,
 }

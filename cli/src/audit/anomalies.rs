@@ -9,7 +9,7 @@ use jiff::SignedDuration;
 use serde::Serialize;
 
 use super::access::each;
-use super::filter::{Filter, Stretch};
+use super::filter::{Filter, Period};
 use super::sections::Sections;
 use super::thresholds::{EXAMPLE, rules};
 use crate::failure::Failure;
@@ -22,7 +22,7 @@ const FINDINGS_MAX: usize = 10_000;
 
 pub(super) async fn run(
     session: &mut Session<'_>,
-    time: Stretch,
+    time: Period,
     file: Option<&Path>,
     example: bool,
 ) -> Result<(), Failure> {
@@ -31,8 +31,7 @@ pub(super) async fn run(
     }
     let rules = rules(file)?;
     let since = time.since.map(|When(at)| Timestamp::from_jiff(at));
-    let filter =
-        Filter { time: Stretch { since: scan_start(&rules, time.since), ..time.clone() }, ..Filter::default() };
+    let filter = Filter { time: Period { since: scan_start(&rules, time.since), ..time.clone() }, ..Filter::default() };
     let (mut detector, mut found) = (Detector::new(rules), Found::new(since));
     each(session, &filter, |access| found.take(detector.take(access.leaf, &access.record))).await?;
     let forgotten = detector.forgotten();
@@ -95,7 +94,7 @@ impl Found {
         }
     }
 
-    fn view(mut self, time: Stretch, forgotten: u64) -> AnomaliesView {
+    fn view(mut self, time: Period, forgotten: u64) -> AnomaliesView {
         self.findings.sort_by_key(|finding| (finding.from, finding.rule, finding.last_leaf));
         AnomaliesView {
             since: time.since.map(|When(at)| at.to_string()),
@@ -195,7 +194,7 @@ mod tests {
             found.take(detector.take(denied.leaf, &denied.record));
         }
         found.take(detector.finish());
-        let view = found.view(Stretch::default(), 0);
+        let view = found.view(Period::default(), 0);
         let page = view.page(&Style { colour: false, is_terminal: false });
         assert!(
             page.starts_with("1 finding\n\ndenial_run  spiffe://fr.comity.example/operator/desk-1 was refused 40"),
@@ -221,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn the_log_is_read_from_before_the_stretch() {
+    fn the_log_is_read_from_before_the_period() {
         let mut rules = rules(None).unwrap();
         let since = When("2026-11-23T00:00:00Z".parse().unwrap());
         assert_eq!(scan_start(&rules, Some(since)), None, "what somebody ever had is in all of it");

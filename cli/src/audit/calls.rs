@@ -1,4 +1,4 @@
-//! The calls as the access log names them, so that one is found in whichever letter case it is typed, and without its service.
+//! The names of calls in the access log, so that a call can be typed in any letter case and without its service.
 
 /// Each service with its methods.
 const CALLS: &[(&str, &str)] = &[

@@ -43,10 +43,10 @@ pub(crate) struct ExportOptions {
     /// given the file
     #[arg(long = "for", value_name = "PARTY")]
     party: Option<MemberId>,
-    /// An older checkpoint that the bundle is to prove to continue; may be given several times
+    /// An older checkpoint that the log must continue, with the proof in the bundle; may be given several times
     #[arg(long, value_name = "FILE")]
     against: Vec<PathBuf>,
-    /// Where to
+    /// The file to write
     #[arg(short = 'O', long, value_name = "FILE")]
     out: PathBuf,
     /// Replace the file if it is there
@@ -138,7 +138,7 @@ struct Fetched {
     continued: Vec<Older>,
     /// The leaf, if the bundle has exactly one.
     only: Option<(u64, AccessRecord)>,
-    /// What its leaves declare as lost.
+    /// The losses that its leaves declare.
     losses: Losses,
 }
 
@@ -196,7 +196,7 @@ struct Received {
     only: Option<(u64, AccessRecord)>,
     losses: Losses,
     file: Option<PartFile>,
-    /// Leaves before this one lie in archives, and some that were asked for are left out.
+    /// Leaves before this one are archived, and some that were asked for are left out.
     archived: u64,
 }
 

@@ -33,19 +33,19 @@ pub(super) struct Filter {
     /// That touched this record, entry, ballot or approval
     #[arg(long, visible_alias = "resource", value_name = "ID")]
     pub(super) record: Option<Touched>,
-    /// Of this kind, as RecordService/GetRecord or handshake; with * at the end, those that begin so
+    /// Of this kind, as RecordService/GetRecord or handshake; with * at the end, all that begin with this text
     #[arg(long, value_name = "ACTION")]
     pub(super) action: Option<String>,
     /// With this outcome
     #[arg(long, value_enum)]
     pub(super) outcome: Option<OutcomeFilter>,
     #[command(flatten)]
-    pub(super) time: Stretch,
+    pub(super) time: Period,
 }
 
 /// A period, including both ends, and the source to search.
 #[derive(Debug, Clone, Default, Args)]
-pub(crate) struct Stretch {
+pub(crate) struct Period {
     /// From this instant, the beginning of this day, or so long ago (7d, 12h)
     #[arg(long, value_name = "WHEN")]
     pub(crate) since: Option<When>,
@@ -57,7 +57,7 @@ pub(crate) struct Stretch {
     pub(crate) files: Vec<PathBuf>,
 }
 
-impl Stretch {
+impl Period {
     /// Sets a default for `since`, unless files are searched.
     pub(super) fn default_since(&mut self, ago: &str) {
         if self.files.is_empty() && self.since.is_none() {
@@ -187,7 +187,7 @@ pub(super) enum OutcomeFilter {
     Denied,
     /// It was allowed and failed
     Failed,
-    /// It was done and not answered, for the log could not be written then
+    /// It was done but not answered, because the log could not be written
     Withheld,
 }
 
@@ -203,7 +203,7 @@ impl OutcomeFilter {
 }
 
 impl Filter {
-    /// What to say if nothing was found. It names a filter that was probably not meant so.
+    /// What to say if nothing was found. It names a filter that is probably a mistake.
     pub(super) fn why_empty(&self) -> String {
         let times = self.time.since.map(When::to_proto).zip(self.time.until.map(Last::to_proto));
         if let Some(Touched::Word(word)) = &self.record {

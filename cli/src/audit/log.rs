@@ -29,16 +29,16 @@ const TOUCHED_SHOWN: usize = 4;
 pub(crate) struct LogOptions {
     #[command(flatten)]
     filter: Filter,
-    /// At most so many [default: 100; without an end with --follow]
+    /// The most accesses to show [default: 100; no limit with --follow]
     #[arg(long, value_parser = clap::value_parser!(u32).range(1..=1_000_000), value_name = "N")]
     limit: Option<u32>,
     /// The oldest first [default: the newest, unless files are searched]
     #[arg(long)]
     oldest_first: bool,
-    /// Show what is added, as it is: since --since or, without it, from now on
+    /// Show new accesses as they are logged, starting at --since or now
     #[arg(short, long)]
     follow: bool,
-    /// With --follow, give up once the node was out of reach for so long
+    /// With --follow, give up when the node has been unreachable for this long
     #[arg(long, default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
     patience_s: u64,
 }

@@ -1,4 +1,4 @@
-//! `comity audit verify BUNDLE`: offline, from the file and a roster alone.
+//! `comity audit verify BUNDLE`: offline, with only the file and a roster.
 
 use std::path::{Path, PathBuf};
 
@@ -70,8 +70,8 @@ fn remember(session: &Session<'_>, trust: &Trust, verified: &Verified, continued
         None => true,
         Some(known) => {
             let (then, now) = (&known.checkpoint, &note.checkpoint);
-            let goes_on = continued.iter().any(|older| older.checkpoint == *then);
-            goes_on && (incarnation(now), now.size) > (incarnation(then), then.size)
+            let is_continued = continued.iter().any(|older| older.checkpoint == *then);
+            is_continued && (incarnation(now), now.size) > (incarnation(then), then.size)
         }
     };
     if verified.attested.is_witnessed() && is_newer { remembered.write(note) } else { Ok(()) }

@@ -6,13 +6,13 @@ use comity_core::counted;
 use serde::Serialize;
 
 use super::access::{Access, Seen, Tally, cells, each};
-use super::filter::{Filter, Person, Stretch};
+use super::filter::{Filter, Period, Person};
 use super::sections::Sections;
 use crate::failure::Failure;
 use crate::page::Style;
 use crate::session::Session;
 
-pub(super) async fn run(session: &mut Session<'_>, person: Person, time: Stretch) -> Result<(), Failure> {
+pub(super) async fn run(session: &mut Session<'_>, person: Person, time: Period) -> Result<(), Failure> {
     let node = session.node().await?;
     let id = person.at(&node)?;
     drop(node);

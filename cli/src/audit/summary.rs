@@ -13,7 +13,7 @@ use jiff::tz::TimeZone;
 use serde::Serialize;
 
 use super::access::{Access, each};
-use super::filter::{Filter, Stretch};
+use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::failure::Failure;
 use crate::page::Style;
@@ -27,17 +27,17 @@ const KEYS_MAX: usize = 10_000;
 const SHOWN: usize = 40;
 /// The width of a bar if the terminal's width is unknown.
 const BAR_CHARS: usize = 30;
-/// A bar is never narrower, in characters.
+/// The smallest width of a bar, in characters.
 const BAR_MIN_CHARS: usize = 8;
 /// The width of the columns beside a bar.
 const BESIDE_CHARS: usize = 66;
 
-/// By what accesses are counted.
+/// What accesses are grouped by.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub(crate) enum By {
     /// The party whose person or node it was, or that a page went to
     Partner,
-    /// The person or node; strangers by address
+    /// The person or node; unknown callers by address
     Person,
     /// The policy or rule that decided
     Policy,
@@ -47,7 +47,7 @@ pub(crate) enum By {
     Action,
 }
 
-pub(super) async fn run(session: &mut Session<'_>, by: By, time: Stretch) -> Result<(), Failure> {
+pub(super) async fn run(session: &mut Session<'_>, by: By, time: Period) -> Result<(), Failure> {
     let filter = Filter { time: time.clone(), ..Filter::default() };
     let mut summary = Summary::new(by, TimeZone::system());
     each(session, &filter, |access| summary.take(access)).await?;
@@ -154,7 +154,7 @@ impl Summary {
         }
     }
 
-    fn view(&self, time: Stretch) -> SummaryView {
+    fn view(&self, time: Period) -> SummaryView {
         let mut rows: Vec<RowView> = self.counts.iter().map(|(key, count)| RowView::new(key, count)).collect();
         rows.sort_by(|a, b| b.accesses.cmp(&a.accesses).then_with(|| a.key.cmp(&b.key)));
         let by = self.by.to_possible_value().map(|value| value.get_name().to_owned()).unwrap_or_default();
@@ -315,7 +315,7 @@ mod tests {
         ] {
             summary.take(&access);
         }
-        let view = summary.view(Stretch::default());
+        let view = summary.view(Period::default());
         assert_eq!(view.days.iter().map(|day| day.accesses).sum::<u64>(), 9);
         view.rows.into_iter().map(|row| (wire::short_id(&row.key), row.accesses, row.denied, row.records)).collect()
     }

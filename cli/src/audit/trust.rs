@@ -33,7 +33,7 @@ pub(crate) struct TrustOptions {
     /// The genesis that bundles are verified against [default: that of the context]
     #[arg(long, value_name = "FILE")]
     genesis: Option<PathBuf>,
-    /// An exported list, verified first: where members joined, left or changed keys since the genesis
+    /// An exported list, verified first; needed if members joined, left or changed keys since the genesis
     #[arg(long, value_name = "FILE")]
     list: Option<PathBuf>,
     /// Accept a checkpoint that too few other members have cosigned, relying on its own node's signature

@@ -37,7 +37,7 @@ pub(crate) struct BundleView {
     cosigners_needed: usize,
     witnessed: bool,
     continues: Vec<ContinuesView>,
-    /// What was lost of the log, as leaves of this bundle declare.
+    /// The losses that leaves of this bundle declare.
     losses: Vec<LossView>,
     #[serde(skip)]
     times: Option<(Timestamp, Timestamp)>,
@@ -47,7 +47,7 @@ pub(crate) struct BundleView {
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct LossView {
     leaf: u64,
-    /// The incarnation that it opened.
+    /// The incarnation that began with it.
     incarnation: u64,
     /// The origin of the incarnation that lost the leaves.
     origin: String,
@@ -58,7 +58,7 @@ pub(crate) struct LossView {
     reason: String,
 }
 
-/// What leaves of a log declare as lost.
+/// The losses that a log's leaves declare.
 pub(crate) fn losses(losses: &Losses) -> Vec<LossView> {
     let view = |declared: &Declared| {
         let (leaf, loss) = (declared.leaf, declared.loss.clone());

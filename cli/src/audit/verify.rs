@@ -31,7 +31,7 @@ pub(crate) async fn run(
     options.expect_no_genesis()?;
     let node = session.node().await?;
     let remembered = Remembered::for_node(session, &node)?;
-    let mut is_again = false;
+    let mut has_retried = false;
     let (heads, older, proven) = loop {
         let (heads, older) = options.verified_heads(&node, against, &remembered).await?;
         let bar = progress(session, heads.head.checkpoint.size);
@@ -41,7 +41,7 @@ pub(crate) async fn run(
             Ok(proven) => break (heads, older, proven),
             // Leaves may have been archived during the read. Only a newer head includes the record of that, so try once
             // more.
-            Err(UnprovenLog::Tampering(Tampering::Withheld { .. })) if !is_again => is_again = true,
+            Err(UnprovenLog::Tampering(Tampering::Withheld { .. })) if !has_retried => has_retried = true,
             Err(UnprovenLog::Tampering(tampering)) => {
                 // The node's own check can name the changed leaf, if the node is honest.
                 let named = match tampering {
@@ -182,7 +182,7 @@ struct VerifiedView {
     against: Vec<AgainstView>,
     /// The older checkpoints that it does not continue, because their leaves were declared as lost.
     given_up: Vec<AgainstView>,
-    /// What was lost of it, as its own leaves declare.
+    /// The losses that the log's own leaves declare.
     losses: Vec<LossView>,
 }
 

@@ -17,14 +17,14 @@ use crate::session::Session;
 /// How long to try reconnecting, unless the log is followed.
 const RECONNECT_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// How far a walk goes.
+/// How far the log is read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Reach {
-    /// To the leaf that is the last when it begins.
+    /// To the leaf that is the last one when reading begins.
     Present,
     /// Without end. Starts now unless the filter has `since`.
     Follow {
-        /// For how long the node may be out of reach.
+        /// How long the node may be unreachable.
         patience: Duration,
     },
 }

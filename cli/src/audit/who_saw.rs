@@ -6,7 +6,7 @@ use comity_core::counted;
 use serde::Serialize;
 
 use super::access::{Access, Seen, Tally, cells, each};
-use super::filter::{Filter, Stretch};
+use super::filter::{Filter, Period};
 use super::sections::Sections;
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -18,7 +18,7 @@ use crate::wire;
 const NOT_SHOWN: &str =
     "Not shown: who saw a copy at the node of a party that has it. Each party's own log knows that.";
 
-pub(super) async fn run(session: &mut Session<'_>, record: RecordId, time: Stretch) -> Result<(), Failure> {
+pub(super) async fn run(session: &mut Session<'_>, record: RecordId, time: Period) -> Result<(), Failure> {
     let is_bounded = time.since.is_some() || time.until.is_some() || !time.files.is_empty();
     let filter = Filter { record: record.to_string().parse().ok(), time, ..Filter::default() };
     let mut seen = WhoSaw::new(record);

@@ -114,7 +114,7 @@ struct WitnessesView {
     member: String,
     leaves: u64,
     incarnation: u64,
-    /// How many leaves the newest head has that enough members cosigned.
+    /// The number of leaves of the newest checkpoint that enough members cosigned.
     witnessed: u64,
     needed: u32,
     interval_seconds: u32,

@@ -72,7 +72,7 @@ struct DraftsView {
     drafts: Vec<DraftView>,
     /// Gaps that no draft was made for.
     left: u64,
-    /// Gaps for which something was drafted before that is not decided yet.
+    /// Gaps that have an earlier draft, which is not decided yet.
     drafted_before: u64,
 }
 

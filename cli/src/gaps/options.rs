@@ -9,7 +9,7 @@ use comity_proto::v1;
 /// Which gaps.
 #[derive(Debug, Clone, Args)]
 pub(super) struct FilterOptions {
-    /// This one; may be repeated
+    /// This gap; may be repeated
     #[arg(long, value_name = "GAP", value_delimiter = ',')]
     gap: Vec<GapId>,
     /// Of subjects under this sanctions programme, of any authority; may be repeated
@@ -24,7 +24,7 @@ pub(super) struct FilterOptions {
     /// missing_entry, missing_measure, missing_detail, delisted_at_source, no_contribution or review_due; may be repeated
     #[arg(long, value_name = "KIND", value_delimiter = ',')]
     kind: Vec<GapKind>,
-    /// Of subjects that are called so, or in part, in any script and spelling
+    /// Of subjects with this name or part of a name, in any script and spelling
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
 }
@@ -50,7 +50,7 @@ impl FilterOptions {
 pub(super) struct JudgeOptions {
     /// The gap, as the report names it
     pub(super) gap: GapId,
-    /// Why, for whoever asks later
+    /// The reason, which is recorded
     #[arg(long, value_name = "TEXT")]
     pub(super) because: String,
 }

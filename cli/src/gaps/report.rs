@@ -65,7 +65,7 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
     }
     if !is_operator && !view.gaps.is_empty() {
         session.output.note("an operator can mend or dismiss them");
-    } else if view.gaps.iter().any(|gap| gap.drafted.is_empty() && gap.is_mended_by_a_draft) {
+    } else if view.gaps.iter().any(|gap| gap.drafted.is_empty() && gap.can_be_drafted) {
         session.output.note("next:  comity gaps --apply drafts --tier official  drafts what mends them");
     }
     Ok(())
@@ -146,7 +146,7 @@ struct GapView {
     /// The command that closes it, or who else can close it.
     next: String,
     #[serde(skip)]
-    is_mended_by_a_draft: bool,
+    can_be_drafted: bool,
 }
 
 impl GapView {
@@ -171,7 +171,7 @@ impl GapView {
         let is_own = members.iter().any(|member| member == own.as_str());
         let draft = format!("comity gaps --apply drafts --gap {id} --tier official");
         let dismiss = format!("comity gaps dismiss {id} --because TEXT");
-        let (next, is_mended_by_a_draft) = match kind.parse() {
+        let (next, can_be_drafted) = match kind.parse() {
             _ if drafted.starts_with("A-") => (format!("comity approve show {drafted}"), true),
             _ if !drafted.is_empty() => (format!("comity proposal show {drafted}"), true),
             Ok(GapKind::MissingEntry | GapKind::MissingDetail) => (draft, true),
@@ -188,7 +188,7 @@ impl GapView {
             Ok(GapKind::ReviewDue) => (format!("comity list review {entry}"), false),
             Ok(GapKind::MissingMeasure | GapKind::NoContribution) | Err(_) => (dismiss, false),
         };
-        Self { id, kind, entry, subject, what, records, members, drafted, next, is_mended_by_a_draft }
+        Self { id, kind, entry, subject, what, records, members, drafted, next, can_be_drafted }
     }
 }
 

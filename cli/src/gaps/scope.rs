@@ -1,4 +1,4 @@
-//! `comity gaps scope`: what concerns the coalition, as a file that has versions.
+//! `comity gaps scope`: which subjects concern the coalition, as a file with versions.
 
 use std::path::PathBuf;
 
@@ -30,7 +30,7 @@ pub(crate) enum ScopeCommand {
         after_long_help = "Examples:\n  comity gaps scope show > scope.toml\n  comity gaps scope show --example > scope.toml"
     )]
     Show {
-        /// This version [default: the one that counts]
+        /// This version [default: the one in force]
         #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
         number: u64,
         /// Print an example to start from
@@ -43,7 +43,7 @@ pub(crate) enum ScopeCommand {
         /// The scope, TOML
         file: PathBuf,
     },
-    /// Every version: when, and by whom
+    /// Show every version, when it was applied and by whom
     History(Limit),
 }
 

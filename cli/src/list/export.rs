@@ -1,4 +1,4 @@
-//! `comity list export`: the agreed list as one file, whole or not at all.
+//! `comity list export`: the agreed list as one file, which is written completely or not at all.
 
 use std::path::{Path, PathBuf};
 

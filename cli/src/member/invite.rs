@@ -1,4 +1,4 @@
-//! Invitations: the genesis and the list in one file, which proves itself from the genesis.
+//! Invitations: the genesis and the list in one file. The list is verified from the genesis.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -53,7 +53,7 @@ pub(super) struct Proven {
 impl Invite {
     const FORMAT: &'static str = "comity-invite/1";
 
-    /// Reads an invitation and proves its list from its genesis. Whether it is the right genesis, only a person can tell.
+    /// Reads an invitation and proves its list from its genesis. Only a person can tell whether it is the right genesis.
     pub(super) fn read(path: &Path) -> Result<Proven, Failure> {
         let bytes = read_bounded(path, FILE_MAX_BYTES)?;
         if bytes.len() as u64 > FILE_MAX_BYTES {
