@@ -3,14 +3,13 @@
 use std::collections::BTreeMap;
 
 use comity_client::bundle::Verified;
-use comity_client::log_proof::{Declared, Losses};
+use comity_client::log_proof::{Declared, Losses, Older};
 use comity_core::Timestamp;
 use comity_core::access::bundle::Shape;
 use comity_core::access::{AccessRecord, LostRange};
 use comity_core::counted;
 use serde::Serialize;
 
-use super::trust::OlderNote;
 use crate::page::Page;
 use crate::when;
 use crate::wire;
@@ -38,7 +37,7 @@ pub(crate) struct BundleView {
     cosigners_needed: usize,
     witnessed: bool,
     continues: Vec<ContinuesView>,
-    /// What was lost of the log, as leaves of this bundle declare.
+    /// The losses that leaves of this bundle declare.
     losses: Vec<LossView>,
     #[serde(skip)]
     times: Option<(Timestamp, Timestamp)>,
@@ -48,7 +47,7 @@ pub(crate) struct BundleView {
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct LossView {
     leaf: u64,
-    /// The incarnation that it opened.
+    /// The incarnation that began with it.
     incarnation: u64,
     /// The origin of the incarnation that lost the leaves.
     origin: String,
@@ -59,7 +58,7 @@ pub(crate) struct LossView {
     reason: String,
 }
 
-/// What leaves of a log declare as lost.
+/// The losses that a log's leaves declare.
 pub(crate) fn losses(losses: &Losses) -> Vec<LossView> {
     let view = |declared: &Declared| {
         let (leaf, loss) = (declared.leaf, declared.loss.clone());
@@ -114,7 +113,7 @@ struct ContinuesView {
 }
 
 impl BundleView {
-    pub(crate) fn new(verified: &Verified, continued: &[OlderNote], declared: &Losses) -> Self {
+    pub(crate) fn new(verified: &Verified, continued: &[Older], declared: &Losses) -> Self {
         let (proven, attested) = (&verified.proven, &verified.attested);
         let (header, checkpoint) = (&proven.header, &proven.header.note.checkpoint);
         let cosigner = |(member, seconds): &(comity_core::MemberId, u64)| CosignerView {
