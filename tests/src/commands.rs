@@ -14,7 +14,7 @@ use comity_identity::{SigningKeyError, SigningKeyFile};
 use ed25519_dalek::SigningKey;
 
 use crate::Problem;
-use crate::door::{Answer, Door};
+use crate::connection::{Answer, NodeConnection};
 use crate::seed::Dice;
 use crate::signed::Signed;
 
@@ -187,21 +187,22 @@ pub async fn attest_support(
 /// # Errors
 /// No node accepts it in time.
 pub async fn commit(federation: &Federation, command: &Signed) -> Result<(), Problem> {
-    let mut doors = Door::to_all(federation)?;
+    let mut connections = NodeConnection::to_all(federation)?;
     let mut said = String::new();
     for _ in 0..ATTEMPTS {
-        let door = doors.first().ok_or("no nodes")?;
-        match door.hand_in(command, PATIENCE).await {
+        let connection = connections.first().ok_or("no nodes")?;
+        match connection.hand_in(command, PATIENCE).await {
             Ok(Answer::Committed) => return Ok(()),
             Ok(Answer::NotLeader(leader)) => {
-                let at = leader.and_then(|leader| doors.iter().position(|door| door.member == leader));
-                let count = doors.len();
-                doors.rotate_left(at.unwrap_or(1).max(1) % count);
+                let at =
+                    leader.and_then(|leader| connections.iter().position(|connection| connection.member == leader));
+                let count = connections.len();
+                connections.rotate_left(at.unwrap_or(1).max(1) % count);
             }
             Err(status) => {
                 said = status.to_string();
-                let count = doors.len();
-                doors.rotate_left(1 % count);
+                let count = connections.len();
+                connections.rotate_left(1 % count);
             }
         }
         tokio::time::sleep(RETRY).await;

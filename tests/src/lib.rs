@@ -8,10 +8,11 @@ pub mod bench;
 pub mod browser;
 pub mod canary;
 pub mod commands;
-pub mod door;
+pub mod connection;
 pub mod failing_disk;
 pub mod federation;
 pub mod freeze;
+pub mod initial_data;
 pub mod liar;
 pub mod load;
 pub mod postgres;
@@ -19,7 +20,6 @@ pub mod reader;
 pub mod seed;
 pub mod signed;
 pub mod staff;
-pub mod stock;
 pub mod stores;
 
 /// Any error that ends a test or a benchmark.

@@ -13,7 +13,7 @@ use tonic::Code;
 
 use crate::Problem;
 use crate::commands::Authors;
-use crate::door::{Answer, Door};
+use crate::connection::{Answer, NodeConnection};
 use crate::seed::{Dice, Seed};
 use crate::signed::Signed;
 
@@ -52,7 +52,7 @@ impl Load {
         for client in 0..clients {
             let client = Client {
                 authors: Arc::clone(&authors),
-                doors: Door::to_all(federation)?,
+                connections: NodeConnection::to_all(federation)?,
                 at: client,
                 turn: client,
                 pause,
@@ -89,7 +89,7 @@ impl Load {
 
 struct Client {
     authors: Arc<Authors>,
-    doors: Vec<Door>,
+    connections: Vec<NodeConnection>,
     /// The number of the node that it tries next.
     at: usize,
     turn: usize,
@@ -127,8 +127,8 @@ impl Client {
     /// Sends one command to any node, again and again, until it is acknowledged. Returns whether it was.
     async fn hand_in(&mut self, command: Signed) -> Result<bool, Problem> {
         while !*self.stopped.borrow() {
-            let door = self.doors.get(self.at % self.doors.len().max(1)).ok_or("no nodes")?;
-            match door.hand_in(&command, PATIENCE).await {
+            let connection = self.connections.get(self.at % self.connections.len().max(1)).ok_or("no nodes")?;
+            match connection.hand_in(&command, PATIENCE).await {
                 Ok(Answer::Committed) => {
                     self.journal.acknowledged.insert(command.envelope);
                     self.acknowledged.fetch_add(1, Ordering::Relaxed);
@@ -136,14 +136,14 @@ impl Client {
                     return Ok(true);
                 }
                 Ok(Answer::NotLeader(Some(leader))) => {
-                    let leader = self.doors.iter().position(|door| door.member == leader);
-                    self.at = leader.unwrap_or_else(|| self.dice.below(self.doors.len()));
+                    let leader = self.connections.iter().position(|connection| connection.member == leader);
+                    self.at = leader.unwrap_or_else(|| self.dice.below(self.connections.len()));
                 }
-                Ok(Answer::NotLeader(None)) => self.at = self.dice.below(self.doors.len()),
+                Ok(Answer::NotLeader(None)) => self.at = self.dice.below(self.connections.len()),
                 Err(status) if is_refusal(status.code()) => {
-                    return Err(format!("{} turned a good command away: {status}", door.member).into());
+                    return Err(format!("{} turned a good command away: {status}", connection.member).into());
                 }
-                Err(_) => self.at = self.dice.below(self.doors.len()),
+                Err(_) => self.at = self.dice.below(self.connections.len()),
             }
             tokio::time::sleep(RETRY).await;
         }

@@ -13,7 +13,7 @@ use comity_demo::federation::Federation;
 use comity_tests::agreement;
 use comity_tests::load::Load;
 use comity_tests::seed::{Dice, Seed};
-use support::{Field, PATIENCE};
+use support::{PATIENCE, Setup};
 
 /// The default for `COMITY_KILLS`.
 const KILLS: u32 = 20;
@@ -28,20 +28,20 @@ async fn nothing_acknowledged_is_lost_when_nodes_are_killed() {
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
     let mut dice = seed.dice("kills");
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let load = Load::start(&field.federation, CLIENTS, PAUSE, &seed).unwrap();
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let load = Load::start(&setup.federation, CLIENTS, PAUSE, &seed).unwrap();
 
     let mut killed = 0;
     while killed < kills {
         tokio::time::sleep(Duration::from_millis(100 + dice.below(900) as u64)).await;
-        let victims = victims(field.federation.seats.len(), &mut dice);
+        let victims = victims(setup.federation.seats.len(), &mut dice);
         killed += victims.len();
-        kill_and_start(&mut field.federation, &victims, &mut dice).await;
+        kill_and_start(&mut setup.federation, &victims, &mut dice).await;
     }
     // A node that was killed while it started is started again.
-    field.federation.start(PATIENCE).await.unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
     let journal = load.end().await.unwrap();
-    let agreement = agreement::reached(&field.federation, HEALED_WITHIN).await.unwrap();
+    let agreement = agreement::reached(&setup.federation, HEALED_WITHIN).await.unwrap();
     agreement.keeps(&journal).unwrap();
     eprintln!(
         "{killed} kills, {} commands acknowledged, {} unknown, {} entries, healed after {:.1} s",

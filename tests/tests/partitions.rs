@@ -13,11 +13,11 @@ use comity_core::testing::tries;
 use comity_demo::net::{Chance, Net};
 use comity_tests::agreement;
 use comity_tests::commands::Authors;
-use comity_tests::door::{Answer, Door, leader};
+use comity_tests::connection::{Answer, NodeConnection, leader};
 use comity_tests::freeze::Frozen;
 use comity_tests::load::Load;
 use comity_tests::seed::{Dice, Seed};
-use support::{Field, PATIENCE};
+use support::{PATIENCE, Setup};
 
 /// The default for `COMITY_FAULTS`.
 const FAULTS: u32 = 12;
@@ -36,36 +36,36 @@ const CUT_OFF: Duration = Duration::from_secs(5);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_acknowledged_is_lost_when_nodes_are_cut_off_or_paused() {
-    let (field, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
-    campaign(&field, &net, CLIENTS, &Seed::take().unwrap()).await;
+    let (setup, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
+    campaign(&setup, &net, CLIENTS, &Seed::take().unwrap()).await;
 }
 
 /// With long distances, several messages are under way to each follower, and can be lost, late or sent again.
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_acknowledged_is_lost_over_long_distances() {
     let seed = Seed::take().unwrap();
-    let (field, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
+    let (setup, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
     net.set_round_trips(ROUND_TRIP);
     net.set_others(Duration::ZERO);
     net.leave_to(Chance { seed: seed.dice("lines").number(), broken_one_in: 20, lost_one_in: 50 });
-    campaign(&field, &net, FAR_CLIENTS, &seed).await;
+    campaign(&setup, &net, FAR_CLIENTS, &seed).await;
 }
 
 /// Causes one fault after the other while clients submit commands.
-async fn campaign(field: &Field, net: &Net, clients: usize, seed: &Seed) {
+async fn campaign(setup: &Setup, net: &Net, clients: usize, seed: &Seed) {
     let faults = std::env::var("COMITY_FAULTS").map_or(tries(FAULTS) as usize, |n| n.parse().unwrap());
     let mut dice = seed.dice("faults");
-    let load = Load::start(&field.federation, clients, PAUSE, seed).unwrap();
+    let load = Load::start(&setup.federation, clients, PAUSE, seed).unwrap();
 
     for _ in 0..faults {
         tokio::time::sleep(Duration::from_millis(200 + dice.below(800) as u64)).await;
-        let frozen = cause_fault(field, net, &mut dice);
+        let frozen = cause_fault(setup, net, &mut dice);
         tokio::time::sleep(Duration::from_millis(500 + dice.below(3_000) as u64)).await;
         net.mend();
         drop(frozen);
     }
     let journal = load.end().await.unwrap();
-    let agreement = agreement::reached(&field.federation, HEALED_WITHIN).await.unwrap();
+    let agreement = agreement::reached(&setup.federation, HEALED_WITHIN).await.unwrap();
     agreement.keeps(&journal).unwrap();
     eprintln!(
         "{faults} faults, {} commands acknowledged, {} unknown, {} entries, healed after {:.1} s",
@@ -81,17 +81,17 @@ async fn campaign(field: &Field, net: &Net, clients: usize, seed: &Seed) {
 async fn a_minority_acknowledges_nothing_and_a_majority_goes_on() {
     let seed = Seed::take().unwrap();
     let mut dice = seed.dice("lonely");
-    let (field, net) = start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let federation = &field.federation;
+    let (setup, net) = start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let federation = &setup.federation;
     // The worst case is to cut off the leader, which does not know that yet.
     let leader = leader(federation).await.unwrap();
     let seat = federation.seats.iter().position(|seat| seat.member == leader).unwrap();
     net.isolate(&[seat]);
     let lonely = Authors::of(federation).unwrap().table(0, &mut dice).unwrap();
-    let door = Door::to(federation, leader).unwrap();
+    let connection = NodeConnection::to(federation, leader).unwrap();
     let begin = Instant::now();
     while begin.elapsed() < CUT_OFF {
-        let answer = door.hand_in(&lonely, CUT_OFF).await;
+        let answer = connection.hand_in(&lonely, CUT_OFF).await;
         assert!(!matches!(answer, Ok(Answer::Committed)), "a node that is alone acknowledged a command");
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
@@ -110,19 +110,19 @@ async fn a_minority_acknowledges_nothing_and_a_majority_goes_on() {
 }
 
 /// Starts a federation with a proxy in front of each node.
-async fn start(members: &[&str], rule: &str) -> (Field, Net) {
-    let mut field = Field::laid_out(members, rule);
-    let net = Net::lay(&field.federation).await.unwrap();
+async fn start(members: &[&str], rule: &str) -> (Setup, Net) {
+    let mut setup = Setup::laid_out(members, rule);
+    let net = Net::lay(&setup.federation).await.unwrap();
     for seat in 0..members.len() {
-        field.federation.spawn(seat).unwrap();
+        setup.federation.spawn(seat).unwrap();
     }
-    field.federation.start(PATIENCE).await.unwrap();
-    (field, net)
+    setup.federation.start(PATIENCE).await.unwrap();
+    (setup, net)
 }
 
 /// Causes one fault. A majority always stays running and connected.
-fn cause_fault(field: &Field, net: &Net, dice: &mut Dice) -> Option<Frozen> {
-    let seats = field.federation.seats.len();
+fn cause_fault(setup: &Setup, net: &Net, dice: &mut Dice) -> Option<Frozen> {
+    let seats = setup.federation.seats.len();
     let one = dice.below(seats);
     let other = (one + 1 + dice.below(seats - 1)) % seats;
     match dice.below(5) {
@@ -130,7 +130,7 @@ fn cause_fault(field: &Field, net: &Net, dice: &mut Dice) -> Option<Frozen> {
         1 => net.isolate(&[one, other]),
         2 => net.cut(one, other),
         3 => net.cut_one_way(one, other),
-        _ => return Some(Frozen::process(field.federation.process_id(one).unwrap()).unwrap()),
+        _ => return Some(Frozen::process(setup.federation.process_id(one).unwrap()).unwrap()),
     }
     None
 }

@@ -6,11 +6,11 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod console;
-pub mod desk;
 pub mod federation;
 pub mod net;
 mod partner;
 pub mod ports;
+pub mod runner;
 pub mod steps;
 
 use std::ffi::OsString;

@@ -8,9 +8,9 @@ use comity_core::Role;
 use comity_import::ofac_csv::sample as sample_files;
 use serde_json::Value;
 
-use crate::desk::{Desk, StepError};
 use crate::federation::{Federation, Seat};
 use crate::partner;
+use crate::runner::{CommandRunner, StepError};
 
 /// The policy for Germany in France's node.
 const POLICY_FOR_DE: &str = "// What Germany may see of France's records.\n\
@@ -79,7 +79,7 @@ fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> StepError {
 /// # Errors
 /// A step failed.
 pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> Result<Created, StepError> {
-    let desk = Desk::new(&federation.folder);
+    let runner = CommandRunner::new(&federation.folder);
     let people = |member: &str, role: Role, name: &str| -> Result<String, StepError> {
         Ok(seat(federation, member)?.context(role, name))
     };
@@ -98,7 +98,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let uid = sample_files::GENERAL.to_string();
     let import =
         ["import", "ofac-csv", &sample_path, "--record", &uid, "--tier", "confidential", "--releasable-to", "DE"];
-    let mut case = desk.json(&fr_operator, &import).await?;
+    let mut case = runner.json(&fr_operator, &import).await?;
     printer.say("desk-1 took over all that the list says of one subject");
     if let Some(case) = case.as_object_mut() {
         case.insert("statement_of_case".to_owned(), CASE.into());
@@ -107,7 +107,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let case_file = federation.folder.join("case.json");
     std::fs::write(&case_file, case.to_string()).map_err(file_error(&case_file))?;
     let case_path = case_file.display().to_string();
-    let draft = desk.json(&fr_operator, &["proposal", "draft", "-f", &case_path]).await?;
+    let draft = runner.json(&fr_operator, &["proposal", "draft", "-f", &case_path]).await?;
     let proposal = text(&draft, "/id")?;
     printer.say(&format!("desk-1 drafted {proposal}, {}", text(&draft, "/banner")?));
     printer.aside(&format!("its subject, an invented one: {}", text(&draft, "/title")?));
@@ -118,19 +118,19 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let policy_path = policy_file.display().to_string();
     let fr_policy = people("FR", Role::Policy, "legal-1")?;
     let apply = ["policy", "apply", "--party", "DE", &policy_path];
-    approved(&desk, printer, &fr_policy, &apply, &fr_approver, "legal-1 wrote the policy for DE, desk-2 approved it")
+    approved(&runner, printer, &fr_policy, &apply, &fr_approver, "legal-1 wrote the policy for DE, desk-2 approved it")
         .await?;
 
     printer.step("France shares it with Germany alone");
     let share = ["proposal", "share", &proposal, "--with", "DE"];
-    let approval = desk.text(&fr_operator, &share, "/id").await?;
+    let approval = runner.text(&fr_operator, &share, "/id").await?;
     let own_approver = people("FR", Role::Approver, "desk-1")?;
-    desk.expect(Exit::RoleMayNot, &own_approver, &["approve", "yes", &approval]).await?;
+    runner.expect(Exit::RoleMayNot, &own_approver, &["approve", "yes", &approval]).await?;
     printer.say("desk-1 asked to share it; the same person, as approver, was refused");
-    desk.expect(Exit::Ok, &fr_approver, &["approve", "yes", &approval]).await?;
+    runner.expect(Exit::Ok, &fr_approver, &["approve", "yes", &approval]).await?;
     printer.say("desk-2 approved");
     let de_operator = people("DE", Role::Operator, "desk-1")?;
-    let received = desk
+    let received = runner
         .until("the proposal at Germany's node", &de_operator, &["proposal", "show", &proposal], |p| {
             p.pointer("/state").is_some()
         })
@@ -144,14 +144,14 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     }
     printer.say("France's node answers Canada's node as it did before there was a proposal, to the byte");
     let ca_operator = people("CA", Role::Operator, "desk-1")?;
-    let hidden = desk.expect(Exit::NotFound, &ca_operator, &["proposal", "show", &proposal]).await?;
+    let hidden = runner.expect(Exit::NotFound, &ca_operator, &["proposal", "show", &proposal]).await?;
     let absent = absent_twin(&proposal);
-    let missing = desk.expect(Exit::NotFound, &ca_operator, &["proposal", "show", &absent]).await?;
+    let missing = runner.expect(Exit::NotFound, &ca_operator, &["proposal", "show", &absent]).await?;
     if hidden.err.replace(&proposal, "ID") != missing.err.replace(&absent, "ID") || hidden.out != missing.out {
         return Err(StepError::Broken("Canada can tell a hidden proposal from one that does not exist"));
     }
     printer.say("its desk's answer is, to the byte, the one for a proposal that does not exist");
-    let listed = desk.json(&ca_operator, &["proposal", "list"]).await?;
+    let listed = runner.json(&ca_operator, &["proposal", "list"]).await?;
     if listed.pointer("/records").and_then(Value::as_array).is_some_and(|p| !p.is_empty()) {
         return Err(StepError::Broken("Canada sees a proposal that was not shared with it"));
     }
@@ -159,8 +159,9 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
 
     printer.step("France lays the public part before all members");
     let table = ["proposal", "table", &proposal];
-    approved(&desk, printer, &fr_operator, &table, &fr_approver, "desk-1 asked, desk-2 approved: it is tabled").await?;
-    let ballot = desk.text(&fr_operator, &["proposal", "show", &proposal], "/ballot").await?;
+    approved(&runner, printer, &fr_operator, &table, &fr_approver, "desk-1 asked, desk-2 approved: it is tabled")
+        .await?;
+    let ballot = runner.text(&fr_operator, &["proposal", "show", &proposal], "/ballot").await?;
     printer.aside(&format!("ballot {}", ballot.get(..10).unwrap_or(&ballot)));
 
     printer.step("The four members vote, each with its own two people and its own key");
@@ -168,10 +169,10 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     for member in ["FR", "DE", "CA", "AU"] {
         let operator = people(member, Role::Operator, "desk-1")?;
         let approver = people(member, Role::Approver, "desk-2")?;
-        desk.until("the ballot at a member's node", &operator, &["ballot", "show", &ballot], |_| true).await?;
+        runner.until("the ballot at a member's node", &operator, &["ballot", "show", &ballot], |_| true).await?;
         let vote = ["ballot", "vote", &ballot, "yes", "--reason", "The case is made."];
-        approved(&desk, printer, &operator, &vote, &approver, &format!("{member} voted yes")).await?;
-        let now = desk.json(&operator, &["ballot", "show", &ballot]).await?;
+        approved(&runner, printer, &operator, &vote, &approver, &format!("{member} voted yes")).await?;
+        let now = runner.json(&operator, &["ballot", "show", &ballot]).await?;
         entry = now.pointer("/entry").and_then(Value::as_str).filter(|e| !e.is_empty()).map(str::to_owned).or(entry);
     }
     let entry = entry.ok_or(StepError::Broken("four votes did not list the subject"))?;
@@ -180,7 +181,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let is_agreed = |e: &Value| e.pointer("/agreed").and_then(Value::as_bool) == Some(true);
     for member in ["FR", "DE", "CA", "AU"] {
         let operator = people(member, Role::Operator, "desk-1")?;
-        desk.until("an agreed entry", &operator, &["list", "show", &entry], is_agreed).await?;
+        runner.until("an agreed entry", &operator, &["list", "show", &entry], is_agreed).await?;
         printer.say(&format!("{member}: listed, and agreed: enough members cosigned the log that holds it"));
     }
 
@@ -189,20 +190,20 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let (export_path, genesis) =
         (export.display().to_string(), federation.folder.join("genesis.json").display().to_string());
     let au_operator = people("AU", Role::Operator, "desk-1")?;
-    desk.expect(Exit::Ok, &au_operator, &["list", "export", "--commands", "-O", &export_path]).await?;
+    runner.expect(Exit::Ok, &au_operator, &["list", "export", "--commands", "-O", &export_path]).await?;
     printer.say("Australia exported its copy");
-    desk.expect(Exit::Ok, &au_operator, &["list", "verify", &export_path, "--genesis", &genesis]).await?;
+    runner.expect(Exit::Ok, &au_operator, &["list", "verify", &export_path, "--genesis", &genesis]).await?;
     printer.say("proved: signatures, consents, cosignatures, and every command replayed");
 
     printer.step("Each member's auditor verifies its access log");
     for member in ["FR", "DE", "CA", "AU"] {
         let auditor = people(member, Role::Auditor, "audit-1")?;
-        desk.expect(Exit::Ok, &auditor, &["audit", "verify"]).await?;
+        runner.expect(Exit::Ok, &auditor, &["audit", "verify"]).await?;
         printer.say(&format!("{member}: every leaf is under the signed checkpoint"));
     }
 
     printer.step("Canada's own administrator edits the log, to hide who asked");
-    tamper(federation, &desk, printer).await?;
+    tamper(federation, &runner, printer).await?;
     Ok(Created { proposal, ballot, entry, export })
 }
 
@@ -213,15 +214,15 @@ fn text(value: &Value, pointer: &'static str) -> Result<String, StepError> {
 
 /// One person asks, and another one approves.
 async fn approved(
-    desk: &Desk,
+    runner: &CommandRunner,
     printer: &mut StepPrinter<'_>,
     author: &str,
     ask: &[&str],
     approver: &str,
     say: &str,
 ) -> Result<(), StepError> {
-    let approval = desk.text(author, ask, "/id").await?;
-    desk.expect(Exit::Ok, approver, &["approve", "yes", &approval]).await?;
+    let approval = runner.text(author, ask, "/id").await?;
+    runner.expect(Exit::Ok, approver, &["approve", "yes", &approval]).await?;
     printer.say(say);
     Ok(())
 }
@@ -236,7 +237,11 @@ fn absent_twin(proposal: &str) -> String {
 }
 
 /// Stops a node, changes its log's file as its administrator could, shows that the auditor's check fails, and restores the file.
-async fn tamper(federation: &mut Federation, desk: &Desk, printer: &mut StepPrinter<'_>) -> Result<(), StepError> {
+async fn tamper(
+    federation: &mut Federation,
+    runner: &CommandRunner,
+    printer: &mut StepPrinter<'_>,
+) -> Result<(), StepError> {
     let index = federation.seats.iter().position(|s| s.member.as_str() == "CA");
     let index = index.ok_or(StepError::Broken("a member of the story has no seat"))?;
     let ca = seat(federation, "CA")?.clone();
@@ -255,7 +260,7 @@ async fn tamper(federation: &mut Federation, desk: &Desk, printer: &mut StepPrin
     federation.spawn(index)?;
     federation.wait_serving(index, Duration::from_secs(60)).await?;
     printer.say("with the node stopped, desk-1 became desk-9 in the database file; the node serves again");
-    let caught = desk.expect(Exit::VerificationFailed, &auditor, &["audit", "verify"]).await?;
+    let caught = runner.expect(Exit::VerificationFailed, &auditor, &["audit", "verify"]).await?;
     printer.say("the auditor's verification fails, exit code 8:");
     let words = caught.err.lines().next().unwrap_or_default().to_owned();
     printer.aside(&format!("  {}", words.chars().take(150).collect::<String>()));
@@ -266,7 +271,7 @@ async fn tamper(federation: &mut Federation, desk: &Desk, printer: &mut StepPrin
     std::fs::write(&database, restored).map_err(file_error(&database))?;
     federation.spawn(index)?;
     federation.wait_serving(index, Duration::from_secs(60)).await?;
-    desk.expect(Exit::Ok, &auditor, &["audit", "verify"]).await?;
+    runner.expect(Exit::Ok, &auditor, &["audit", "verify"]).await?;
     printer.say("the old bytes put back, it verifies again");
     Ok(())
 }

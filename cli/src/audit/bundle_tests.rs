@@ -12,16 +12,16 @@ use crate::demonstration::no_demonstration;
 use crate::{Captured, Exit, Output};
 
 /// A folder with a genesis and bundles.
-struct Desk {
+struct Files {
     folder: tempfile::TempDir,
     federation: Federation,
 }
 
-impl Desk {
+impl Files {
     fn new() -> Self {
-        let desk = Self { folder: tempfile::tempdir().unwrap(), federation: Federation::new(3) };
-        desk.file("genesis.json", &desk.federation.bytes);
-        desk
+        let files = Self { folder: tempfile::tempdir().unwrap(), federation: Federation::new(3) };
+        files.file("genesis.json", &files.federation.bytes);
+        files
     }
 
     fn file(&self, name: &str, bytes: &[u8]) {
@@ -53,13 +53,13 @@ impl Desk {
 
 #[tokio::test]
 async fn more_than_half_of_the_others_must_have_cosigned() {
-    let desk = Desk::new();
+    let files = Files::new();
     let log = AccessLogOf::sample(member("FR"), member("DE"), 30);
-    desk.bundle("both.bundle", &log, &["DE", "CA"]);
-    desk.bundle("one.bundle", &log, &["DE"]);
+    files.bundle("both.bundle", &log, &["DE", "CA"]);
+    files.bundle("one.bundle", &log, &["DE"]);
     // Cosignatures by the log's own member or by a non-member do not count.
-    desk.bundle("own.bundle", &log, &["FR", "DE"]);
-    let (exit, said) = desk.verify("both.bundle", &[]).await;
+    files.bundle("own.bundle", &log, &["FR", "DE"]);
+    let (exit, said) = files.verify("both.bundle", &[]).await;
     assert_eq!(exit, Exit::Ok, "{}", said.err());
     assert!(
         said.out().contains("PROVEN") && said.out().contains("CA, DE: 2 of 2 others, 2 are needed"),
@@ -68,10 +68,10 @@ async fn more_than_half_of_the_others_must_have_cosigned() {
     );
     assert!(said.err().contains("no older checkpoint"), "{}", said.err());
     for few in ["one.bundle", "own.bundle"] {
-        let (exit, said) = desk.verify(few, &[]).await;
+        let (exit, said) = files.verify(few, &[]).await;
         assert_eq!(exit, Exit::VerificationFailed, "{}", said.out());
         assert!(said.err().contains("1 of the 2 other members") && said.err().contains("next:"), "{}", said.err());
-        let (exit, said) = desk.verify(few, &["--accept-uncosigned", "-o", "json"]).await;
+        let (exit, said) = files.verify(few, &["--accept-uncosigned", "-o", "json"]).await;
         assert_eq!(exit, Exit::Ok, "{}", said.err());
         let view: Value = serde_json::from_str(&said.out()).unwrap();
         assert_eq!((&view["witnessed"], &view["cosigners"][0]["member"]), (&false.into(), &"DE".into()));
@@ -80,28 +80,28 @@ async fn more_than_half_of_the_others_must_have_cosigned() {
 
 #[tokio::test]
 async fn the_vectors_are_proven_and_continue_the_older_checkpoint() {
-    let desk = Desk::new();
+    let files = Files::new();
     let vectors = Path::new(env!("CARGO_MANIFEST_DIR")).join("../node/core/src/access/vectors");
     for name in ["genesis.json", "range.bundle", "middle.bundle", "selected.bundle", "older.checkpoint"] {
-        desk.file(name, &std::fs::read(vectors.join(name)).unwrap());
+        files.file(name, &std::fs::read(vectors.join(name)).unwrap());
     }
     for bundle in ["range.bundle", "middle.bundle"] {
-        let (exit, said) = desk.verify(bundle, &["--against", "older.checkpoint"]).await;
+        let (exit, said) = files.verify(bundle, &["--against", "older.checkpoint"]).await;
         assert_eq!(exit, Exit::Ok, "{}", said.err());
         assert!(said.out().contains("older.checkpoint at 9 leaves"), "{}", said.out());
     }
     // A selection of leaves does not prove it, and the command says what to export instead.
-    let (exit, said) = desk.verify("selected.bundle", &["--against", "older.checkpoint"]).await;
+    let (exit, said) = files.verify("selected.bundle", &["--against", "older.checkpoint"]).await;
     assert_eq!(exit, Exit::VerificationFailed, "{}", said.out());
     assert!(said.err().contains("does not tell") && said.err().contains(" audit export --against"), "{}", said.err());
-    let (exit, said) = desk.verify("selected.bundle", &[]).await;
+    let (exit, said) = files.verify("selected.bundle", &[]).await;
     assert_eq!(exit, Exit::Ok, "{}", said.err());
     assert!(said.out().contains("withheld"), "{}", said.out());
 }
 
 #[tokio::test]
 async fn a_log_that_was_shortened_or_rewritten_does_not_continue_the_older_one() {
-    let desk = Desk::new();
+    let files = Files::new();
     let log = AccessLogOf::sample(member("FR"), member("DE"), 30);
     let mut rewritten = AccessLogOf::new(member("FR"));
     rewritten.push(AccessRecord::new(instant(0), "nobody", "looked"));
@@ -109,23 +109,23 @@ async fn a_log_that_was_shortened_or_rewritten_does_not_continue_the_older_one()
         rewritten.push(AccessRecord::new(instant(n), "a", "b"));
     }
     let short = AccessLogOf::sample(member("FR"), member("DE"), 12);
-    desk.bundle("rewritten.bundle", &rewritten, &["DE", "CA"]);
-    desk.bundle("short.bundle", &short, &["DE", "CA"]);
-    desk.file("old.checkpoint", &log.head(&desk.federation, 30, &[]).to_bytes());
+    files.bundle("rewritten.bundle", &rewritten, &["DE", "CA"]);
+    files.bundle("short.bundle", &short, &["DE", "CA"]);
+    files.file("old.checkpoint", &log.head(&files.federation, 30, &[]).to_bytes());
     for (bundle, told) in [("rewritten.bundle", "REWRITE"), ("short.bundle", "REMOVAL")] {
-        let (exit, said) = desk.verify(bundle, &["--against", "old.checkpoint"]).await;
+        let (exit, said) = files.verify(bundle, &["--against", "old.checkpoint"]).await;
         assert_eq!(exit, Exit::VerificationFailed, "{}", said.out());
         assert!(said.err().contains(told) && said.err().contains("30 leaves"), "{}", said.err());
     }
     // An older checkpoint must be signed by a party of the roster.
-    desk.file("old.checkpoint", b"fr.comity.example/access-log/1\n3\nAAAA\n\n\xe2\x80\x94 x AAAAAAA=\n");
-    let (exit, said) = desk.verify("short.bundle", &["--against", "old.checkpoint"]).await;
+    files.file("old.checkpoint", b"fr.comity.example/access-log/1\n3\nAAAA\n\n\xe2\x80\x94 x AAAAAAA=\n");
+    let (exit, said) = files.verify("short.bundle", &["--against", "old.checkpoint"]).await;
     assert_eq!(exit, Exit::VerificationFailed, "{}", said.err());
 }
 
 #[tokio::test]
 async fn a_release_whose_receipt_is_missing_is_named() {
-    let desk = Desk::new();
+    let files = Files::new();
     let (mut fr, mut de) = (AccessLogOf::new(member("FR")), AccessLogOf::new(member("DE")));
     for number in 1..=5 {
         fr.page(PAGE_SENT, member("DE"), number, &[number]);
@@ -135,10 +135,10 @@ async fn a_release_whose_receipt_is_missing_is_named() {
     }
     de.page(PAGE_SENT, member("FR"), 1, &[9]);
     fr.page(PAGE_RECEIVED, member("DE"), 1, &[9]);
-    desk.bundle("fr.bundle", &fr, &["DE", "CA"]);
-    desk.bundle("de.bundle", &de, &["FR", "CA"]);
+    files.bundle("fr.bundle", &fr, &["DE", "CA"]);
+    files.bundle("de.bundle", &de, &["FR", "CA"]);
     let reconcile = ["audit", "reconcile", "fr.bundle", "de.bundle", "--genesis", "genesis.json"];
-    let (exit, said) = desk.run(&reconcile).await;
+    let (exit, said) = files.run(&reconcile).await;
     assert_eq!(exit, Exit::Ok, "{}", said.err());
     let out = said.out();
     assert!(
@@ -146,7 +146,7 @@ async fn a_release_whose_receipt_is_missing_is_named() {
         "{out}"
     );
     assert!(!out.contains("for-DE"), "what decided is nobody else's: {out}");
-    let (exit, said) = desk.run(&[reconcile.as_slice(), &["--exit-code", "-o", "json"]].concat()).await;
+    let (exit, said) = files.run(&[reconcile.as_slice(), &["--exit-code", "-o", "json"]].concat()).await;
     assert_eq!(exit, Exit::Different, "{}", said.err());
     let view: Value = serde_json::from_str(&said.out()).unwrap();
     let there = &view["directions"][0];
@@ -157,10 +157,10 @@ async fn a_release_whose_receipt_is_missing_is_named() {
     assert_eq!(there["no_receipt"][0]["leaf"], 2);
     assert_eq!((&view["directions"][1]["matched"], &view["agrees"]), (&1.into(), &false.into()));
 
-    let (exit, said) = desk.run(&["audit", "reconcile", "fr.bundle", "fr.bundle", "--genesis", "genesis.json"]).await;
+    let (exit, said) = files.run(&["audit", "reconcile", "fr.bundle", "fr.bundle", "--genesis", "genesis.json"]).await;
     assert_eq!(exit, Exit::Usage, "{}", said.err());
-    desk.bundle("de.bundle", &de, &["FR"]);
-    let (exit, said) = desk.run(&reconcile).await;
+    files.bundle("de.bundle", &de, &["FR"]);
+    let (exit, said) = files.run(&reconcile).await;
     assert_eq!(exit, Exit::VerificationFailed, "{}", said.err());
 }
 
@@ -172,16 +172,16 @@ fn over(bytes: &[u8], from: &[u8], with: &[u8]) -> Vec<u8> {
 
 #[tokio::test]
 async fn what_is_wrong_with_a_bundle_is_said_in_words() {
-    let desk = Desk::new();
+    let files = Files::new();
     let others = [member("DE"), member("CA")];
     let log = AccessLogOf::sample(member("FR"), member("DE"), 40);
-    let header = log.header(&desk.federation, 0, 40, &[]);
+    let header = log.header(&files.federation, 0, 40, &[]);
     let (whole, begin) = (log.bundle(&header, 0..40), header.to_bytes().len());
     let note = |note| log.bundle(&Header { note, ..header.clone() }, 0..40);
     let of_origin = |origin: &str| {
         let mut signed =
             SignedCheckpoint::unsigned(Checkpoint { origin: origin.into(), ..header.note.checkpoint.clone() });
-        signed.sign(&desk.federation.keys(member("FR")).node);
+        signed.sign(&files.federation.keys(member("FR")).node);
         note(signed)
     };
     let nested = |field: &str| format!("{{{field}{}1{}}}", "[".repeat(100_000), "]".repeat(100_000)).into_bytes();
@@ -195,46 +195,46 @@ async fn what_is_wrong_with_a_bundle_is_said_in_words() {
         (whole[..whole.len() / 2].to_vec(), "CUT SHORT: the bundle ends where leaf "),
         (endless, "expected an empty line, within the first 16384 bytes"),
         (length, "leaf 0: its length says 4294967295 bytes"),
-        (last_nested.range(&desk.federation, 0, 5, &[]), "leaf 4: no access record: "),
+        (last_nested.range(&files.federation, 0, 5, &[]), "leaf 4: no access record: "),
         (log.range(&elsewhere, 0, 40, &[]), "the bundle is of federation "),
         (over(&whole, b"leaves 0 40 40", b"leaves 0 41 41"), "a log of 40 leaves does not hold leaves 0 to 40"),
-        (note(log.head(&desk.federation, 20, &others)), "a log of 20 leaves does not hold leaves 0 to 39"),
+        (note(log.head(&files.federation, 20, &others)), "a log of 20 leaves does not hold leaves 0 to 39"),
         (of_origin("fr.comity.example/public"), "origin `fr.comity.example/public`: expected that of an access log"),
         (of_origin("de.comity.example/access-log/1"), "not signed by a node key of DE"),
         (of_origin("xx.example/access-log/1"), "xx.example is no party of this federation"),
     ] {
-        desk.file("bad.bundle", &bytes);
-        let (exit, said) = desk.verify("bad.bundle", &[]).await;
+        files.file("bad.bundle", &bytes);
+        let (exit, said) = files.verify("bad.bundle", &[]).await;
         let err = said.err();
         assert_eq!(exit, Exit::VerificationFailed, "{told}: {}", said.out());
         assert!(err.contains("NOT PROVEN: ") && err.contains(told) && err.len() < 1_000, "{told}: {err}");
     }
     // A file of a tebibyte is refused where it is wrong, not read to its end.
-    desk.file("bad.bundle", &whole);
+    files.file("bad.bundle", &whole);
     std::fs::OpenOptions::new()
         .write(true)
-        .open(desk.folder.path().join("bad.bundle"))
+        .open(files.folder.path().join("bad.bundle"))
         .and_then(|file| file.set_len(1 << 40))
         .unwrap();
-    let (exit, said) = desk.verify("bad.bundle", &[]).await;
+    let (exit, said) = files.verify("bad.bundle", &[]).await;
     assert_eq!(exit, Exit::VerificationFailed);
     assert!(said.err().contains("something follows after the last leaf, 39"), "{}", said.err());
 }
 
 #[tokio::test]
 async fn unknown_leaves_and_signature_types_are_ignored() {
-    let desk = Desk::new();
+    let files = Files::new();
     // A very deeply nested leaf that looks like a declared loss. Only its hash counts.
     let nested = format!("{{\"loss\":{}1{}}}", "[".repeat(100_000), "]".repeat(100_000));
     let mut log = AccessLogOf::sample(member("FR"), member("DE"), 9).with_raw(nested.into_bytes());
     log.push(AccessRecord::new(instant(10), "a", "b"));
-    let header = log.header(&desk.federation, 0, 11, &[]);
+    let header = log.header(&files.federation, 0, 11, &[]);
     // A signature of a type that does not exist yet, under a member's name.
     let mut note = String::from_utf8(header.note.to_bytes()).unwrap();
     note.push_str("\u{2014} de.comity.example/node AAAAAAEC\n");
     let note = SignedCheckpoint::from_bytes(note.as_bytes()).unwrap();
-    desk.file("new.bundle", &log.bundle(&Header { note, ..header }, 0..11));
-    let (exit, said) = desk.verify("new.bundle", &[]).await;
+    files.file("new.bundle", &log.bundle(&Header { note, ..header }, 0..11));
+    let (exit, said) = files.verify("new.bundle", &[]).await;
     assert_eq!(exit, Exit::Ok, "{}", said.err());
     assert!(said.out().contains("CA, DE: 2 of 2 others"), "{}", said.out());
 }

@@ -22,7 +22,7 @@ use super::process::{WatchedProcess, cpu_seconds, peak_rss_mib};
 use super::report::{Row, note};
 use crate::Problem;
 use crate::federation::{certificate, dial_lazily, lay_out, plan};
-use crate::stock::Stock;
+use crate::initial_data::InitialData;
 
 /// The approximate size of an item without the record's own text.
 const ITEM_OVERHEAD_BYTES: usize = 900;
@@ -52,8 +52,8 @@ pub(super) async fn run(options: &ExchangeOptions) -> Result<(Vec<Row>, Vec<Stri
     let begin = Instant::now();
     let bytes = options.bytes as usize;
     let (member, parties) = ("FR".parse()?, vec!["DE".parse()?]);
-    let stock = Stock { member, records, bytes, tier: Tier::Restricted, parties, policy: READS };
-    stock.put(&federation).await?;
+    let initial_data = InitialData { member, records, bytes, tier: Tier::Restricted, parties, policy: READS };
+    initial_data.put(&federation).await?;
     note(&format!(
         "{records} records of {bytes} bytes are in the store of FR after {:.1} s",
         begin.elapsed().as_secs_f64()
@@ -91,7 +91,7 @@ pub(super) async fn run(options: &ExchangeOptions) -> Result<(Vec<Row>, Vec<Stri
 }
 
 async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem> {
-    let receiver = Desk::at(federation, "DE")?;
+    let receiver = StatusReader::at(federation, "DE")?;
     let (sender_pid, receiver_pid) = pids(federation)?;
     let (mut first, begin) = (None, Instant::now());
     let mut watched = (0, Instant::now());
@@ -140,11 +140,11 @@ async fn measure(federation: &Federation, records: usize) -> Result<Row, Problem
 }
 
 /// An operator of a member, who asks for the node's status.
-struct Desk {
+struct StatusReader {
     client: NodeServiceClient<Channel>,
 }
 
-impl Desk {
+impl StatusReader {
     fn at(federation: &Federation, member: &str) -> Result<Self, Problem> {
         let seat = federation.seat(member).ok_or("no seat")?;
         let path = certificate(federation, member, Role::Operator, "desk-1");

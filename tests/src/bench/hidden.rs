@@ -17,8 +17,8 @@ use super::options::Options;
 use super::report::{Row, note, percentile};
 use crate::Problem;
 use crate::federation::{lay_out, plan};
+use crate::initial_data::InitialData;
 use crate::seed::Dice;
-use crate::stock::Stock;
 
 const READS: &str = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 4 };
     @id("hides") forbid (principal, action, resource) when { resource.tier == 2 };"#;
@@ -114,7 +114,7 @@ impl Side {
         let folder = tempfile::tempdir()?;
         let federation = lay_out(folder.path(), &plan(&["FR", "DE", "CA"], "quorum(2/3)")?, std::env::current_exe()?)?;
         let partner: MemberId = "DE".parse()?;
-        let stock = Stock {
+        let initial_data = InitialData {
             member: "FR".parse()?,
             records: hidden,
             bytes: 1024,
@@ -122,9 +122,9 @@ impl Side {
             parties: vec![partner],
             policy: READS,
         };
-        let hidden = stock.put(&federation).await?;
+        let hidden = initial_data.put(&federation).await?;
         // A record that the policy allows.
-        Stock { records: 1, tier: Tier::Secret, ..stock }.put(&federation).await?;
+        InitialData { records: 1, tier: Tier::Secret, ..initial_data }.put(&federation).await?;
         let seat = federation.seat("FR").ok_or("no seat")?;
         let mut config = Config::load(&seat.config(), std::iter::empty())?;
         config.exchange.answer_tick_ms = tick_ms;

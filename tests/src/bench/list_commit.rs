@@ -24,7 +24,7 @@ use super::report::{Row, note};
 use super::turns::in_turns;
 use crate::Problem;
 use crate::commands::Authors;
-use crate::door::{Answer, Door, leader};
+use crate::connection::{Answer, NodeConnection, leader};
 use crate::federation::{lay_out, plan};
 use crate::reader::Reader;
 use crate::seed::Dice;
@@ -189,7 +189,10 @@ impl TestBed {
         }
         let mut clerks = Vec::new();
         for _ in 0..CONNECTIONS {
-            clerks.push(Arc::new(Submitter { authors: authors.clone(), door: Door::to(&federation, leader)? }));
+            clerks.push(Arc::new(Submitter {
+                authors: authors.clone(),
+                connection: NodeConnection::to(&federation, leader)?,
+            }));
         }
         Ok(Self { federation, clerks, _net: net, _folder: folder })
     }
@@ -205,7 +208,7 @@ impl TestBed {
 
     /// A person who reads on a node that is not the leader.
     pub(super) fn follower(&self) -> Result<Reader, Problem> {
-        let leader = self.submitter()?.door.member;
+        let leader = self.submitter()?.connection.member;
         let seat = self.federation.seats.iter().find(|seat| seat.member != leader).ok_or("a federation of one")?;
         Reader::at(&self.federation, seat)
     }
@@ -234,7 +237,7 @@ impl TestBed {
 /// Signs commands and sends them over one connection.
 pub(super) struct Submitter {
     pub(super) authors: Authors,
-    door: Door,
+    connection: NodeConnection,
 }
 
 /// One client: tables and votes twice, again and again until the time is over. Returns the latencies that count.
@@ -270,7 +273,7 @@ async fn hand_in(submitter: &Submitter, command: Signed, window: Window) -> Resu
 
 /// Sends a command and waits until it is committed.
 pub(super) async fn commit_now(submitter: &Submitter, command: &Signed) -> Result<(), Problem> {
-    match submitter.door.hand_in(command, PATIENCE).await? {
+    match submitter.connection.hand_in(command, PATIENCE).await? {
         Answer::Committed => Ok(()),
         Answer::NotLeader(_) => Err("the leader changed during the measurement".into()),
     }

@@ -23,7 +23,7 @@ use super::process::{WatchedProcess, peak_rss_mib};
 use super::report::{Row, note};
 use crate::Problem;
 use crate::commands::Authors;
-use crate::door::{Answer, Door, leader};
+use crate::connection::{Answer, NodeConnection, leader};
 use crate::federation::{lay_out, plan};
 use crate::reader::Reader;
 use crate::seed::Dice;
@@ -162,20 +162,20 @@ async fn starts(federation: &mut Federation, entries: u64, has_earlier: bool) ->
 pub(super) async fn grow(federation: &Federation, entries: u64) -> Result<Measurement, Problem> {
     let leader = leader(federation).await?;
     let authors = Arc::new(Authors::of(federation)?);
-    let mut doors = Vec::new();
+    let mut connections = Vec::new();
     for _ in 0..CONNECTIONS {
-        doors.push(Door::to(federation, leader)?);
+        connections.push(NodeConnection::to(federation, leader)?);
     }
     let taken = Arc::new(AtomicU64::new(0));
     let mut clients = JoinSet::new();
-    for (client, door) in (0..CLIENTS).zip(doors.iter().cycle()) {
-        let (authors, door, taken) = (Arc::clone(&authors), door.clone(), Arc::clone(&taken));
+    for (client, connection) in (0..CLIENTS).zip(connections.iter().cycle()) {
+        let (authors, connection, taken) = (Arc::clone(&authors), connection.clone(), Arc::clone(&taken));
         clients.spawn(async move {
             let mut dice = Dice::fresh()?;
             let mut latencies = Vec::new();
             let mut turn = client;
             while taken.fetch_add(1, Ordering::Relaxed) < entries {
-                list(&authors, &door, turn, &mut dice, &mut latencies).await?;
+                list(&authors, &connection, turn, &mut dice, &mut latencies).await?;
                 turn += 1;
             }
             Ok(latencies)
@@ -187,7 +187,7 @@ pub(super) async fn grow(federation: &Federation, entries: u64) -> Result<Measur
 /// One entry: tables and votes twice.
 async fn list(
     authors: &Authors,
-    door: &Door,
+    connection: &NodeConnection,
     turn: usize,
     dice: &mut Dice,
     latencies: &mut Vec<u64>,
@@ -200,7 +200,7 @@ async fn list(
     }
     for command in std::iter::once(table).chain(votes) {
         let begin = Instant::now();
-        match door.hand_in(&command, PATIENCE).await? {
+        match connection.hand_in(&command, PATIENCE).await? {
             Answer::Committed => latencies.push(micros(begin.elapsed())),
             Answer::NotLeader(_) => return Err("the leader changed during the measurement".into()),
         }

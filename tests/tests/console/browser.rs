@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use comity_core::Role;
 use comity_tests::browser::Browser;
 
-use crate::support::Field;
+use crate::support::Setup;
 use crate::visitor::Visitor;
 
 /// Names axe-core's `axe.min.js`.
@@ -79,11 +79,11 @@ pub fn path(browser: &mut Browser) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn pages_work_for_two_people_without_scripts_and_have_no_barriers() {
     let Some(axe) = axe() else { return };
-    let field = Field::start(&["FR", "DE", "CA", "AU"], "unanimity").await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&["FR", "DE", "CA", "AU"], "unanimity").await;
+    let visitor = Visitor::at(&setup).await;
     let long = format!("{} بن عباس", "ABBAS-".repeat(20));
-    let proposal = field.draft_of("FR", &long, "The case.").await;
-    let asked = field.ok("FR", Role::Operator, &["proposal", "table", &proposal]).await;
+    let proposal = setup.draft_of("FR", &long, "The case.").await;
+    let asked = setup.ok("FR", Role::Operator, &["proposal", "table", &proposal]).await;
     let page = format!("/approvals/{}", asked["id"].as_str().unwrap());
 
     let mut browser = Browser::start().unwrap();

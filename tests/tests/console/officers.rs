@@ -5,11 +5,11 @@ use comity_tests::browser::Browser;
 use serde_json::Value;
 
 use crate::browser::{act_as, axe, look, path, send, text};
-use crate::support::Field;
+use crate::support::Setup;
 use crate::visitor::Visitor;
 
 /// Drafts a proposal of France whose marking allows Germany to have it.
-async fn proposal(field: &Field, name: &str) -> String {
+async fn proposal(setup: &Setup, name: &str) -> String {
     let draft = serde_json::json!({
         "title": name,
         "marking": { "tier": "restricted", "releasable_to": ["DE"] },
@@ -17,9 +17,9 @@ async fn proposal(field: &Field, name: &str) -> String {
         "statement_of_case": "The case.",
         "involvement": ["produces"],
     });
-    let file = field.federation.folder.join("proposal.json").display().to_string();
+    let file = setup.federation.folder.join("proposal.json").display().to_string();
     std::fs::write(&file, draft.to_string()).unwrap();
-    let drafted = field.ok("FR", Role::Operator, &["proposal", "draft", "-f", &file]).await;
+    let drafted = setup.ok("FR", Role::Operator, &["proposal", "draft", "-f", &file]).await;
     drafted["id"].as_str().unwrap().to_owned()
 }
 
@@ -36,19 +36,19 @@ fn choose(browser: &mut Browser, visitor: &Visitor, records: &[(&str, bool)]) ->
 }
 
 /// Approves the newest waiting approval.
-async fn approve(field: &Field) {
-    let waiting = field.ok("FR", Role::Approver, &["approve", "list"]).await;
+async fn approve(setup: &Setup) {
+    let waiting = setup.ok("FR", Role::Approver, &["approve", "list"]).await;
     let id = waiting["approvals"][0]["id"].as_str().unwrap();
-    field.ok("FR", Role::Approver, &["approve", "yes", id]).await;
+    setup.ok("FR", Role::Approver, &["approve", "yes", id]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it() {
     let Some(axe) = axe() else { return };
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let visitor = Visitor::at(&setup).await;
     let long = format!("{} بن عباس", "ABBAS-".repeat(20));
-    let id = proposal(&field, &long).await;
+    let id = proposal(&setup, &long).await;
 
     let mut browser = Browser::start().unwrap();
     let browser = &mut browser;
@@ -66,11 +66,11 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     assert!(preview.contains("Germany may read our proposals and our reports of attacks"), "{preview}");
     let said = send(browser);
     assert!(said.contains("Another person of your ministry decides it now"), "{said}");
-    approve(&field).await;
-    field.approved("FR", Role::Operator, &["proposal", "share", &id, "--with", "DE"]).await;
-    let reader = field.context("DE", Role::Operator);
+    approve(&setup).await;
+    setup.approved("FR", Role::Operator, &["proposal", "share", &id, "--with", "DE"]).await;
+    let reader = setup.context("DE", Role::Operator);
     let read = |found: &Value| found["id"] == id.as_str();
-    field.desk.until("the proposal", &reader, &["proposal", "show", &id], read).await.unwrap();
+    setup.runner.until("the proposal", &reader, &["proposal", "show", &id], read).await.unwrap();
 
     // Allow only attacks from now on. The page shows what Germany would lose before an approver is asked.
     for page in ["", "/change"] {
@@ -89,7 +89,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     look(browser, &axe, &visitor.address, address.as_str().unwrap(), "partner-preview");
     browser.open(&format!("http://{}{}", visitor.address, address.as_str().unwrap())).unwrap();
     send(browser);
-    let approvals = field.ok("FR", Role::Approver, &["approve", "list"]).await;
+    let approvals = setup.ok("FR", Role::Approver, &["approve", "list"]).await;
     act_as(browser, &visitor, "fr-approver-desk-2");
     let approval = format!("/approvals/{}", approvals["approvals"][0]["id"].as_str().unwrap());
     look(browser, &axe, &visitor.address, &approval, "partner-approval");
@@ -97,9 +97,9 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     assert!(text(browser).contains("Germany may read our reports of attacks, marked"), "{}", text(browser));
     let reaches = browser.find("[...document.querySelectorAll('main table')].pop().textContent").unwrap();
     assert!(reaches.as_str().unwrap().contains(&id), "the approver reads which record is lost: {reaches}");
-    approve(&field).await;
+    approve(&setup).await;
     let is_gone = |found: &Value| found["records"].as_array().is_none_or(Vec::is_empty);
-    field.desk.until("nothing", &reader, &["proposal", "list"], is_gone).await.unwrap();
+    setup.runner.until("nothing", &reader, &["proposal", "list"], is_gone).await.unwrap();
 
     an_auditor_finds_who_read_it(browser, &visitor, &axe, &id);
 }
@@ -146,15 +146,15 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_form_replaces_a_policy_that_was_written_by_hand() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let visitor = Visitor::at(&setup).await;
     let ends = jiff::Timestamp::now() + jiff::SignedDuration::from_hours(48);
-    let file = field.federation.folder.join("by-hand.cedar").display().to_string();
+    let file = setup.federation.folder.join("by-hand.cedar").display().to_string();
     let policy = format!(
         "@id(\"by-hand\")\n@until(\"{ends:.0}\")\npermit(principal, action, resource) when {{ resource.tier <= 1 }};\n"
     );
     std::fs::write(&file, policy).unwrap();
-    field.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &file]).await;
+    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &file]).await;
 
     visitor.act_as("fr-policy-legal-1");
     let start = visitor.get("/").text;

@@ -10,7 +10,7 @@ use comity_demo::console::people;
 use comity_tests::browser::Browser;
 
 use crate::browser::{PICTURES, text};
-use crate::support::Field;
+use crate::support::Setup;
 use crate::visitor::Visitor;
 
 /// The width of a page of the manual, in pixels.
@@ -18,7 +18,7 @@ const WIDTH: u32 = 800;
 const HEIGHT: u32 = 600;
 
 /// Drafts a proposal about an invented person, releasable to these parties.
-async fn case(field: &Field, member: &str, names: [&str; 2], releasable_to: &[&str], statement: &str) -> String {
+async fn case(setup: &Setup, member: &str, names: [&str; 2], releasable_to: &[&str], statement: &str) -> String {
     let draft = serde_json::json!({
         "title": names[0],
         "marking": { "tier": "confidential", "releasable_to": releasable_to },
@@ -31,13 +31,13 @@ async fn case(field: &Field, member: &str, names: [&str; 2], releasable_to: &[&s
         "statement_of_case": statement,
         "involvement": ["acquires"],
     });
-    let file = field.file("case.json", &draft.to_string());
-    field.ok(member, Role::Operator, &["proposal", "draft", "-f", &file]).await["id"].as_str().unwrap().to_owned()
+    let file = setup.file("case.json", &draft.to_string());
+    setup.ok(member, Role::Operator, &["proposal", "draft", "-f", &file]).await["id"].as_str().unwrap().to_owned()
 }
 
 /// Opens the file with the link to one person's console. Returns the address of its pages.
-async fn enter(browser: &mut Browser, field: &Field, person: &str) -> String {
-    let person = people(&field.federation).into_iter().find(|known| known.id == person).unwrap();
+async fn enter(browser: &mut Browser, setup: &Setup, person: &str) -> String {
+    let person = people(&setup.federation).into_iter().find(|known| known.id == person).unwrap();
     let (console, mut files) = Console::for_one(person).await.unwrap();
     // It ends with the test.
     tokio::spawn(async { console.serve().await.unwrap() });
@@ -64,36 +64,36 @@ async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
         eprintln!("skipped: it takes chromium");
         return;
     }
-    let field = Field::start_by(&["FR", "DE", "CA"], "quorum(2/3)", &[(BallotKind::List, "no_objection")]).await;
+    let setup = Setup::start_by(&["FR", "DE", "CA"], "quorum(2/3)", &[(BallotKind::List, "no_objection")]).await;
     let statement = "She bought precursors for the programme through companies abroad.";
-    let theirs = case(&field, "DE", ["TALVERI, Nadja", "نادية تلفيري"], &["FR"], statement).await;
-    let ballot = field.table("DE", &theirs).await;
+    let theirs = case(&setup, "DE", ["TALVERI, Nadja", "نادية تلفيري"], &["FR"], statement).await;
+    let ballot = setup.table("DE", &theirs).await;
     let statement = "He signed for the precursors that were turned into the munitions of 4 April 2017.";
-    let ours = case(&field, "FR", ["QASRELI, Bahur", "بحور قصرلي"], &["DE"], statement).await;
-    field.approved("FR", Role::Operator, &["proposal", "share", &ours, "--with", "DE"]).await;
-    let asked = field.ok("FR", Role::Operator, &["proposal", "table", &ours]).await;
-    case(&field, "FR", ["OSTREVAN, Milo", "Остреван, Мило"], &[], "To be written.").await;
-    let operator = field.context("FR", Role::Operator);
-    field.desk.until("the ballot", &operator, &["ballot", "show", &ballot], |_| true).await.unwrap();
+    let ours = case(&setup, "FR", ["QASRELI, Bahur", "بحور قصرلي"], &["DE"], statement).await;
+    setup.approved("FR", Role::Operator, &["proposal", "share", &ours, "--with", "DE"]).await;
+    let asked = setup.ok("FR", Role::Operator, &["proposal", "table", &ours]).await;
+    case(&setup, "FR", ["OSTREVAN, Milo", "Остреван, Мило"], &[], "To be written.").await;
+    let operator = setup.context("FR", Role::Operator);
+    setup.runner.until("the ballot", &operator, &["ballot", "show", &ballot], |_| true).await.unwrap();
 
     let mut browser = Browser::start().unwrap();
     let browser = &mut browser;
     browser.set_scripts(false).unwrap();
     browser.look_like(WIDTH, HEIGHT, false).unwrap();
-    let console = enter(browser, &field, &operator).await;
+    let console = enter(browser, &setup, &operator).await;
     show(browser, &format!("{console}/"), "TALVERI, Nadja", "start");
     show(browser, &format!("{console}/ballots/{ballot}"), "Take notice", "ballot");
 
-    let console = enter(browser, &field, &field.context("FR", Role::Approver)).await;
+    let console = enter(browser, &setup, &setup.context("FR", Role::Approver)).await;
     let approval = format!("{console}/approvals/{}", asked["id"].as_str().unwrap());
     show(browser, &approval, "all these states receive this text at once", "approval");
 
-    let console = enter(browser, &field, &field.context("FR", Role::Policy)).await;
+    let console = enter(browser, &setup, &setup.context("FR", Role::Policy)).await;
     let preview = format!("{console}/partners/DE/preview?records=proposals&up_to=confidential&sources=no&until=");
     show(browser, &preview, &ours, "partner");
 
     // Each possible answer to a ballot in the silence procedure.
-    let (visitor, page) = (Visitor::at(&field).await, format!("/ballots/{ballot}"));
+    let (visitor, page) = (Visitor::at(&setup).await, format!("/ballots/{ballot}"));
     visitor.act_as(&operator);
     assert!(visitor.get(&page).text.contains("One more state must take notice"));
     assert!(!visitor.send(&page, "choice=notice").text.contains("must take notice"));
@@ -101,7 +101,7 @@ async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
         let asked = visitor.send(&page, &format!("choice={choice}&reason=Doubts.")).text;
         assert!(!asked.contains(then), "{asked}");
         let id = asked.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap();
-        field.ok("FR", Role::Approver, &["approve", "yes", id]).await;
+        setup.ok("FR", Role::Approver, &["approve", "yes", id]).await;
         assert!(visitor.get(&page).text.contains(then), "{choice}");
     }
 }

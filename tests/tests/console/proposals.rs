@@ -9,7 +9,7 @@ use comity_tests::browser::Browser;
 use serde_json::Value;
 
 use crate::browser::{act_as, answer, axe, look, path, send, text};
-use crate::support::Field;
+use crate::support::Setup;
 use crate::visitor::{Visitor, keys};
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
@@ -18,13 +18,13 @@ const LOOKS: usize = 300;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_its_author_withdrew_cannot_be_decided() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let mut visitor = Visitor::at(&field).await;
-    let proposal = field.draft_of("FR", "DOE, Ada", "The case.").await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let mut visitor = Visitor::at(&setup).await;
+    let proposal = setup.draft_of("FR", "DOE, Ada", "The case.").await;
     visitor.act_as("fr-operator-desk-1");
     let asked = visitor.send(&format!("/proposals/{proposal}/lay"), "amends=new");
     assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
-    let waiting = field.ok("FR", Operator, &["approve", "list"]).await;
+    let waiting = setup.ok("FR", Operator, &["approve", "list"]).await;
     let id = waiting["approvals"][0]["id"].as_str().unwrap();
     let page = format!("/approvals/{id}");
     // An auditor asks for a record by its number.
@@ -34,7 +34,7 @@ async fn a_request_that_its_author_withdrew_cannot_be_decided() {
 
     let start = visitor.get("/").text;
     assert!(start.contains(&page) && !start.contains("Finish this draft"), "{start}");
-    let second = field.draft_of("FR", "DOE, Ada", "Another case.").await;
+    let second = setup.draft_of("FR", "DOE, Ada", "Another case.").await;
     assert!(!visitor.get(&format!("/proposals/{second}")).text.contains(&page));
 
     // All text is in French, including the title that the node generates.
@@ -53,14 +53,14 @@ async fn a_request_that_its_author_withdrew_cannot_be_decided() {
     visitor.act_as("fr-operator-desk-1");
     let back = visitor.send(&page, "");
     assert!(back.text.contains("Retiré. Personne n’en décide plus"), "{}", back.text);
-    let withdrawn = field.ok("FR", Operator, &["approve", "show", id]).await;
+    let withdrawn = setup.ok("FR", Operator, &["approve", "show", id]).await;
     assert_eq!(withdrawn["state"], "refused");
     visitor.act_as("fr-approver-desk-2");
     assert!(!visitor.get(&page).text.contains("name=\"approve\""));
 
     // The approver is shown a ballot that was opened after the request. The author is shown the reason for the refusal.
-    let again = field.ok("FR", Operator, &["proposal", "table", &proposal]).await;
-    field.approved("FR", Operator, &["proposal", "table", &second]).await;
+    let again = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
+    setup.approved("FR", Operator, &["proposal", "table", &second]).await;
     let page = format!("/approvals/{}", again["id"].as_str().unwrap());
     assert!(visitor.get(&page).text.contains("un scrutin en cours concernant DOE, Ada"));
     visitor.send(&page, "approve=no&reason=Un+doublon.");
@@ -88,9 +88,9 @@ fn with_file(visitor: &Visitor, page: &str, fields: &[(&str, &str)], file: &[u8]
 
 #[tokio::test(flavor = "multi_thread")]
 async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let visitor = Visitor::at(&field).await;
-    let proposal = field.draft("FR", &["DE"]).await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let visitor = Visitor::at(&setup).await;
+    let proposal = setup.draft("FR", &["DE"]).await;
     let page = format!("/proposals/{proposal}/evidence");
     visitor.act_as("fr-operator-desk-1");
     let content = "a recording\r\n--x\r\n".repeat(10_000);
@@ -107,9 +107,9 @@ async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
     assert_eq!(sent.status, 303, "{}", sent.text);
     let shown = visitor.get(&format!("/proposals/{proposal}")).text;
     assert!(shown.contains("tape.wav") && shown.contains("SECRET"), "{shown}");
-    let listed = field.ok("FR", Operator, &["evidence", "list"]).await;
+    let listed = setup.ok("FR", Operator, &["evidence", "list"]).await;
     let id = listed["records"][0]["id"].as_str().unwrap();
-    let document = field.ok("FR", Operator, &["evidence", "show", id]).await["document"].clone();
+    let document = setup.ok("FR", Operator, &["evidence", "show", id]).await["document"].clone();
     assert_eq!(
         (document["sha256"].as_str(), document["links"][0].as_str()),
         (Some(sha256.as_str()), Some(proposal.as_str()))
@@ -128,24 +128,24 @@ async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partners_release_request_is_shown_on_the_start_page() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let visitor = Visitor::at(&setup).await;
     for (member, party) in [("FR", "DE"), ("DE", "FR")] {
         let text = format!(
             "@id(\"all\") permit (principal == Party::\"{party}\", action in [Action::\"discover\", Action::\"read\"], resource) \
              when {{ resource.tier <= 4 }};"
         );
-        let file = field.file("policy.cedar", &text);
-        field.approved(member, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
+        let file = setup.file("policy.cedar", &text);
+        setup.approved(member, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
     }
-    let proposal = field.draft("FR", &["DE"]).await;
-    field.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    let operator = field.context("DE", Operator);
-    field.desk.until("the proposal", &operator, &["proposal", "show", &proposal], |_| true).await.unwrap();
+    let proposal = setup.draft("FR", &["DE"]).await;
+    setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    let operator = setup.context("DE", Operator);
+    setup.runner.until("the proposal", &operator, &["proposal", "show", &proposal], |_| true).await.unwrap();
     let request = ["release", "request", &proposal, "--to", "CA", "--purpose", "For its own listing."];
-    field.approved("DE", Operator, &request).await;
+    setup.approved("DE", Operator, &request).await;
     let is_there = |found: &Value| found["releases"].as_array().is_some_and(|all| !all.is_empty());
-    field.desk.until("the request", &field.context("FR", Operator), &["release", "list"], is_there).await.unwrap();
+    setup.runner.until("the request", &setup.context("FR", Operator), &["release", "list"], is_there).await.unwrap();
 
     visitor.act_as("fr-operator-desk-1");
     let start = visitor.get("/").text;
@@ -165,8 +165,8 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
     assert!(wrong.status == 422 && wrong.text.contains("Say why"), "{}", wrong.text);
     let asked = visitor.send(&page, "grant=no&purpose=Not+now.");
     assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
-    let waiting = field.ok("FR", Approver, &["approve", "list"]).await;
-    field.ok("FR", Approver, &["approve", "yes", waiting["approvals"][0]["id"].as_str().unwrap()]).await;
+    let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;
+    setup.ok("FR", Approver, &["approve", "yes", waiting["approvals"][0]["id"].as_str().unwrap()]).await;
     let start = visitor.get("/").text;
     assert!(!start.contains("/releases/"), "{start}");
     assert!(visitor.get(&page).text.contains("Not now."));
@@ -174,20 +174,20 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let visitor = Visitor::at(&setup).await;
     for (member, party) in [("FR", "DE"), ("DE", "FR")] {
         let text = format!(
             "@id(\"all\") permit (principal == Party::\"{party}\", action in [Action::\"discover\", Action::\"read\"], resource) \
              when {{ resource.tier <= 4 }};"
         );
-        let file = field.file("policy.cedar", &text);
-        field.approved(member, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
+        let file = setup.file("policy.cedar", &text);
+        setup.approved(member, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
     }
-    let proposal = field.draft("FR", &["DE"]).await;
-    field.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    let operator = field.context("DE", Operator);
-    field.desk.until("the proposal", &operator, &["proposal", "show", &proposal], |_| true).await.unwrap();
+    let proposal = setup.draft("FR", &["DE"]).await;
+    setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    let operator = setup.context("DE", Operator);
+    setup.runner.until("the proposal", &operator, &["proposal", "show", &proposal], |_| true).await.unwrap();
     let page = format!("/proposals/{proposal}");
     let say = format!("{page}/say");
 
@@ -196,8 +196,8 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
     assert!(form.contains("Ask or say something") && !form.contains("A source nobody may know"), "{form}");
     visitor.send(&say, "stance=question&text=On+what+does+it+rest%3F");
     let approve = async |member: &str| {
-        let waiting = field.ok(member, Approver, &["approve", "list"]).await;
-        field.ok(member, Approver, &["approve", "yes", waiting["approvals"][0]["id"].as_str().unwrap()]).await
+        let waiting = setup.ok(member, Approver, &["approve", "list"]).await;
+        setup.ok(member, Approver, &["approve", "yes", waiting["approvals"][0]["id"].as_str().unwrap()]).await
     };
     visitor.act_as("de-approver-desk-2");
     let start = visitor.get("/").text;
@@ -206,7 +206,7 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
     let is_there =
         |count: usize| move |found: &Value| found["records"].as_array().is_some_and(|all| all.len() == count);
     let opinions = ["opinion", "list", "--on", &proposal];
-    field.desk.until("the question", &field.context("FR", Operator), &opinions, is_there(1)).await.unwrap();
+    setup.runner.until("the question", &setup.context("FR", Operator), &opinions, is_there(1)).await.unwrap();
 
     visitor.act_as("fr-operator-desk-1");
     let start = visitor.get("/").text;
@@ -221,30 +221,30 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
     assert!(visitor.get("/").text.contains("Answer Germany"), "the answer may still be refused");
     approve("FR").await;
     assert!(!visitor.get("/").text.contains("Answer Germany"));
-    field.desk.until("the answer", &operator, &opinions, is_there(2)).await.unwrap();
+    setup.runner.until("the answer", &operator, &opinions, is_there(2)).await.unwrap();
     visitor.act_as("de-operator-desk-1");
     assert!(visitor.get(&page).text.contains("On a recording."));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partners_recall_is_shown_to_people_who_may_have_printed_the_record() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let visitor = Visitor::at(&setup).await;
     let text = "@id(\"all\") permit (principal == Party::\"DE\", action in [Action::\"discover\", Action::\"read\"], resource) \
                 when { resource.tier <= 4 };";
-    let file = field.file("policy.cedar", text);
-    field.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &file]).await;
-    let proposal = field.draft("FR", &["DE"]).await;
-    field.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    let operator = field.context("DE", Operator);
-    field.desk.until("the proposal", &operator, &["proposal", "show", &proposal], |_| true).await.unwrap();
+    let file = setup.file("policy.cedar", text);
+    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &file]).await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    let operator = setup.context("DE", Operator);
+    setup.runner.until("the proposal", &operator, &["proposal", "show", &proposal], |_| true).await.unwrap();
     // Germany has no policy for France.
     visitor.act_as("de-operator-desk-1");
     let asked = visitor.send(&format!("/proposals/{proposal}/say"), "stance=question&text=Why").text;
     assert!(asked.contains("would see nothing"), "{asked}");
-    field.approved("FR", Operator, &["recall", "start", &proposal, "--reason", "A reason.", "--yes"]).await;
+    setup.approved("FR", Operator, &["recall", "start", &proposal, "--reason", "A reason.", "--yes"]).await;
     let is_there = |found: &Value| found["received"].as_array().is_some_and(|all| !all.is_empty());
-    field.desk.until("the recall", &operator, &["recall", "list"], is_there).await.unwrap();
+    setup.runner.until("the recall", &operator, &["recall", "list"], is_there).await.unwrap();
 
     visitor.act_as("de-operator-desk-1");
     let start = visitor.get("/").text;
@@ -256,20 +256,20 @@ async fn a_partners_recall_is_shown_to_people_who_may_have_printed_the_record() 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let visitor = Visitor::at(&setup).await;
     let request = "received=3+February+2026&due=3+May+2026&from=A+lawyer&note=";
 
     // Germany has no policy for France, so what it registers does not reach France.
-    let german = field.context("DE", Operator);
-    field.desk.until("the entry", &german, &["list", "show", &entry], |_| true).await.unwrap();
+    let german = setup.context("DE", Operator);
+    setup.runner.until("the entry", &german, &["list", "show", &entry], |_| true).await.unwrap();
     visitor.act_as(&german);
     let asked = visitor.send(&format!("/requests/register/{entry}"), request).text;
     let held_back = "off the list has not reached France";
     assert!(!visitor.get("/").text.contains(held_back), "nobody has approved it yet");
     let id = asked.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap();
-    field.ok("DE", Approver, &["approve", "yes", id]).await;
+    setup.ok("DE", Approver, &["approve", "yes", id]).await;
     let start = visitor.get("/").text;
     assert!(start.contains(held_back) && start.contains("3 May 2026, 24:00"), "{start}");
 
@@ -285,7 +285,7 @@ async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
     assert!(wrong.status == 422 && wrong.text.contains("Write the reasons"), "{}", wrong.text);
     let asked = visitor.send(&delist, "ground=mistaken_identity&statement=Somebody+else+was+meant.");
     assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
-    let waiting = field.ok("FR", Operator, &["approve", "list"]).await;
+    let waiting = setup.ok("FR", Operator, &["approve", "list"]).await;
     visitor.act_as("fr-approver-desk-2");
     let page = format!("/approvals/{}", waiting["approvals"][0]["id"].as_str().unwrap());
     let shown = visitor.get(&page).text;
@@ -299,13 +299,13 @@ async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
 }
 
 /// One of France's people with a key of their own, enrolled by its administrator.
-async fn signer(field: &Field, role: Role, name: &str) -> Person {
-    let seat = field.federation.seat("FR").unwrap();
+async fn signer(setup: &Setup, role: Role, name: &str) -> Person {
+    let seat = setup.federation.seat("FR").unwrap();
     let key = seat.folder.join(format!("{name}.key"));
-    field.ok("FR", Operator, &["pki", "person", "--name", name, "-O", key.to_str().unwrap()]).await;
+    setup.ok("FR", Operator, &["pki", "person", "--name", name, "-O", key.to_str().unwrap()]).await;
     let (role_name, path) = (role.to_string(), key.display().to_string());
-    field.approved("FR", Admin, &["member", "enroll", name, "--role", &role_name, "--key", &path]).await;
-    let contexts = ContextsFile::read(&field.federation.contexts()).unwrap();
+    setup.approved("FR", Admin, &["member", "enroll", name, "--role", &role_name, "--key", &path]).await;
+    let contexts = ContextsFile::read(&setup.federation.contexts()).unwrap();
     let (id, mut context) = contexts.choose(Some(&seat.context(role, name))).unwrap();
     context.signing_key = Some(key);
     Person { id, member: seat.member, role, name: name.to_owned(), context }
@@ -313,17 +313,17 @@ async fn signer(field: &Field, role: Role, name: &str) -> Person {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_own_keys() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    let people = vec![signer(&field, Operator, "desk-1").await, signer(&field, Approver, "desk-2").await];
-    field.approved("FR", Admin, &["member", "require-signatures", "on"]).await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let people = vec![signer(&setup, Operator, "desk-1").await, signer(&setup, Approver, "desk-2").await];
+    setup.approved("FR", Admin, &["member", "require-signatures", "on"]).await;
     let mut visitor = Visitor::of(people).await;
 
     visitor.act_as("fr-operator-desk-1");
     assert!(visitor.get(&format!("/list/{entry}")).text.contains(&format!("/proposals/new?entry={entry}")));
     let form = visitor.get(&format!("/proposals/new?entry={entry}")).text;
     assert!(form.contains("The case for publication.") && form.contains("value=\"DOE, Ada\""), "{form}");
-    let proposal = field.draft_of("FR", "DOE, Ada", "The longer case for publication.").await;
+    let proposal = setup.draft_of("FR", "DOE, Ada", "The longer case for publication.").await;
     let lay = format!("/proposals/{proposal}/lay");
     assert!(visitor.get(&lay).text.contains(&format!("What would change in {entry}")));
     // The approver of a new entry is warned that one seems to exist already.
@@ -336,7 +336,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     visitor.send(&page, "");
     let asked = visitor.send(&lay, &format!("amends={entry}"));
     assert!(asked.text.contains("signed with your key"), "{}", asked.text);
-    let waiting = field.ok("FR", Operator, &["approve", "list"]).await;
+    let waiting = setup.ok("FR", Operator, &["approve", "list"]).await;
     let page = format!("/approvals/{}", waiting["approvals"][0]["id"].as_str().unwrap());
 
     visitor.act_as("fr-approver-desk-2");
@@ -351,7 +351,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     let done = visitor.send(&page, "approve=yes");
     assert!(done.text.contains("Approved and carried out"), "{}", done.text);
 
-    let open = field.ok("FR", Operator, &["ballot", "list", "--open"]).await;
+    let open = setup.ok("FR", Operator, &["ballot", "list", "--open"]).await;
     visitor.act_as("fr-operator-desk-1");
     let ballot = format!("/ballots/{}", open["ballots"][0]["id"].as_str().unwrap());
     assert!(visitor.get(&ballot).text.contains("What changes in the entry"));
@@ -396,11 +396,11 @@ fn compared(browser: &mut Browser, address: &str) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barriers() {
     let Some(axe) = axe() else { return };
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let (list, scope) = (field.file("list.xml", OFFICIAL), field.file("scope.toml", SCOPE));
-    field.ok("FR", Operator, &["import", "un-xml", &list, "--list", "us-ofac-sdn", "--member", "US"]).await;
-    field.ok("FR", Operator, &["gaps", "scope", "apply", &scope]).await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let (list, scope) = (setup.file("list.xml", OFFICIAL), setup.file("scope.toml", SCOPE));
+    setup.ok("FR", Operator, &["import", "un-xml", &list, "--list", "us-ofac-sdn", "--member", "US"]).await;
+    setup.ok("FR", Operator, &["gaps", "scope", "apply", &scope]).await;
+    let visitor = Visitor::at(&setup).await;
     let mut browser = Browser::start().unwrap();
     let browser = &mut browser;
     browser.set_scripts(false).unwrap();
@@ -445,8 +445,8 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barrie
         "title": "The tape", "marking": { "tier": "secret", "releasable_to": ["DE", "CA"] }, "material": "recording",
         "description": "He orders it.", "holder": "The service", "links": [proposal.rsplit('/').next()],
     });
-    let (tape, reference) = (field.file("tape.wav", "a recording"), field.file("tape.json", &reference.to_string()));
-    let added = field.ok("FR", Operator, &["evidence", "add", &tape, "-f", &reference]).await;
+    let (tape, reference) = (setup.file("tape.wav", "a recording"), setup.file("tape.json", &reference.to_string()));
+    let added = setup.ok("FR", Operator, &["evidence", "add", &tape, "-f", &reference]).await;
     look(browser, &axe, address, &format!("/evidence/{}", added["id"].as_str().unwrap()), "reference");
     open(browser, &format!("{proposal}/preview?as=public"));
     let shown = text(browser);

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use comity_api::table::{Listener, find};
 use comity_core::Role;
 
-use crate::support::Field;
+use crate::support::Setup;
 use crate::visitor::{Visitor, keys};
 
 const ROLES: [(Role, &str); 5] = [
@@ -33,15 +33,15 @@ fn example(path: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_page_refuses_the_same_roles_as_its_call() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let visitor = Visitor::at(&field).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let visitor = Visitor::at(&setup).await;
     for page in comity_console::pages() {
         let call = find(Listener::Operator, &format!("/comity.v1.{}", page.call)).unwrap_or_else(|| panic!("{page:?}"));
         let [shown, allowed] = [page.roles, call.roles].map(|roles| roles.iter().collect::<BTreeSet<_>>());
         assert_eq!(shown, allowed, "{}: whoever may make its call has a use for it", page.path);
     }
     for (role, name) in ROLES {
-        visitor.act_as(&field.federation.seat("FR").unwrap().context(role, name));
+        visitor.act_as(&setup.federation.seat("FR").unwrap().context(role, name));
         for page in comity_console::pages() {
             let path = example(page.path);
             let answer = visitor.get(&path);
@@ -63,10 +63,10 @@ async fn each_page_refuses_the_same_roles_as_its_call() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_form_is_carried_out_once_and_only_for_its_person() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let visitor = Visitor::at(&field).await;
-    let proposal = field.draft_of("FR", "<b>DOE</b>, Ada", "The case.").await;
-    let asked = field.ok("FR", Role::Operator, &["proposal", "table", &proposal]).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let visitor = Visitor::at(&setup).await;
+    let proposal = setup.draft_of("FR", "<b>DOE</b>, Ada", "The case.").await;
+    let asked = setup.ok("FR", Role::Operator, &["proposal", "table", &proposal]).await;
     let id = asked["id"].as_str().unwrap();
     let page = format!("/approvals/{id}");
 
@@ -85,7 +85,7 @@ async fn a_form_is_carried_out_once_and_only_for_its_person() {
     let other = visitor.ask("POST", &page, &format!("{keys}&approve=yes"));
     assert_eq!(other.status, 409);
     assert!(other.text.contains("opened before you last signed in, or as somebody else"), "{}", other.text);
-    assert_eq!(field.ok("FR", Role::Approver, &["approve", "show", id]).await["state"], "pending");
+    assert_eq!(setup.ok("FR", Role::Approver, &["approve", "show", id]).await["state"], "pending");
 
     // A form that is sent twice is carried out once, and confirmed both times.
     visitor.act_as("fr-approver-desk-2");
@@ -95,7 +95,7 @@ async fn a_form_is_carried_out_once_and_only_for_its_person() {
         assert!(visitor.get("/").text.contains("Approved and carried out"));
     }
     assert_eq!(
-        field.ok("FR", Role::Operator, &["ballot", "list", "--open"]).await["ballots"].as_array().unwrap().len(),
+        setup.ok("FR", Role::Operator, &["ballot", "list", "--open"]).await["ballots"].as_array().unwrap().len(),
         1
     );
 }

@@ -7,7 +7,7 @@ use comity_console::{Console, Person};
 use comity_demo::console::people;
 use tokio::task::JoinHandle;
 
-use crate::support::Field;
+use crate::support::Setup;
 
 /// A console that ends with the test, and a browser's cookie for it.
 pub struct Visitor {
@@ -33,8 +33,8 @@ pub struct Answer {
 
 impl Visitor {
     /// Starts a console for all people of a federation, and logs in with its link.
-    pub async fn at(field: &Field) -> Self {
-        Self::of(people(&field.federation)).await
+    pub async fn at(setup: &Setup) -> Self {
+        Self::of(people(&setup.federation)).await
     }
 
     /// As [`Self::at`], for these people.

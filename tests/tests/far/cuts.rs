@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
 use comity_demo::net::Net;
-use comity_tests::door::leader;
+use comity_tests::connection::leader;
 use futures::future::join_all;
 
 use crate::Far;
@@ -25,8 +25,8 @@ struct Seats {
 
 impl Seats {
     async fn of(far: &Far) -> Self {
-        let member = leader(&far.field.federation).await.unwrap();
-        let leader = far.field.seat_of(member.as_str());
+        let member = leader(&far.setup.federation).await.unwrap();
+        let leader = far.setup.seat_of(member.as_str());
         Self { leader, others: [1, 2, 3, 4].map(|n| (leader + n) % MEMBERS.len()) }
     }
 }
@@ -116,8 +116,8 @@ async fn come_and_go(net: &Net, seats: &Seats) {
 async fn approvals(far: &Far) -> Vec<String> {
     let mut approvals = Vec::new();
     for member in MEMBERS {
-        let proposal = far.field.draft_of(member, "DOE, Ada", "The case for publication.").await;
-        let asked = far.field.ok(member, Operator, &["proposal", "table", &proposal]).await;
+        let proposal = far.setup.draft_of(member, "DOE, Ada", "The case for publication.").await;
+        let asked = far.setup.ok(member, Operator, &["proposal", "table", &proposal]).await;
         approvals.push(asked["id"].as_str().unwrap().to_owned());
     }
     approvals
@@ -134,7 +134,7 @@ async fn goes_on(far: &Far, member: &str, approval: &str, what: &str) {
     let begin = Instant::now();
     for (role, command) in [(Operator, ["ballot", "list", "--open"]), (Approver, ["approve", "yes", approval])] {
         loop {
-            let answer = far.field.run(member, role, &command).await;
+            let answer = far.setup.run(member, role, &command).await;
             match answer.exit {
                 Exit::Ok => break,
                 // "Already": an attempt that got no answer was committed after all.

@@ -4,11 +4,11 @@ use std::time::{Duration, Instant};
 
 use comity_core::Role::Admin;
 use comity_tests::commands::{Authors, commit};
-use comity_tests::door::leader;
+use comity_tests::connection::leader;
 use comity_tests::seed::{Dice, Seed};
 
 use crate::Far;
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 
 /// The default for `COMITY_KILLS`.
 const KILLS: usize = 3;
@@ -22,14 +22,14 @@ const WITHIN: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_killed_leader_is_replaced() {
-    let mut field = Field::start(&MEMBERS, "quorum(3/5)").await;
-    replaced(&mut field, "on one machine").await;
+    let mut setup = Setup::start(&MEMBERS, "quorum(3/5)").await;
+    replaced(&mut setup, "on one machine").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_killed_leader_is_replaced_over_long_distances() {
     let mut far = Far::start(&MEMBERS, "quorum(3/5)", "").await;
-    replaced(&mut far.field, "over long lines").await;
+    replaced(&mut far.setup, "over long lines").await;
 }
 
 /// With real distances and connections that break, no node treats a running leader as lost.
@@ -39,7 +39,7 @@ async fn a_running_leader_is_not_replaced() {
     far.net.set_round_trips(FARTHEST);
     far.break_connections(&Seed::take().unwrap());
     let term = async || {
-        let status = far.field.ok("KE", Admin, &["node", "status"]).await;
+        let status = far.setup.ok("KE", Admin, &["node", "status"]).await;
         (status["leader"].as_str().unwrap().to_owned(), status["term"].as_u64().unwrap())
     };
     let before = term().await;
@@ -50,23 +50,23 @@ async fn a_running_leader_is_not_replaced() {
     assert!(after.1 <= before.1 + 1, "{before:?}, then {after:?}");
 }
 
-async fn replaced(field: &mut Field, lines: &str) {
+async fn replaced(setup: &mut Setup, lines: &str) {
     let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
-    let authors = Authors::of(&field.federation).unwrap();
+    let authors = Authors::of(&setup.federation).unwrap();
     let mut dice = Dice::fresh().unwrap();
     let mut times = Vec::new();
     for turn in 0..kills {
-        let led = leader(&field.federation).await.unwrap();
-        let seat = field.seat_of(led.as_str());
+        let led = leader(&setup.federation).await.unwrap();
+        let seat = setup.seat_of(led.as_str());
         let command = authors.table(turn, &mut dice).unwrap();
-        field.federation.kill(seat);
+        setup.federation.kill(seat);
         let begin = Instant::now();
-        while let Err(problem) = commit(&field.federation, &command).await {
+        while let Err(problem) = commit(&setup.federation, &command).await {
             assert!(begin.elapsed() < WITHIN, "{lines}, {led} led: {problem}");
         }
         times.push(begin.elapsed().as_secs_f64());
-        field.federation.spawn(seat).unwrap();
-        field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        setup.federation.spawn(seat).unwrap();
+        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
     times.sort_by(f64::total_cmp);
     let (median, longest) = (times[times.len() / 2], times[times.len() - 1]);

@@ -20,14 +20,14 @@ use comity_demo::federation::{NodeProgram, Plan};
 use comity_demo::net::{Chance, Net};
 use comity_tests::federation::plan;
 use comity_tests::seed::Seed;
-use support::{Field, PATIENCE, distance_percent, program};
+use support::{PATIENCE, Setup, distance_percent, program};
 
 /// Each second, one in this many open connections breaks.
 const BROKEN_ONE_IN: u64 = 100;
 
 /// A federation with long distances between its nodes.
 pub struct Far {
-    pub field: Field,
+    pub setup: Setup,
     pub net: Net,
 }
 
@@ -35,12 +35,12 @@ impl Far {
     /// Starts nodes with the default settings and these additional ones.
     pub async fn start(members: &[&str], rule: &str, settings: &str) -> Self {
         let plan = Plan { settings: settings.to_owned(), ..plan(members, rule).unwrap() };
-        let mut field =
-            Field::run_by(&plan, NodeProgram { program: program(), arguments: vec![NODE_PROCESS.to_owned()] });
-        let net = Net::lay(&field.federation).await.unwrap();
+        let mut setup =
+            Setup::run_by(&plan, NodeProgram { program: program(), arguments: vec![NODE_PROCESS.to_owned()] });
+        let net = Net::lay(&setup.federation).await.unwrap();
         net.stand_in_cities(distance_percent());
-        field.federation.start(PATIENCE).await.unwrap();
-        Self { field, net }
+        setup.federation.start(PATIENCE).await.unwrap();
+        Self { setup, net }
     }
 
     /// Connections break at random from now on.

@@ -9,7 +9,7 @@ use futures::future::join_all;
 use serde_json::Value;
 
 use crate::Far;
-use crate::support::{Field, Joined, distance_percent};
+use crate::support::{Joined, Setup, distance_percent};
 
 const MEMBERS: [&str; 7] = ["CA", "FR", "KE", "JP", "AU", "BR", "NZ"];
 /// As many voters as the rule requires, each on another continent.
@@ -32,7 +32,7 @@ impl Clock {
 async fn seven_members_do_everything_over_long_connections_that_break() {
     let seed = Seed::take().unwrap();
     let mut clock = Clock(Instant::now());
-    let Far { field, mut net } = {
+    let Far { setup, mut net } = {
         let far = Far::start(&MEMBERS, "quorum(4/7)", SETTINGS).await;
         far.break_connections(&seed);
         far
@@ -40,38 +40,38 @@ async fn seven_members_do_everything_over_long_connections_that_break() {
     clock.say("founded: all nodes serve");
 
     let watch = ["list", "watch", "--agreed", "--limit", "2", "--patience-s", "60", "-o", "json"];
-    let mut watch = field.process("AU", Operator, &watch);
+    let mut watch = setup.process("AU", Operator, &watch);
     let watch = watch.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
-    let entry = listed(&field, "FR", "DOE, Ada").await;
+    let entry = listed(&setup, "FR", "DOE, Ada").await;
     clock.say("decided: an entry is listed");
-    join_all(MEMBERS.map(|member| agreed(&field, member, &entry))).await;
+    join_all(MEMBERS.map(|member| agreed(&setup, member, &entry))).await;
     clock.say("cosigned: every member reads it as agreed");
 
-    let policy = field.file("KE.cedar", READS);
-    field.approved("FR", Policy, &["policy", "apply", "--party", "KE", &policy]).await;
-    let proposal = field.draft("FR", &["KE"]).await;
-    field.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "KE"]).await;
+    let policy = setup.file("KE.cedar", READS);
+    setup.approved("FR", Policy, &["policy", "apply", "--party", "KE", &policy]).await;
+    let proposal = setup.draft("FR", &["KE"]).await;
+    setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "KE"]).await;
     let show = ["proposal", "show", &proposal];
-    let received = field.desk.until("the proposal", &field.context("KE", Operator), &show, |_| true).await.unwrap();
+    let received = setup.runner.until("the proposal", &setup.context("KE", Operator), &show, |_| true).await.unwrap();
     assert_eq!(received["title"], "The quiet title");
     clock.say("exchanged: a partner reads a record");
 
     // Germany joins, with its own long distances to the others.
-    field.agreed("FR").await;
-    let invite = field.file_at("invite.json").display().to_string();
-    field.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
-    let place = net.add("DE".parse().unwrap(), &field.file_at("de").join("node.toml")).await.unwrap();
+    setup.agreed("FR").await;
+    let invite = setup.file_at("invite.json").display().to_string();
+    setup.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
+    let place = net.add("DE".parse().unwrap(), &setup.file_at("de").join("node.toml")).await.unwrap();
     net.stand_in_cities(distance_percent());
-    let mut de = Joined::start_behind(&field, "DE", &invite, "de", &place);
+    let mut de = Joined::start_behind(&setup, "DE", &invite, "de", &place);
     let row = de.row().await;
-    let ballot = field.moved("FR", &["member", "admit", &row, "--statement", "Germany has asked to take part."]).await;
-    decided(&field, "FR", &ballot).await;
+    let ballot = setup.moved("FR", &["member", "admit", &row, "--statement", "Germany has asked to take part."]).await;
+    decided(&setup, "FR", &ballot).await;
     de.until(&["list", "show", &entry], |e| e["agreed"] == true).await;
     clock.say("joined: a new member reads the list");
-    let proposal = field.draft_of("JP", "ROE, Rita", "The case for publication.").await;
-    let ballot = field.table("JP", &proposal).await;
+    let proposal = setup.draft_of("JP", "ROE, Rita", "The case for publication.").await;
+    let ballot = setup.table("JP", &proposal).await;
     de.vote(&ballot).await;
-    decided(&field, "JP", &ballot).await;
+    decided(&setup, "JP", &ballot).await;
     clock.say("decided: with the new member's vote");
 
     let told = tokio::task::spawn_blocking(|| watch.wait_with_output()).await.unwrap().unwrap();
@@ -80,28 +80,28 @@ async fn seven_members_do_everything_over_long_connections_that_break() {
     let leaves: Vec<Value> = out.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
     assert_eq!(leaves.iter().map(|leaf| leaf["leaf"].as_u64().unwrap()).collect::<Vec<_>>(), [0, 1]);
     clock.say("watched: each publication was told once");
-    join_all(MEMBERS.map(|member| confirmed(&field, member))).await;
+    join_all(MEMBERS.map(|member| confirmed(&setup, member))).await;
     clock.say("confirmed: the others have cosigned every member's access log");
 }
 
 /// A member tables a subject, and enough vote at the same time; returns the entry.
-async fn listed(field: &Field, proposer: &str, name: &str) -> String {
-    let proposal = field.draft_of(proposer, name, "The case for publication.").await;
-    let ballot = field.table(proposer, &proposal).await;
-    decided(field, proposer, &ballot).await["entry"].as_str().unwrap().to_owned()
+async fn listed(setup: &Setup, proposer: &str, name: &str) -> String {
+    let proposal = setup.draft_of(proposer, name, "The case for publication.").await;
+    let ballot = setup.table(proposer, &proposal).await;
+    decided(setup, proposer, &ballot).await["entry"].as_str().unwrap().to_owned()
 }
 
-async fn decided(field: &Field, member: &str, ballot: &str) -> Value {
-    join_all(VOTERS.map(|voter| field.vote(voter, ballot))).await;
-    field.ballot(member, ballot, |b| b["state"] == "adopted").await
+async fn decided(setup: &Setup, member: &str, ballot: &str) -> Value {
+    join_all(VOTERS.map(|voter| setup.vote(voter, ballot))).await;
+    setup.ballot(member, ballot, |b| b["state"] == "adopted").await
 }
 
-async fn agreed(field: &Field, member: &str, entry: &str) {
-    let operator = field.context(member, Operator);
-    field.desk.until("an agreed entry", &operator, &["list", "show", entry], |e| e["agreed"] == true).await.unwrap();
+async fn agreed(setup: &Setup, member: &str, entry: &str) {
+    let operator = setup.context(member, Operator);
+    setup.runner.until("an agreed entry", &operator, &["list", "show", entry], |e| e["agreed"] == true).await.unwrap();
 }
 
-async fn confirmed(field: &Field, member: &str) {
-    let leaves = field.log_size(member).await;
-    field.witnessed(member, leaves).await;
+async fn confirmed(setup: &Setup, member: &str) {
+    let leaves = setup.log_size(member).await;
+    setup.witnessed(member, leaves).await;
 }

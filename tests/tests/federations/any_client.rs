@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Operator};
 
@@ -57,26 +57,26 @@ async fn the_documented_example_runs_unchanged() {
         eprintln!("skipped: set {PYTHON} to a Python with the packages grpcio-tools and grpcio-status");
         return;
     };
-    let mut field = Field::laid_out(&["FR", "DE"], "quorum(1/2)");
-    let dir = field.federation.folder.display().to_string();
+    let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(1/2)");
+    let dir = setup.federation.folder.display().to_string();
     let issue = ["pki", "issue", "--member", "FR", "--name", "node-1", "--dir", &dir, "--dns", "localhost"];
     let for_a_person = [issue.as_slice(), &["--role", "operator"]].concat();
-    field.refused(Exit::Usage, "FR", Admin, &for_a_person, &["--dns", "operator", "SPIFFE id alone"]).await;
+    setup.refused(Exit::Usage, "FR", Admin, &for_a_person, &["--dns", "operator", "SPIFFE id alone"]).await;
     let for_a_node = [issue.as_slice(), &["--role", "node", "--dns", "node.fr.example"]].concat();
-    let issued = field.ok("FR", Admin, &for_a_node).await;
+    let issued = setup.ok("FR", Admin, &for_a_node).await;
     let certificate = issued["certificate"].as_str().unwrap();
     assert!(certificate.ends_with("fr/server-node-1.pem"), "{issued}");
-    let shown = field.read("FR", Admin, &["pki", "show", certificate]).await;
+    let shown = setup.read("FR", Admin, &["pki", "show", certificate]).await;
     assert!(shown.contains("DNS names") && shown.contains("node.fr.example"), "{shown}");
 
-    let seat = field.federation.seat("FR").unwrap().clone();
+    let seat = setup.federation.seat("FR").unwrap().clone();
     let config = fs::read_to_string(seat.config()).unwrap();
     let with_names = "\n[operator.dns]\ncertificate = \"server-node-1.pem\"\nkey = \"server-node-1.key\"\n";
     fs::write(seat.config(), config + with_names).unwrap();
-    field.federation.start(PATIENCE).await.unwrap();
-    let ada = field.listed("FR", &["FR"], "DOE, Ada").await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    let ada = setup.listed("FR", &["FR"], "DOE, Ada").await;
 
-    let client = Client::new(Path::new(&python), field.file_at("client"));
+    let client = Client::new(Path::new(&python), setup.file_at("client"));
     let (_, port) = seat.operator.rsplit_once(':').unwrap();
     let (said, failed) = client.run(&format!("localhost:{port}"), &seat.folder);
     let lines: Vec<&str> = said.lines().collect();
@@ -96,8 +96,8 @@ async fn the_documented_example_runs_unchanged() {
     }
 
     // comity's own client still works. A standard client does not accept a node without DNS names.
-    field.ok("FR", Operator, &["list", "status"]).await;
-    let other = field.federation.seat("DE").unwrap().clone();
+    setup.ok("FR", Operator, &["list", "status"]).await;
+    let other = setup.federation.seat("DE").unwrap().clone();
     let (_, port) = other.operator.rsplit_once(':').unwrap();
     let (said, failed) = client.run(&format!("localhost:{port}"), &other.folder);
     assert!(said.is_empty() && failed.contains("UNAVAILABLE"), "{said}{failed}");

@@ -1,6 +1,6 @@
 //! Calls that are repeated because their first answer was lost are carried out once, and get the same answer.
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_core::{RecordId, Role};
 use comity_proto::v1;
 use comity_proto::v1::import_service_client::ImportServiceClient;
@@ -13,8 +13,8 @@ const DRAFT: &str = r#"{"title":"A draft","marking":{"tier":"official"},"subject
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_repeated_request_is_carried_out_once() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let staff = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap();
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let staff = Staff::of(&setup.federation, "FR".parse().unwrap()).unwrap();
     let draft = staff.draft(v1::RecordKind::Proposal, DRAFT).await.unwrap();
     let id: RecordId = draft.id.parse().unwrap();
 
@@ -52,8 +52,8 @@ async fn a_repeated_request_is_carried_out_once() {
 /// without a reason.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_document_with_very_many_errors_still_gets_an_answer() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let staff = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap();
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let staff = Staff::of(&setup.federation, "FR".parse().unwrap()).unwrap();
     let wrong = r#"{"kind":"passport","value":"","country":"SY","scheme":""}"#;
     let identifiers = vec![wrong; 400].join(",");
     let document = DRAFT.replace(r#""names""#, &format!(r#""identifiers":[{identifiers}],"names""#));
@@ -82,10 +82,10 @@ fn designations(names: &[&str]) -> Vec<Vec<u8>> {
 /// Two lists are the same if their contents are, no matter how they were split into messages.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_repeated_list_is_imported_once_and_another_with_its_id_is_refused() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let seat = field.federation.seat("FR").unwrap();
-    let certificate = certificate(&field.federation, "FR", Role::Operator, "desk-1");
-    let channel = dial(&field.federation, &seat.operator, seat.member, &certificate).await.unwrap();
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let seat = setup.federation.seat("FR").unwrap();
+    let certificate = certificate(&setup.federation, "FR", Role::Operator, "desk-1");
+    let channel = dial(&setup.federation, &seat.operator, seat.member, &certificate).await.unwrap();
     let import = async |messages: Vec<Vec<Vec<u8>>>| {
         let sent = messages.iter().map(Vec::len).sum::<usize>() as u64;
         let last = messages.len() - 1;

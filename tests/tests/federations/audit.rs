@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role;
 use comity_core::Timestamp;
@@ -18,35 +18,35 @@ const FR: usize = 0;
 const LARGE: usize = 220;
 
 /// Stops the node, changes its database as an administrator could, and starts it again.
-async fn tamper<F, O>(field: &mut Field, change: F) -> Result<(), String>
+async fn tamper<F, O>(setup: &mut Setup, change: F) -> Result<(), String>
 where
     F: FnOnce(SqlitePool) -> O,
     O: Future<Output = ()>,
 {
-    field.federation.stop(FR, Duration::from_secs(20)).await;
-    let path: PathBuf = field.federation.seats[FR].folder.join("data").join("national.db");
+    setup.federation.stop(FR, Duration::from_secs(20)).await;
+    let path: PathBuf = setup.federation.seats[FR].folder.join("data").join("national.db");
     let pool = SqlitePool::connect_with(SqliteConnectOptions::new().filename(path).foreign_keys(false)).await.unwrap();
     change(pool.clone()).await;
     pool.close().await;
-    field.federation.spawn(FR).unwrap();
-    field.federation.wait_serving(FR, PATIENCE).await.map_err(|e| e.to_string())
+    setup.federation.spawn(FR).unwrap();
+    setup.federation.wait_serving(FR, PATIENCE).await.map_err(|e| e.to_string())
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_edit_a_removal_and_a_rewrite_are_found() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.draft("FR", &[]).await;
-    let old = field.federation.folder.join("old.checkpoint").display().to_string();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
-    let kept = field.run("FR", Role::Auditor, &["audit", "checkpoint", "-O", &old]).await;
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.draft("FR", &[]).await;
+    let old = setup.federation.folder.join("old.checkpoint").display().to_string();
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    let kept = setup.run("FR", Role::Auditor, &["audit", "checkpoint", "-O", &old]).await;
     assert_eq!(kept.exit, Exit::Ok, "{}", kept.err);
-    field.draft("FR", &[]).await;
-    field.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
+    setup.draft("FR", &[]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
 
     // An edit: one record is changed.
     let find = "SELECT n, record FROM access_leaf WHERE instr(record, 'RecordService/CreateRecord') ORDER BY n LIMIT 1";
     let mut original = None;
-    tamper(&mut field, async |pool| {
+    tamper(&mut setup, async |pool| {
         let row = sqlx::query(find).fetch_one(&pool).await.unwrap();
         let (n, record): (i64, Vec<u8>) = (row.get(0), row.get(1));
         let edited = String::from_utf8(record.clone()).unwrap().replace("desk-1", "desk-8").into_bytes();
@@ -60,11 +60,11 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     })
     .await
     .unwrap();
-    field.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["EDIT"]).await;
+    setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["EDIT"]).await;
 
     // With the edit undone, the log verifies. Then a leaf is removed.
     let (n, record) = original.unwrap();
-    tamper(&mut field, async |pool| {
+    tamper(&mut setup, async |pool| {
         sqlx::query("UPDATE access_leaf SET record = $1 WHERE n = $2")
             .bind(record)
             .bind(n)
@@ -74,21 +74,21 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     })
     .await
     .unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
     // Only the search index is changed: the leaves are valid, but a search would miss some.
-    tamper(&mut field, async |pool| {
+    tamper(&mut setup, async |pool| {
         sqlx::query("INSERT INTO access_run (first, stop) VALUES (0, $1)").bind(n + 1).execute(&pool).await.unwrap();
     })
     .await
     .unwrap();
-    field.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["INDEX"]).await;
-    tamper(&mut field, async |pool| {
+    setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["INDEX"]).await;
+    tamper(&mut setup, async |pool| {
         sqlx::query("DELETE FROM access_run").execute(&pool).await.unwrap();
     })
     .await
     .unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
-    tamper(&mut field, async |pool| {
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    tamper(&mut setup, async |pool| {
         sqlx::query("CREATE TABLE kept AS SELECT * FROM access_leaf WHERE n = $1")
             .bind(n)
             .execute(&pool)
@@ -98,13 +98,13 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     })
     .await
     .unwrap();
-    field.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["REMOVAL"]).await;
+    setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["REMOVAL"]).await;
 
     // A rewrite: the removed leaf is replaced, all hashes are computed again, old checkpoints are dropped, the other
     // members lose what they cosigned, and the node signs the result. Only an older checkpoint reveals this.
     for seat in [1, 2] {
-        field.federation.stop(seat, Duration::from_secs(20)).await;
-        let data = field.federation.seats[seat].folder.join("data");
+        setup.federation.stop(seat, Duration::from_secs(20)).await;
+        let data = setup.federation.seats[seat].folder.join("data");
         for (file, forget) in [
             ("national.db", "DELETE FROM witnessed_log WHERE member = 'FR'"),
             ("consensus.db", "DELETE FROM witnessed_head WHERE member = 'FR'"),
@@ -115,11 +115,11 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
         }
     }
     // Start them together with FR, because each waits for the others.
-    field.federation.stop(FR, Duration::from_secs(20)).await;
+    setup.federation.stop(FR, Duration::from_secs(20)).await;
     for seat in [1, 2] {
-        field.federation.spawn(seat).unwrap();
+        setup.federation.spawn(seat).unwrap();
     }
-    tamper(&mut field, async |pool| {
+    tamper(&mut setup, async |pool| {
         sqlx::query("UPDATE kept SET record = CAST(replace(record, 'desk-1', 'desk-8') AS BLOB)")
             .execute(&pool)
             .await
@@ -145,18 +145,18 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     })
     .await
     .unwrap();
-    field
+    setup
         .refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify", "--against", &old], &["REWRITE"])
         .await;
     // The checkpoint that the auditor's own machine has stored reveals it, too.
-    field.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["REWRITE"]).await;
+    setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["REWRITE"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_of_large_records_is_read_and_proved() {
-    let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     let fr = "FR".parse().unwrap();
-    let store = comity_tests::stores::open(&field.federation, fr).await.unwrap();
+    let store = comity_tests::stores::open(&setup.federation, fr).await.unwrap();
     // As many and as large as the records of a big exchange. Together they do not fit into one answer.
     let touched = |n: usize| Touched { because: vec!["w".repeat(16_000); 10], ..Touched::resource(format!("R-{n}")) };
     for n in 0..LARGE {
@@ -169,13 +169,13 @@ async fn a_log_of_large_records_is_read_and_proved() {
         store.access_log().append(record).await.unwrap();
     }
     store.close().await;
-    field.federation.start(PATIENCE).await.unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
     let command = ["audit", "log", "--action", "a large one", "--limit", "1000"];
-    let log = field.ok("FR", Role::Auditor, &command).await;
+    let log = setup.ok("FR", Role::Auditor, &command).await;
     let read: std::collections::BTreeSet<&str> =
         log["records"].as_array().unwrap().iter().map(|r| r["touched"][0]["resource"].as_str().unwrap()).collect();
     assert_eq!(read.len(), LARGE);
-    let fewer = field.ok("FR", Role::Auditor, &["audit", "log", "--action", "a large one", "--limit", "50"]).await;
+    let fewer = setup.ok("FR", Role::Auditor, &["audit", "log", "--action", "a large one", "--limit", "50"]).await;
     assert_eq!(fewer["records"].as_array().map(Vec::len), Some(50));
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role;
 
@@ -10,25 +10,25 @@ const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\narchive_after_d
 
 #[tokio::test(flavor = "multi_thread")]
 async fn old_leaves_are_archived_in_verifiable_files() {
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
-    field.federation.start(PATIENCE).await.unwrap();
-    let draft = field.draft("FR", &[]).await;
-    let old = field.file_at("old.checkpoint").display().to_string();
-    field.ok("FR", Role::Auditor, &["audit", "verify", "--save", &old]).await;
-    let leaves = field.ok("FR", Role::Auditor, &["audit", "log", "--record", &draft]).await;
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
+    setup.federation.start(PATIENCE).await.unwrap();
+    let draft = setup.draft("FR", &[]).await;
+    let old = setup.file_at("old.checkpoint").display().to_string();
+    setup.ok("FR", Role::Auditor, &["audit", "verify", "--save", &old]).await;
+    let leaves = setup.ok("FR", Role::Auditor, &["audit", "log", "--record", &draft]).await;
     let leaf = leaves["records"][0]["leaf"].as_u64().unwrap();
     // Only leaves that others have cosigned are archived.
     let witnessed = loop {
-        let status = field.ok("FR", Role::Admin, &["node", "status"]).await;
+        let status = setup.ok("FR", Role::Admin, &["node", "status"]).await;
         let witnessed = status["access_log_witnessed"].as_u64().unwrap();
         if witnessed > leaf + 1 {
             break witnessed;
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     };
-    let nothing = field.ok("FR", Role::Admin, &["node", "archive", "--before", "2020-01-01"]).await;
+    let nothing = setup.ok("FR", Role::Admin, &["node", "archive", "--before", "2020-01-01"]).await;
     assert_eq!(nothing["segments"].as_array().unwrap().len(), 0);
-    let moved = field.ok("FR", Role::Admin, &["node", "archive", "--before", "0s"]).await;
+    let moved = setup.ok("FR", Role::Admin, &["node", "archive", "--before", "0s"]).await;
     let segment = &moved["segments"][0];
     assert_eq!(segment["first"], 0, "{moved}");
     // The last cosigned leaf stays in the store.
@@ -38,54 +38,54 @@ async fn old_leaves_are_archived_in_verifiable_files() {
     let mut files = 1;
     let named_by = segment["last"].as_u64().unwrap() + 1;
     loop {
-        let moved = field.ok("FR", Role::Admin, &["node", "archive", "--before", "0s"]).await;
+        let moved = setup.ok("FR", Role::Admin, &["node", "archive", "--before", "0s"]).await;
         let last = moved["segments"].as_array().unwrap().last().map_or(0, |segment| segment["last"].as_u64().unwrap());
         files += moved["segments"].as_array().unwrap().len();
         if last > named_by + 20 && files >= 3 {
             let file = moved["segments"].as_array().unwrap().last().unwrap()["file"].as_str().unwrap();
-            field.refused(Exit::Conflict, "FR", Role::Auditor, &["audit", "prove", &last.to_string()], &[file]).await;
+            setup.refused(Exit::Conflict, "FR", Role::Auditor, &["audit", "prove", &last.to_string()], &[file]).await;
             break;
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 
     // The log still verifies, also against older checkpoints. A search says which leaves it leaves out.
-    let verified = field.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
+    let verified = setup.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
     assert!(verified["archived"].as_u64().unwrap() > leaf, "{verified}");
-    let answer = field.run("FR", Role::Auditor, &["audit", "log", "--record", &draft, "-o", "json"]).await;
+    let answer = setup.run("FR", Role::Auditor, &["audit", "log", "--record", &draft, "-o", "json"]).await;
     assert!(answer.err.contains("lie in archives"), "{}", answer.err);
     let n = leaf.to_string();
-    let out = field.file_at("one.bundle").display().to_string();
+    let out = setup.file_at("one.bundle").display().to_string();
     let file = segment["file"].as_str().unwrap();
-    field
+    setup
         .refused(Exit::Conflict, "FR", Role::Auditor, &["audit", "prove", &n, "-O", &out], &["LEAF_ARCHIVED", file])
         .await;
     // The file can be verified without any node, and contains the draft's leaf.
-    let path = field.federation.seats[0].folder.join("data").join("access-archive").join(file);
+    let path = setup.federation.seats[0].folder.join("data").join("access-archive").join(file);
     let path = path.display().to_string();
-    field.ok("FR", Role::Auditor, &["audit", "verify", &path]).await;
-    let found = field.ok("FR", Role::Auditor, &["audit", "log", "--record", &draft, "--in", &path]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify", &path]).await;
+    let found = setup.ok("FR", Role::Auditor, &["audit", "log", "--record", &draft, "--in", &path]).await;
     assert_eq!(found["records"], leaves["records"], "{found}");
-    let saw = field.ok("FR", Role::Auditor, &["audit", "who-saw", &draft, "--in", &path]).await;
+    let saw = setup.ok("FR", Role::Auditor, &["audit", "who-saw", &draft, "--in", &path]).await;
     assert!(saw.to_string().contains("operator/desk-1"), "{saw}");
-    let segments = field.ok("FR", Role::Auditor, &["audit", "segments"]).await;
+    let segments = setup.ok("FR", Role::Auditor, &["audit", "segments"]).await;
     assert_eq!(
         (&segments["segments"][0]["sha256"], &segments["segments"][0]["is_there"]),
         (&segment["sha256"], &true.into())
     );
 
     // Later exports begin where the archive ends. The node restarts normally.
-    field.federation.stop(0, Duration::from_secs(20)).await;
-    field.federation.spawn(0).unwrap();
-    field.federation.wait_serving(0, PATIENCE).await.unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
-    let rest = field.file_at("rest.bundle").display().to_string();
-    field.ok("FR", Role::Auditor, &["audit", "export", "-O", &rest]).await;
-    field.ok("FR", Role::Auditor, &["audit", "verify", &rest, "--accept-uncosigned"]).await;
+    setup.federation.stop(0, Duration::from_secs(20)).await;
+    setup.federation.spawn(0).unwrap();
+    setup.federation.wait_serving(0, PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
+    let rest = setup.file_at("rest.bundle").display().to_string();
+    setup.ok("FR", Role::Auditor, &["audit", "export", "-O", &rest]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify", &rest, "--accept-uncosigned"]).await;
     // A missing file is reported.
     std::fs::remove_file(&path).unwrap();
-    let segments = field.ok("FR", Role::Auditor, &["audit", "segments"]).await;
+    let segments = setup.ok("FR", Role::Auditor, &["audit", "segments"]).await;
     assert_eq!(segments["segments"][0]["is_there"], false);
-    field.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["NOT THERE", file]).await;
-    field.ok("FR", Role::Auditor, &["audit", "verify", "--archives-elsewhere"]).await;
+    setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["NOT THERE", file]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify", "--archives-elsewhere"]).await;
 }

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_core::Role;
 use comity_core::access::log_origin;
 use comity_core::canonical::Hex32;
@@ -34,10 +34,10 @@ struct Log {
 }
 
 impl Log {
-    fn new(field: &Field) -> Self {
-        let path = field.federation.seats[0].folder.join("signing-node.key");
+    fn new(setup: &Setup) -> Self {
+        let path = setup.federation.seats[0].folder.join("signing-node.key");
         let key = SigningKeyFile::load(&path).unwrap().signing_key().clone();
-        let (federation, leaves) = (field.federation.genesis.federation(), Vec::new());
+        let (federation, leaves) = (setup.federation.genesis.federation(), Vec::new());
         Self { federation, key, leaves, tree: MerkleLog::default() }.forked(0)
     }
 
@@ -66,21 +66,21 @@ impl Log {
     }
 }
 
-fn channel_to(field: &Field, seat: usize) -> Channel {
-    let federation = &field.federation;
+fn channel_to(setup: &Setup, seat: usize) -> Channel {
+    let federation = &setup.federation;
     let (to, certificate) = (&federation.seats[seat], certificate(federation, "FR", Role::Node, "node-1"));
     dial_lazily(federation, &to.peer, to.member, &certificate).unwrap()
 }
 
-async fn witnesses() -> Field {
-    let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+async fn witnesses() -> Setup {
+    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     for seat in [DE, CA] {
-        field.federation.spawn(seat).unwrap();
+        setup.federation.spawn(seat).unwrap();
     }
     for seat in [DE, CA] {
-        field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
-    field
+    setup
 }
 
 /// Offers a head. Returns the cosignature, or else the size that the witness has already cosigned.
@@ -92,10 +92,10 @@ async fn offer(channel: &Channel, request: v1::AddCheckpointRequest) -> Result<(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_one_of_two_forks_is_cosigned() {
-    let field = witnesses().await;
-    let one = Log::new(&field);
+    let setup = witnesses().await;
+    let one = Log::new(&setup);
     let other = one.forked(20);
-    let (de, ca) = (channel_to(&field, DE), channel_to(&field, CA));
+    let (de, ca) = (channel_to(&setup, DE), channel_to(&setup, CA));
     let cosigned = async |channel: &Channel, request| offer(channel, request).await.unwrap();
     assert!(!cosigned(&de, one.offers(50, 0)).await.0.is_empty());
     // A second witness is offered the fork. It asks the first one before it gives out its cosignature.
@@ -135,7 +135,7 @@ async fn only_one_of_two_forks_is_cosigned() {
         // A witness that is asked answers first, and stores the conflict afterwards.
         let until = Instant::now() + PATIENCE;
         let evidence = loop {
-            let found = field.ok(member, Role::Auditor, &["audit", "conflicts"]).await;
+            let found = setup.ok(member, Role::Auditor, &["audit", "conflicts"]).await;
             if let Some(evidence) = found["conflicts"].as_array().unwrap().iter().find(is_it) {
                 break evidence.clone();
             }
@@ -173,11 +173,11 @@ struct Cosigned {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_older_head_is_cosigned_after_a_newer_one_despite_kills() {
-    let mut field = witnesses().await;
-    let log = Arc::new(Log::new(&field));
-    let channel = channel_to(&field, DE);
+    let mut setup = witnesses().await;
+    let log = Arc::new(Log::new(&setup));
+    let channel = channel_to(&setup, DE);
     let (voter, key) = {
-        let row = field.federation.genesis.member("DE".parse().unwrap()).unwrap();
+        let row = setup.federation.genesis.member("DE".parse().unwrap()).unwrap();
         (Genesis::cosigner_name(&row.trust_domain), row.node_key)
     };
     let mut offers = tokio::task::JoinSet::new();
@@ -205,9 +205,9 @@ async fn no_older_head_is_cosigned_after_a_newer_one_despite_kills() {
     }
     for _ in 0..KILLS {
         tokio::time::sleep(Duration::from_millis(350)).await;
-        field.federation.kill(DE);
-        field.federation.spawn(DE).unwrap();
-        field.federation.wait_serving(DE, PATIENCE).await.unwrap();
+        setup.federation.kill(DE);
+        setup.federation.spawn(DE).unwrap();
+        setup.federation.wait_serving(DE, PATIENCE).await.unwrap();
     }
     let cosigned: Vec<Cosigned> = offers.join_all().await.into_iter().flatten().collect();
     assert!(cosigned.len() > 1);

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use crate::support::next_node::next_node;
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_app::LOG_CONFIRMED;
 use comity_cli::Exit;
 use comity_core::Role;
@@ -21,24 +21,24 @@ const STOP: Duration = Duration::from_secs(20);
 /// Ask for cosignatures each second, so that a test need not wait for a minute.
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\n";
 
-async fn start() -> Field {
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
-    field.federation.start(PATIENCE).await.unwrap();
-    field
+async fn start() -> Setup {
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup
 }
 
-async fn witnesses(field: &Field, member: &str) -> Value {
-    field.ok(member, Role::Auditor, &["audit", "witnesses"]).await
+async fn witnesses(setup: &Setup, member: &str) -> Value {
+    setup.ok(member, Role::Auditor, &["audit", "witnesses"]).await
 }
 
-async fn status(field: &Field) -> Value {
-    field.ok("FR", Role::Admin, &["node", "status"]).await
+async fn status(setup: &Setup) -> Value {
+    setup.ok("FR", Role::Admin, &["node", "status"]).await
 }
 
 /// Waits until FR's node reports this standing.
-async fn until_standing(field: &Field, standing: &str) -> Value {
+async fn until_standing(setup: &Setup, standing: &str) -> Value {
     for _ in 0..600 {
-        let answer = field.run("FR", Role::Admin, &["node", "status", "-o", "json"]).await;
+        let answer = setup.run("FR", Role::Admin, &["node", "status", "-o", "json"]).await;
         if answer.exit == Exit::Ok {
             let status: Value = serde_json::from_str(&answer.out).unwrap();
             if status["standing"] == standing {
@@ -50,8 +50,8 @@ async fn until_standing(field: &Field, standing: &str) -> Value {
     panic!("never {standing}");
 }
 
-fn data(field: &Field) -> PathBuf {
-    field.federation.seats[FR].folder.join("data")
+fn data(setup: &Setup) -> PathBuf {
+    setup.federation.seats[FR].folder.join("data")
 }
 
 fn copy(from: &Path, to: &Path) {
@@ -75,26 +75,26 @@ pub(crate) fn cosigned_of(witnesses: &Value, member: &str) -> u64 {
 
 /// Returns a federation in which the others have seen all of FR's access log, an older copy of FR's data, and the size
 /// of the log.
-async fn grown() -> (Field, PathBuf, u64) {
-    let mut field = start().await;
-    field.draft("FR", &[]).await;
-    field.federation.stop(FR, STOP).await;
-    let older = field.federation.folder.join("older");
-    copy(&data(&field), &older);
-    field.federation.spawn(FR).unwrap();
-    field.federation.wait_serving(FR, PATIENCE).await.unwrap();
+async fn grown() -> (Setup, PathBuf, u64) {
+    let mut setup = start().await;
+    setup.draft("FR", &[]).await;
+    setup.federation.stop(FR, STOP).await;
+    let older = setup.federation.folder.join("older");
+    copy(&data(&setup), &older);
+    setup.federation.spawn(FR).unwrap();
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
     for _ in 0..5 {
-        field.draft("FR", &[]).await;
+        setup.draft("FR", &[]).await;
     }
-    let size = field.log_size("FR").await;
-    field.witnessed("FR", size).await;
-    (field, older, size)
+    let size = setup.log_size("FR").await;
+    setup.witnessed("FR", size).await;
+    (setup, older, size)
 }
 
 /// Replaces the national store with an older copy, as a restore or an administrator would.
-fn put_back(field: &Field, copy_of: &Path) {
+fn put_back(setup: &Setup, copy_of: &Path) {
     for name in ["national.db", "national.db-wal", "national.db-shm"] {
-        let (old, now) = (copy_of.join(name), data(field).join(name));
+        let (old, now) = (copy_of.join(name), data(setup).join(name));
         fs::remove_file(&now).ok();
         if old.exists() {
             fs::copy(old, now).unwrap();
@@ -104,17 +104,17 @@ fn put_back(field: &Field, copy_of: &Path) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() {
-    let (mut field, older, size) = grown().await;
-    let seen = witnesses(&field, "FR").await;
+    let (mut setup, older, size) = grown().await;
+    let seen = witnesses(&setup, "FR").await;
     assert_eq!((seen["needed"].as_u64(), seen["witnesses"].as_array().unwrap().len()), (Some(2), 2));
-    field.federation.stop(FR, STOP).await;
-    let newer = field.federation.folder.join("newer");
-    copy(&data(&field), &newer);
+    setup.federation.stop(FR, STOP).await;
+    let newer = setup.federation.folder.join("newer");
+    copy(&data(&setup), &newer);
 
     // Rolled back: the node tells only its administrator what is missing, and refuses everything else.
-    put_back(&field, &older);
-    field.federation.spawn(FR).unwrap();
-    let behind = until_standing(&field, "behind").await;
+    put_back(&setup, &older);
+    setup.federation.spawn(FR).unwrap();
+    let behind = until_standing(&setup, "behind").await;
     let lost = &behind["lost"][0];
     assert!(lost["origin"].as_str().unwrap().ends_with("/access-log/1"), "{lost}");
     assert!(lost["last"].as_u64().unwrap() + 1 >= size, "{lost} {size}");
@@ -124,13 +124,13 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
         (Role::Admin, &["node", "rotate-store-key"]),
         (Role::Operator, &["list", "list", "--stale-ok"]),
     ] {
-        field.refused(Exit::Error, "FR", role, command, &["ACCESS_LOG_BEHIND"]).await;
+        setup.refused(Exit::Error, "FR", role, command, &["ACCESS_LOG_BEHIND"]).await;
     }
     let words = ["nobody can be asked here"];
-    field
+    setup
         .refused(Exit::Usage, "FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", "x"], &words)
         .await;
-    field
+    setup
         .refused(
             Exit::Conflict,
             "FR",
@@ -141,88 +141,88 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
         .await;
 
     // With the newer store back, nothing is lost.
-    field.federation.stop(FR, STOP).await;
-    put_back(&field, &newer);
-    field.federation.spawn(FR).unwrap();
-    field.federation.wait_serving(FR, PATIENCE).await.unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
-    let size = field.log_size("FR").await;
-    field.witnessed("FR", size).await;
+    setup.federation.stop(FR, STOP).await;
+    put_back(&setup, &newer);
+    setup.federation.spawn(FR).unwrap();
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    let size = setup.log_size("FR").await;
+    setup.witnessed("FR", size).await;
 
     // Rolled back once more, and this time the newer one is gone.
-    let known = cosigned_of(&witnesses(&field, "FR").await, "DE");
-    field.federation.stop(FR, STOP).await;
-    put_back(&field, &older);
-    field.federation.spawn(FR).unwrap();
-    until_standing(&field, "behind").await;
+    let known = cosigned_of(&witnesses(&setup, "FR").await, "DE");
+    setup.federation.stop(FR, STOP).await;
+    put_back(&setup, &older);
+    setup.federation.spawn(FR).unwrap();
+    until_standing(&setup, "behind").await;
     let reason = "the disk of the 14th failed";
     let asked =
-        field.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", reason, "--yes"]).await;
+        setup.approved("FR", Role::Admin, &["node", "restore", "--declare-loss", "--reason", reason, "--yes"]).await;
     assert!(asked["outcome"].as_str().unwrap().contains("incarnation 2"), "{asked}");
-    field.federation.wait_serving(FR, PATIENCE).await.unwrap();
-    let log = field.ok("FR", Role::Auditor, &["audit", "log", "--action", "declare loss"]).await;
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    let log = setup.ok("FR", Role::Auditor, &["audit", "log", "--action", "declare loss"]).await;
     let leaf = &log["records"][0];
     assert!(leaf["touched"][0]["resource"].as_str().unwrap().ends_with("/access-log/1"), "{leaf}");
     assert!(leaf["who"].as_str().unwrap().contains("/admin/"), "{leaf}");
-    let size = field.log_size("FR").await;
-    let seen = field.witnessed("FR", size).await;
+    let size = setup.log_size("FR").await;
+    let seen = setup.witnessed("FR", size).await;
     assert_eq!(seen["incarnation"], 2);
     // It still knows what it cosigned of the others' logs, although the store was rolled back.
-    let remembered = cosigned_of(&witnesses(&field, "FR").await, "DE");
+    let remembered = cosigned_of(&witnesses(&setup, "FR").await, "DE");
     assert!(known > 0 && remembered >= known, "{remembered} of {known}");
     // An auditor who verified the log before is told what was lost, and continues from there.
-    let proven = field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    let proven = setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
     let lost = &proven["losses"][0];
     assert!(proven["origin"].as_str().unwrap().ends_with("/access-log/2"), "{proven}");
     assert!(lost["origin"].as_str().unwrap().ends_with("/access-log/1"), "{proven}");
     assert_eq!((&lost["reason"], proven["given_up"].as_array().unwrap().len()), (&reason.into(), 1), "{proven}");
     assert!(!proven["cosigned"]["cosigners"].as_array().unwrap().is_empty(), "{proven}");
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
     // The others keep what they saw of the first incarnation, and record no conflict for the second.
     for member in ["DE", "CA"] {
-        let theirs = witnesses(&field, member).await;
+        let theirs = witnesses(&setup, member).await;
         let of_fr: Vec<_> = theirs["others"].as_array().unwrap().iter().filter(|o| o["member"] == "FR").collect();
         assert_eq!(of_fr.len(), 2, "{theirs}");
         assert_eq!(theirs["conflicts"], 0, "{theirs}");
     }
     // It restarts normally.
-    field.federation.stop(FR, STOP).await;
-    field.federation.spawn(FR).unwrap();
-    field.federation.wait_serving(FR, PATIENCE).await.unwrap();
-    assert_eq!(status(&field).await["access_log_incarnation"], 2);
+    setup.federation.stop(FR, STOP).await;
+    setup.federation.spawn(FR).unwrap();
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    assert_eq!(status(&setup).await["access_log_incarnation"], 2);
     // The rollback is remembered: the first store is not accepted as the log any more.
-    field.federation.stop(FR, STOP).await;
-    put_back(&field, &newer);
-    field.federation.spawn(FR).unwrap();
-    until_standing(&field, "behind").await;
+    setup.federation.stop(FR, STOP).await;
+    put_back(&setup, &newer);
+    setup.federation.spawn(FR).unwrap();
+    until_standing(&setup, "behind").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_without_witnesses_waits_until_a_person_starts_it_unconfirmed() {
-    let mut field = start().await;
-    field.draft("FR", &[]).await;
+    let mut setup = start().await;
+    setup.draft("FR", &[]).await;
     for seat in [FR, 1, 2] {
-        field.federation.stop(seat, STOP).await;
+        setup.federation.stop(seat, STOP).await;
     }
-    field.federation.spawn(FR).unwrap();
-    let waiting = until_standing(&field, "waiting").await;
+    setup.federation.spawn(FR).unwrap();
+    let waiting = until_standing(&setup, "waiting").await;
     assert_eq!((&waiting["witnesses_heard"], &waiting["witnesses_asked"]), (&0.into(), &1.into()));
-    field.refused(Exit::Error, "FR", Role::Operator, &["proposal", "list"], &["ACCESS_LOG_UNCONFIRMED"]).await;
-    field
+    setup.refused(Exit::Error, "FR", Role::Operator, &["proposal", "list"], &["ACCESS_LOG_UNCONFIRMED"]).await;
+    setup
         .refused(Exit::Error, "FR", Role::Admin, &["node", "start-unconfirmed", "--reason", " ", "--yes"], &["reason"])
         .await;
-    field
+    setup
         .refused(Exit::RoleMayNot, "FR", Role::Operator, &["node", "start-unconfirmed", "--reason", "x", "--yes"], &[])
         .await;
-    field.run("FR", Role::Admin, &["node", "start-unconfirmed", "--reason", "the line is cut", "--yes"]).await;
-    let unconfirmed = until_standing(&field, "serving").await;
+    setup.run("FR", Role::Admin, &["node", "start-unconfirmed", "--reason", "the line is cut", "--yes"]).await;
+    let unconfirmed = until_standing(&setup, "serving").await;
     // Until the log is confirmed, the status names the person who started the node without confirmation.
     let by = &unconfirmed["unconfirmed_by"];
     assert!(by.as_str().unwrap().ends_with("/admin/ops-1"), "{unconfirmed}");
     assert_eq!((&unconfirmed["witnesses_heard"], &unconfirmed["witnesses_asked"]), (&0.into(), &1.into()));
-    assert_eq!(&witnesses(&field, "FR").await["unconfirmed_by"], by);
-    assert_eq!(confirmed(&field).await, ServingStatus::NotServing);
-    let log = field.ok("FR", Role::Auditor, &["audit", "log", "--limit", "1000"]).await;
+    assert_eq!(&witnesses(&setup, "FR").await["unconfirmed_by"], by);
+    assert_eq!(confirmed(&setup).await, ServingStatus::NotServing);
+    let log = setup.ok("FR", Role::Auditor, &["audit", "log", "--limit", "1000"]).await;
     let said = log["records"]
         .as_array()
         .unwrap()
@@ -232,24 +232,24 @@ async fn a_node_without_witnesses_waits_until_a_person_starts_it_unconfirmed() {
     assert_eq!(said["touched"][0]["view"], "the line is cut", "{said}");
     assert!(said["who"].as_str().unwrap().contains("/admin/"), "{said}");
     // The others come back. Each needs only one answer to start, and FR's newest head gets cosigned.
-    field.federation.spawn(1).unwrap();
-    field.federation.wait_serving(1, PATIENCE).await.unwrap();
-    field.federation.spawn(2).unwrap();
-    field.federation.wait_serving(2, PATIENCE).await.unwrap();
-    let size = field.log_size("FR").await;
-    field.witnessed("FR", size).await;
-    while confirmed(&field).await != ServingStatus::Serving {
+    setup.federation.spawn(1).unwrap();
+    setup.federation.wait_serving(1, PATIENCE).await.unwrap();
+    setup.federation.spawn(2).unwrap();
+    setup.federation.wait_serving(2, PATIENCE).await.unwrap();
+    let size = setup.log_size("FR").await;
+    setup.witnessed("FR", size).await;
+    while confirmed(&setup).await != ServingStatus::Serving {
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    assert_eq!(status(&field).await["unconfirmed_by"], "");
-    let log = field.ok("FR", Role::Auditor, &["audit", "log", "--action", LOG_CONFIRMED]).await;
+    assert_eq!(status(&setup).await["unconfirmed_by"], "");
+    let log = setup.ok("FR", Role::Auditor, &["audit", "log", "--action", LOG_CONFIRMED]).await;
     let said = log["records"][0]["touched"][0]["view"].as_str().unwrap();
     assert!(said.contains("/admin/ops-1"), "{log}");
 }
 
 /// Whether FR's health says that the others have confirmed its access log.
-async fn confirmed(field: &Field) -> ServingStatus {
-    let address = format!("http://{}", field.federation.seats[FR].health);
+async fn confirmed(setup: &Setup) -> ServingStatus {
+    let address = format!("http://{}", setup.federation.seats[FR].health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.unwrap();
     let request = HealthCheckRequest { service: "access-log-confirmed".to_owned() };
     HealthClient::new(channel).check(request).await.unwrap().into_inner().status()
@@ -258,9 +258,9 @@ async fn confirmed(field: &Field) -> ServingStatus {
 const DATABASES: [&str; 3] = ["national.db", "consensus.db", "checkpoints.db"];
 
 /// Replaces these databases of FR with those in `folder`. One that is missing there is removed.
-fn replace(field: &Field, folder: &Path, names: &[&str]) {
+fn replace(setup: &Setup, folder: &Path, names: &[&str]) {
     for name in names.iter().flat_map(|name| ["", "-wal", "-shm"].map(|ending| format!("{name}{ending}"))) {
-        let (old, now) = (folder.join(&name), data(field).join(&name));
+        let (old, now) = (folder.join(&name), data(setup).join(&name));
         fs::remove_file(&now).ok();
         if old.exists() {
             fs::copy(old, now).unwrap();
@@ -271,37 +271,37 @@ fn replace(field: &Field, folder: &Path, names: &[&str]) {
 /// Raft's vote and log are never restored, neither alone nor with the other files. A missing file is not created anew.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_consensus_log_that_was_put_back_is_never_used() {
-    let (mut field, older, _) = grown().await;
-    field.federation.stop(FR, STOP).await;
-    let newer = field.federation.folder.join("newer");
-    copy(&data(&field), &newer);
-    let nowhere = field.file_at("nowhere");
+    let (mut setup, older, _) = grown().await;
+    setup.federation.stop(FR, STOP).await;
+    let newer = setup.federation.folder.join("newer");
+    copy(&data(&setup), &newer);
+    let nowhere = setup.file_at("nowhere");
     for (folder, names) in [(&older, &DATABASES[1..2]), (&nowhere, &DATABASES[1..2]), (&older, &DATABASES[..])] {
-        replace(&field, folder, names);
-        field.federation.spawn(FR).unwrap();
-        until_standing(&field, "put-back").await;
+        replace(&setup, folder, names);
+        setup.federation.spawn(FR).unwrap();
+        until_standing(&setup, "put-back").await;
         let list = ["proposal", "list"];
-        field.refused(Exit::Error, "FR", Role::Operator, &list, &["CONSENSUS_PUT_BACK", "replace-keys"]).await;
+        setup.refused(Exit::Error, "FR", Role::Operator, &list, &["CONSENSUS_PUT_BACK", "replace-keys"]).await;
         for command in [&["restore", "--declare-loss"][..], &["start-unconfirmed"]] {
             let command = [&["node"], command, &["--reason", "x", "--yes"]].concat();
-            field.refused(Exit::Conflict, "FR", Role::Admin, &command, &["CONSENSUS_PUT_BACK"]).await;
+            setup.refused(Exit::Conflict, "FR", Role::Admin, &command, &["CONSENSUS_PUT_BACK"]).await;
         }
-        field.federation.stop(FR, STOP).await;
-        replace(&field, &newer, &DATABASES);
+        setup.federation.stop(FR, STOP).await;
+        replace(&setup, &newer, &DATABASES);
     }
     // With the newer files back, nothing is lost.
-    field.federation.spawn(FR).unwrap();
-    field.federation.wait_serving(FR, PATIENCE).await.unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.federation.spawn(FR).unwrap();
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
 /// If only the backup is left, the member's records are taken from it, and its node takes part with a new number.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_records_of_a_folder_that_was_put_back_are_used_by_the_next_node() {
-    let (mut field, older, _) = grown().await;
-    let kept = field.ok("FR", Role::Operator, &["proposal", "list"]).await;
+    let (mut setup, older, _) = grown().await;
+    let kept = setup.ok("FR", Role::Operator, &["proposal", "list"]).await;
     let kept: Vec<&str> = kept["records"].as_array().unwrap().iter().map(|r| r["id"].as_str().unwrap()).collect();
-    let joined = next_node(&mut field, "FR", &older).await;
+    let joined = next_node(&mut setup, "FR", &older).await;
     let found = joined.until(&["proposal", "list"], |found| !found["records"].as_array().unwrap().is_empty()).await;
     let found = found.to_string();
     assert!(kept.iter().any(|id| found.contains(id)), "{found}");
@@ -310,21 +310,21 @@ async fn the_records_of_a_folder_that_was_put_back_are_used_by_the_next_node() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_that_falls_behind_while_it_serves_stops() {
-    let (mut field, older, _) = grown().await;
+    let (mut setup, older, _) = grown().await;
     // Rolled back, and started without confirmation while the others are down.
     for seat in [FR, 1, 2] {
-        field.federation.stop(seat, STOP).await;
+        setup.federation.stop(seat, STOP).await;
     }
-    put_back(&field, &older);
-    field.federation.spawn(FR).unwrap();
-    until_standing(&field, "waiting").await;
-    field.run("FR", Role::Admin, &["node", "start-unconfirmed", "--reason", "all is well", "--yes"]).await;
-    until_standing(&field, "serving").await;
+    put_back(&setup, &older);
+    setup.federation.spawn(FR).unwrap();
+    until_standing(&setup, "waiting").await;
+    setup.run("FR", Role::Admin, &["node", "start-unconfirmed", "--reason", "all is well", "--yes"]).await;
+    until_standing(&setup, "serving").await;
     // It serves until the first of the others is back.
-    field.federation.spawn(1).unwrap();
+    setup.federation.spawn(1).unwrap();
     let ended = async {
         loop {
-            if field
+            if setup
                 .federation
                 .wait_serving(FR, Duration::ZERO)
                 .await
@@ -336,6 +336,6 @@ async fn a_log_that_falls_behind_while_it_serves_stops() {
         }
     };
     tokio::time::timeout(PATIENCE, ended).await.unwrap();
-    field.federation.spawn(FR).unwrap();
-    until_standing(&field, "behind").await;
+    setup.federation.spawn(FR).unwrap();
+    until_standing(&setup, "behind").await;
 }

@@ -3,7 +3,7 @@
 use std::process::Command as Process;
 use std::time::Duration;
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 use comity_cli::Exit;
 use comity_core::Role;
 use comity_core::canonical::Hex32;
@@ -17,7 +17,7 @@ const DRAFT: &str = "title: A title\nmarking: {tier: official}\nsubject:\n  kind
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_drafts_are_refused() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let ten_megabytes = "A".repeat(10 * 1024 * 1024);
     let cases: Vec<(String, Vec<&str>)> = vec![
         ("title: [unclosed".into(), vec!["line"]),
@@ -34,30 +34,30 @@ async fn invalid_drafts_are_refused() {
         (String::new(), vec!["empty"]),
     ];
     for (text, words) in cases {
-        let path = field.file("draft.yaml", &text);
-        field.refused(Exit::Error, "FR", Role::Operator, &["proposal", "draft", "-f", &path], &words).await;
+        let path = setup.file("draft.yaml", &text);
+        setup.refused(Exit::Error, "FR", Role::Operator, &["proposal", "draft", "-f", &path], &words).await;
     }
     // None of them was stored, and a valid draft is still accepted.
     assert_eq!(
-        field.ok("FR", Role::Operator, &["proposal", "list"]).await["records"].as_array().map(Vec::len),
+        setup.ok("FR", Role::Operator, &["proposal", "list"]).await["records"].as_array().map(Vec::len),
         Some(0)
     );
-    let path = field.file("draft.yaml", DRAFT);
-    field.ok("FR", Role::Operator, &["proposal", "draft", "-f", &path]).await;
+    let path = setup.file("draft.yaml", DRAFT);
+    setup.ok("FR", Role::Operator, &["proposal", "draft", "-f", &path]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_commands_are_refused_by_every_node() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(3/3)").await;
-    let proposal = field.draft("FR", &[]).await;
-    let ballot = field.table("FR", &proposal).await;
-    field.vote("FR", &ballot).await;
-    let status = field.ok("FR", Role::Admin, &["list", "status"]).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(3/3)").await;
+    let proposal = setup.draft("FR", &[]).await;
+    let ballot = setup.table("FR", &proposal).await;
+    setup.vote("FR", &ballot).await;
+    let status = setup.ok("FR", Role::Admin, &["list", "status"]).await;
     let before = status["commands"].as_u64().unwrap();
 
-    let federation = field.federation.genesis.federation();
+    let federation = setup.federation.genesis.federation();
     let key = |member: &str, which: &str| {
-        let path = field.federation.seat(member).unwrap().folder.join(format!("signing-{which}.key"));
+        let path = setup.federation.seat(member).unwrap().folder.join(format!("signing-{which}.key"));
         SigningKeyFile::load(&path).unwrap().signing_key().clone()
     };
     let vote = |member: &str, id: u8| {
@@ -91,9 +91,9 @@ async fn invalid_commands_are_refused_by_every_node() {
         ("twice", vote("FR", 6).sign(&key("FR", "decision")).to_bytes()),
         ("no envelope", b"{}".to_vec()),
     ];
-    let seat = field.federation.seat("FR").unwrap();
+    let seat = setup.federation.seat("FR").unwrap();
     let channel =
-        dial(&field.federation, &seat.peer, seat.member, &certificate(&field.federation, "DE", Role::Node, "node-1"))
+        dial(&setup.federation, &seat.peer, seat.member, &certificate(&setup.federation, "DE", Role::Node, "node-1"))
             .await
             .unwrap();
     let mut client = ConsensusServiceClient::new(channel);
@@ -106,16 +106,16 @@ async fn invalid_commands_are_refused_by_every_node() {
         let _ = client.submit(request).await.map_err(|status| assert!(!status.message().is_empty(), "{what}"));
     }
     for member in ["FR", "DE", "CA"] {
-        let shown = field.ok(member, Role::Operator, &["ballot", "show", &ballot]).await;
+        let shown = setup.ok(member, Role::Operator, &["ballot", "show", &ballot]).await;
         assert_eq!(shown["votes"].as_array().map(Vec::len), Some(1), "{member}: {shown}");
     }
-    let after = field.ok("FR", Role::Admin, &["list", "status"]).await["commands"].as_u64().unwrap();
+    let after = setup.ok("FR", Role::Admin, &["list", "status"]).await["commands"].as_u64().unwrap();
     // Attestations of time may have been added meanwhile, but no forged votes.
     assert!(after - before <= 3, "{before} to {after}");
     // The federation still works.
-    field.vote("DE", &ballot).await;
-    field.vote("CA", &ballot).await;
-    let shown = field.ok("CA", Role::Operator, &["ballot", "show", &ballot]).await;
+    setup.vote("DE", &ballot).await;
+    setup.vote("CA", &ballot).await;
+    let shown = setup.ok("CA", Role::Operator, &["ballot", "show", &ballot]).await;
     assert!(shown["entry"].as_str().unwrap().starts_with("CW-"), "{shown}");
 }
 
@@ -134,8 +134,8 @@ fn node(arguments: &[&str]) -> (bool, String) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_configurations_and_files_are_refused() {
-    let field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = field.federation.seat("FR").unwrap().clone();
+    let setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+    let seat = setup.federation.seat("FR").unwrap().clone();
     let config = seat.config();
     let good = std::fs::read_to_string(&config).unwrap();
     let path = config.display().to_string();
@@ -174,22 +174,22 @@ async fn invalid_configurations_and_files_are_refused() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_policy_changed_by_hand_and_another_genesis_keep_a_node_from_serving() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let policy =
-        field.file("DE.cedar", "permit (principal == Party::\"DE\", action, resource) when { resource.tier <= 2 };\n");
-    field.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
-    let seat = field.federation.seat("FR").unwrap().clone();
+        setup.file("DE.cedar", "permit (principal == Party::\"DE\", action, resource) when { resource.tier <= 2 };\n");
+    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
+    let seat = setup.federation.seat("FR").unwrap().clone();
     let applied = seat.folder.join("policies").join("DE.cedar");
     let approved = std::fs::read_to_string(&applied).unwrap();
-    field.federation.stop(0, Duration::from_secs(20)).await;
+    setup.federation.stop(0, Duration::from_secs(20)).await;
 
     for (text, words) in [
         ("permit (principal, action, resource) when { resource.tear <= 2 };", vec!["DE.cedar", "tear"]),
         ("permit (principal, action, resource);", vec!["DE.cedar", "changed by hand"]),
     ] {
         std::fs::write(&applied, text).unwrap();
-        field.federation.spawn(0).unwrap();
-        let error = field.federation.wait_serving(0, PATIENCE).await.unwrap_err().to_string();
+        setup.federation.spawn(0).unwrap();
+        let error = setup.federation.wait_serving(0, PATIENCE).await.unwrap_err().to_string();
         words.iter().for_each(|word| assert!(error.contains(word), "{word} in: {error}"));
     }
     std::fs::write(&applied, &approved).unwrap();
@@ -197,29 +197,29 @@ async fn a_policy_changed_by_hand_and_another_genesis_keep_a_node_from_serving()
     // Another genesis: the store says which federation it belongs to.
     let genesis = std::fs::read_to_string(seat.folder.join("genesis.json")).unwrap();
     std::fs::write(seat.folder.join("genesis.json"), genesis.replace("Test Partnership", "Other Partnership")).unwrap();
-    field.federation.spawn(0).unwrap();
-    let error = field.federation.wait_serving(0, PATIENCE).await.unwrap_err().to_string();
+    setup.federation.spawn(0).unwrap();
+    let error = setup.federation.wait_serving(0, PATIENCE).await.unwrap_err().to_string();
     assert!(error.contains("federation") && error.contains("genesis"), "{error}");
     // With an empty store it starts, and its peers tell it that it belongs to another federation.
     std::fs::rename(seat.folder.join("data"), seat.folder.join("data.old")).unwrap();
     std::fs::remove_file(&applied).unwrap();
-    field.federation.spawn(0).unwrap();
-    let waited = field.federation.wait_serving(0, Duration::from_secs(6)).await;
+    setup.federation.spawn(0).unwrap();
+    let waited = setup.federation.wait_serving(0, Duration::from_secs(6)).await;
     let log = std::fs::read_to_string(seat.log()).unwrap();
     assert!(waited.is_err(), "{log}");
     let waited = waited.unwrap_err().to_string();
     assert!(waited.contains("did not serve"), "{waited}");
     assert!(log.contains("federation"), "{log}");
-    field.federation.kill(0);
+    setup.federation.kill(0);
     // The others were not affected.
-    field.ok("DE", Role::Operator, &["list", "status"]).await;
+    setup.ok("DE", Role::Operator, &["list", "status"]).await;
 
     std::fs::write(seat.folder.join("genesis.json"), genesis).unwrap();
     std::fs::remove_dir_all(seat.folder.join("data")).unwrap();
     std::fs::rename(seat.folder.join("data.old"), seat.folder.join("data")).unwrap();
-    field.federation.spawn(0).unwrap();
-    field.federation.wait_serving(0, PATIENCE).await.unwrap();
-    field.ok("FR", Role::Policy, &["policy", "show", "--party", "DE"]).await;
+    setup.federation.spawn(0).unwrap();
+    setup.federation.wait_serving(0, PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Policy, &["policy", "show", "--party", "DE"]).await;
     // The officer's missing copy of the policy is written again.
     assert_eq!(std::fs::read_to_string(&applied).unwrap(), approved);
 }

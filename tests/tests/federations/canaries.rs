@@ -5,7 +5,7 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 use comity_cli::Exit;
 use comity_core::{MemberId, Role};
 use comity_demo::federation::{Federation, NodeProgram};
@@ -23,7 +23,7 @@ const MEMBERS: [&str; 4] = ["FR", "DE", "CA", "GB"];
 const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n[access_log]\ncheckpoint_interval_s = 1\n";
 
 /// Starts nodes with the most verbose logging.
-async fn start() -> Field {
+async fn start() -> Setup {
     let mut plan = plan(&MEMBERS, "quorum(1/2)").unwrap();
     plan.settings.push_str(BRISK);
     let talkative = NodeProgram {
@@ -36,17 +36,17 @@ async fn start() -> Field {
             comity_cli::NODE_PROCESS.to_owned(),
         ],
     };
-    let mut field = Field::run_by(&plan, talkative);
-    field.federation.start(PATIENCE).await.unwrap();
-    field
+    let mut setup = Setup::run_by(&plan, talkative);
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup
 }
 
 /// Applies policies that let these partners read. A comment in each contains the public canary.
-async fn policies(field: &Field, pairs: &[(&str, &str)], known: &Canary) {
+async fn policies(setup: &Setup, pairs: &[(&str, &str)], known: &Canary) {
     for (of, party) in pairs {
         let text = format!("// {}\n{READS}", known.planted("policy"));
-        let file = field.file(&format!("{of}-{party}.cedar"), &text);
-        field.approved(of, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
+        let file = setup.file(&format!("{of}-{party}.cedar"), &text);
+        setup.approved(of, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
     }
 }
 
@@ -55,8 +55,8 @@ fn id(record: &Value) -> String {
 }
 
 /// Writes a description for a command to read.
-fn write_description(field: &Field, name: &str, document: &Value) -> String {
-    field.file(name, &document.to_string())
+fn write_description(setup: &Setup, name: &str, document: &Value) -> String {
+    setup.file(name, &document.to_string())
 }
 
 fn marking() -> Value {
@@ -80,23 +80,23 @@ fn proposal(secret: &Canary, title: &str) -> Value {
 }
 
 /// FR drafts a proposal and evidence with secret canaries in all texts, and shares both with DE. Returns their ids.
-async fn plant(field: &Field, secret: &Canary) -> (String, String) {
+async fn plant(setup: &Setup, secret: &Canary) -> (String, String) {
     let p = |place: &str| secret.planted(place);
     let operator = Role::Operator;
-    let draft = write_description(field, "proposal.json", &proposal(secret, "first-title"));
-    let drafted = id(&field.ok("FR", operator, &["proposal", "draft", "-f", &draft]).await);
-    let revised = write_description(field, "revised.json", &proposal(secret, "title"));
-    field.ok("FR", operator, &["proposal", "edit", &drafted, "-f", &revised]).await;
+    let draft = write_description(setup, "proposal.json", &proposal(secret, "first-title"));
+    let drafted = id(&setup.ok("FR", operator, &["proposal", "draft", "-f", &draft]).await);
+    let revised = write_description(setup, "revised.json", &proposal(secret, "title"));
+    setup.ok("FR", operator, &["proposal", "edit", &drafted, "-f", &revised]).await;
 
     let incident = json!({
         "title": p("incident"), "marking": marking(), "date": "2017-04-04", "place": p("place"), "description": p("what"),
         "attributions": [{ "by": p("by"), "to": p("to"), "finding": p("report") }],
         "sources": [{ "description": p("witness") }],
     });
-    let incident = write_description(field, "incident.json", &incident);
-    let incident = id(&field.ok("FR", operator, &["incident", "add", "-f", &incident]).await);
+    let incident = write_description(setup, "incident.json", &incident);
+    let incident = id(&setup.ok("FR", operator, &["incident", "add", "-f", &incident]).await);
 
-    let material = field.file("material.bin", &p("material"));
+    let material = setup.file("material.bin", &p("material"));
     let evidence = json!({
         "title": p("evidence"), "marking": marking(), "material": "audio", "description": p("shows"), "holder": p("holder"),
         "locator": p("locator"), "collected": { "date": "2017-04-05", "by": p("collector"), "place": p("collected-at") },
@@ -104,85 +104,85 @@ async fn plant(field: &Field, secret: &Canary) -> (String, String) {
             "hash_checked": true, "note": p("custody") }],
         "links": [drafted, incident],
     });
-    let evidence = write_description(field, "evidence.json", &evidence);
-    let evidence = id(&field.ok("FR", operator, &["evidence", "add", &material, "-f", &evidence]).await);
+    let evidence = write_description(setup, "evidence.json", &evidence);
+    let evidence = id(&setup.ok("FR", operator, &["evidence", "add", &material, "-f", &evidence]).await);
     let (from, to) = (p("second-giver"), p("second-taker"));
-    field.ok("FR", operator, &["evidence", "custody", &evidence, "--from", &from, "--to", &to]).await;
+    setup.ok("FR", operator, &["evidence", "custody", &evidence, "--from", &from, "--to", &to]).await;
 
-    field.approved("FR", operator, &["proposal", "share", &drafted, "--with", "DE"]).await;
-    field.approved("FR", operator, &["incident", "share", &incident, "--with", "DE"]).await;
-    field.approved("FR", operator, &["evidence", "share", &evidence, "--with", "DE"]).await;
-    let waits = write_description(field, "waiting.json", &proposal(secret, "never-shared"));
-    field.ok("FR", operator, &["proposal", "draft", "-f", &waits]).await;
+    setup.approved("FR", operator, &["proposal", "share", &drafted, "--with", "DE"]).await;
+    setup.approved("FR", operator, &["incident", "share", &incident, "--with", "DE"]).await;
+    setup.approved("FR", operator, &["evidence", "share", &evidence, "--with", "DE"]).await;
+    let waits = write_description(setup, "waiting.json", &proposal(secret, "never-shared"));
+    setup.ok("FR", operator, &["proposal", "draft", "-f", &waits]).await;
     (drafted, evidence)
 }
 
 /// Adds an opinion, requests, a grant and a refusal, each with its own canaries, and some commands that fail.
-async fn correspond(field: &Field, secret: &Canary, proposal: &str, evidence: &str) {
+async fn correspond(setup: &Setup, secret: &Canary, proposal: &str, evidence: &str) {
     let p = |place: &str| secret.planted(place);
     let operator = Role::Operator;
-    let context = |member: &str| field.context(member, operator);
+    let context = |member: &str| setup.context(member, operator);
     for (kind, record) in [("proposal", proposal), ("evidence", evidence)] {
-        field.desk.until("a copy", &context("DE"), &[kind, "show", record], |_| true).await.unwrap();
+        setup.runner.until("a copy", &context("DE"), &[kind, "show", record], |_| true).await.unwrap();
     }
     let opinion = p("opinion");
     let give = ["opinion", "give", proposal, "--stance", "concern", "-m", opinion.as_str()];
-    field.approved("DE", operator, &give).await;
+    setup.approved("DE", operator, &give).await;
     let one = |l: &Value| l["records"].as_array().is_some_and(|r| r.len() == 1);
-    field.desk.until("the opinion", &context("FR"), &["opinion", "list", "--on", proposal], one).await.unwrap();
+    setup.runner.until("the opinion", &context("FR"), &["opinion", "list", "--on", proposal], one).await.unwrap();
 
     for (record, purpose) in [(proposal, p("purpose")), (evidence, p("second-purpose"))] {
-        field.approved("DE", operator, &["release", "request", record, "--to", "CA", "--purpose", &purpose]).await;
+        setup.approved("DE", operator, &["release", "request", record, "--to", "CA", "--purpose", &purpose]).await;
     }
     let open = |l: &Value| l["releases"].as_array().is_some_and(|r| r.len() == 2);
-    let asked = field.desk.until("two requests", &context("FR"), &["release", "list"], open).await.unwrap();
+    let asked = setup.runner.until("two requests", &context("FR"), &["release", "list"], open).await.unwrap();
     let request = |record: &str| {
         let found = asked["releases"].as_array().unwrap().iter().find(|r| r["record"] == record).unwrap();
         found["request"].as_str().unwrap().to_owned()
     };
     let (granted, because) = (p("granted-purpose"), p("because"));
-    field.approved("FR", operator, &["release", "grant", &request(proposal), "--purpose", &granted]).await;
-    field.approved("FR", operator, &["release", "refuse", &request(evidence), "--because", &because]).await;
-    field.desk.until("the granted copy", &context("CA"), &["proposal", "show", proposal], |_| true).await.unwrap();
+    setup.approved("FR", operator, &["release", "grant", &request(proposal), "--purpose", &granted]).await;
+    setup.approved("FR", operator, &["release", "refuse", &request(evidence), "--because", &because]).await;
+    setup.runner.until("the granted copy", &context("CA"), &["proposal", "show", proposal], |_| true).await.unwrap();
     let answered = |l: &Value| l.to_string().contains(&because);
-    field.desk.until("the refusal", &context("DE"), &["release", "list"], answered).await.unwrap();
+    setup.runner.until("the refusal", &context("DE"), &["release", "list"], answered).await.unwrap();
 
     // Drafts that are refused, and actions that still wait for approval.
     let mut bad: Value =
-        serde_json::from_str(&std::fs::read_to_string(field.file_at("revised.json")).unwrap()).unwrap();
+        serde_json::from_str(&std::fs::read_to_string(setup.file_at("revised.json")).unwrap()).unwrap();
     bad["marking"]["tier"] = "top_secret".into();
-    let above = write_description(field, "above.json", &bad);
-    field.refused(Exit::Error, "FR", operator, &["proposal", "draft", "-f", &above], &["accreditation"]).await;
+    let above = write_description(setup, "above.json", &bad);
+    setup.refused(Exit::Error, "FR", operator, &["proposal", "draft", "-f", &above], &["accreditation"]).await;
     bad[p("unknown-field")] = p("unknown").into();
     bad["marking"]["tier"] = p("unknown-tier").into();
-    let unknown = write_description(field, "unknown.json", &bad);
-    field.run("FR", operator, &["proposal", "draft", "-f", &unknown]).await;
-    field.ok("FR", operator, &["evidence", "share", evidence, "--with", "DE", "--until", "30d"]).await;
-    let refused = field.ok("FR", operator, &["proposal", "share", proposal, "--with", "DE", "--until", "30d"]).await;
-    field.ok("FR", Role::Approver, &["approve", "no", refused["id"].as_str().unwrap(), "--reason", &p("no")]).await;
+    let unknown = write_description(setup, "unknown.json", &bad);
+    setup.run("FR", operator, &["proposal", "draft", "-f", &unknown]).await;
+    setup.ok("FR", operator, &["evidence", "share", evidence, "--with", "DE", "--until", "30d"]).await;
+    let refused = setup.ok("FR", operator, &["proposal", "share", proposal, "--with", "DE", "--until", "30d"]).await;
+    setup.ok("FR", Role::Approver, &["approve", "no", refused["id"].as_str().unwrap(), "--reason", &p("no")]).await;
     let again = p("again");
-    field.run("GB", operator, &["release", "request", proposal, "--to", "CA", "--purpose", &again]).await;
+    setup.run("GB", operator, &["release", "request", proposal, "--to", "CA", "--purpose", &again]).await;
     let stranger = p("stranger");
-    field.run("CA", operator, &["release", "request", proposal, "--to", &stranger, "--purpose", &stranger]).await;
-    field.run("FR", Role::Policy, &["policy", "explain", proposal, "--party", "DE"]).await;
-    let narrow = field.file("narrow.cedar", r#"permit (principal, action, resource) when { resource.tier == 0 };"#);
-    field.run("FR", Role::Policy, &["policy", "simulate", "--party", "DE", &narrow]).await;
+    setup.run("CA", operator, &["release", "request", proposal, "--to", &stranger, "--purpose", &stranger]).await;
+    setup.run("FR", Role::Policy, &["policy", "explain", proposal, "--party", "DE"]).await;
+    let narrow = setup.file("narrow.cedar", r#"permit (principal, action, resource) when { resource.tier == 0 };"#);
+    setup.run("FR", Role::Policy, &["policy", "simulate", "--party", "DE", &narrow]).await;
 }
 
 /// Collects the answers to people who may not see the proposal, and to partners' nodes.
-async fn answers_to_outsiders(field: &Field, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
+async fn answers_to_outsiders(setup: &Setup, proposal: &str) -> Vec<(PathBuf, Vec<u8>)> {
     let mut said = Vec::new();
     let log: [&[&str]; 3] = [&["audit", "log", "--limit", "1000"], &["audit", "verify"], &["audit", "checkpoint"]];
     for member in MEMBERS {
         for arguments in log {
-            let answer = field.run(member, Role::Auditor, arguments).await;
+            let answer = setup.run(member, Role::Auditor, arguments).await;
             said.push((format!("{member} {arguments:?}").into(), (answer.out + &answer.err).into_bytes()));
         }
         for role in [Role::Operator, Role::Admin] {
-            let answer = field.run(member, role, &["node", "status", "-o", "json"]).await;
+            let answer = setup.run(member, role, &["node", "status", "-o", "json"]).await;
             said.push((format!("{member} status").into(), (answer.out + &answer.err).into_bytes()));
         }
-        said.push((format!("{member} health").into(), health(field, member).await));
+        said.push((format!("{member} health").into(), health(setup, member).await));
     }
     let no_business: [&[&str]; 6] = [
         &["proposal", "show", proposal],
@@ -193,15 +193,15 @@ async fn answers_to_outsiders(field: &Field, proposal: &str) -> Vec<(PathBuf, Ve
         &["list", "status"],
     ];
     for arguments in no_business {
-        let answer = field.run("GB", Role::Operator, arguments).await;
+        let answer = setup.run("GB", Role::Operator, arguments).await;
         said.push((format!("GB {arguments:?}").into(), (answer.out + &answer.err).into_bytes()));
     }
-    let fr = field.federation.seat("FR").unwrap();
+    let fr = setup.federation.seat("FR").unwrap();
     for member in ["DE", "GB"] {
-        let path = certificate(&field.federation, member, Role::Node, "node-1");
-        let channel = dial(&field.federation, &fr.peer, fr.member, &path).await.unwrap();
+        let path = certificate(&setup.federation, member, Role::Node, "node-1");
+        let channel = dial(&setup.federation, &fr.peer, fr.member, &path).await.unwrap();
         let mut peer = PeerServiceClient::new(channel);
-        let federation = field.federation.genesis.federation().0.to_vec();
+        let federation = setup.federation.genesis.federation().0.to_vec();
         let open =
             v1::ExchangeOpen { federation: federation.clone(), cursor: b"no cursor".to_vec(), last_number: None };
         let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) };
@@ -219,9 +219,9 @@ async fn answers_to_outsiders(field: &Field, proposal: &str) -> Vec<(PathBuf, Ve
     said
 }
 
-async fn health(field: &Field, member: &str) -> Vec<u8> {
+async fn health(setup: &Setup, member: &str) -> Vec<u8> {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-    let mut line = tokio::net::TcpStream::connect(&field.federation.seat(member).unwrap().health).await.unwrap();
+    let mut line = tokio::net::TcpStream::connect(&setup.federation.seat(member).unwrap().health).await.unwrap();
     // Also its answer to a plain HTTP request for metrics.
     line.write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n").await.unwrap();
     let mut said = Vec::new();
@@ -230,81 +230,81 @@ async fn health(field: &Field, member: &str) -> Vec<u8> {
 }
 
 /// Searches every file of every node, and the files that the `comity` command keeps.
-fn nowhere_in_files(field: &Field, secret: &Canary, when: &str) {
-    let mut folders: Vec<PathBuf> = field.federation.seats.iter().map(|seat| seat.folder.clone()).collect();
-    folders.push(field.federation.folder.join("state"));
+fn nowhere_in_files(setup: &Setup, secret: &Canary, when: &str) {
+    let mut folders: Vec<PathBuf> = setup.federation.seats.iter().map(|seat| seat.folder.clone()).collect();
+    folders.push(setup.federation.folder.join("state"));
     for folder in folders {
         let seen = secret.sightings_in(&folder).unwrap();
         assert!(seen.is_empty(), "{when}: {seen:#?}");
     }
 }
 
-async fn nowhere(field: &Field, secret: &Canary, proposal: &str, when: &str) {
-    for (what, bytes) in answers_to_outsiders(field, proposal).await {
+async fn nowhere(setup: &Setup, secret: &Canary, proposal: &str, when: &str) {
+    for (what, bytes) in answers_to_outsiders(setup, proposal).await {
         let seen = secret.sightings(&what, &bytes);
         assert!(seen.is_empty(), "{when}: {seen:#?}");
     }
-    nowhere_in_files(field, secret, when);
+    nowhere_in_files(setup, secret, when);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_secret_turns_up_nowhere() {
-    let mut field = start().await;
+    let mut setup = start().await;
     let (secret, known) = (Canary::fresh().unwrap(), Canary::fresh().unwrap());
-    policies(&field, &[("FR", "DE"), ("FR", "CA"), ("DE", "FR"), ("CA", "FR")], &known).await;
-    let (proposal, evidence) = plant(&field, &secret).await;
-    correspond(&field, &secret, &proposal, &evidence).await;
+    policies(&setup, &[("FR", "DE"), ("FR", "CA"), ("DE", "FR"), ("CA", "FR")], &known).await;
+    let (proposal, evidence) = plant(&setup, &secret).await;
+    correspond(&setup, &secret, &proposal, &evidence).await;
     // The search works: it finds the canaries in what people are shown, in what they wrote, and in what is public.
-    let shown = field.run("DE", Role::Operator, &["proposal", "show", &proposal, "-o", "json"]).await;
+    let shown = setup.run("DE", Role::Operator, &["proposal", "show", &proposal, "-o", "json"]).await;
     assert!(!secret.sightings(Path::new("shown"), shown.out.as_bytes()).is_empty());
-    assert!(secret.sightings_in(&field.federation.folder).unwrap().iter().any(|s| s.place.ends_with("evidence.json")));
-    let ballot = publish(&field, &known).await;
-    let places = known.sightings_in(&field.federation.folder).unwrap();
+    assert!(secret.sightings_in(&setup.federation.folder).unwrap().iter().any(|s| s.place.ends_with("evidence.json")));
+    let ballot = publish(&setup, &known).await;
+    let places = known.sightings_in(&setup.federation.folder).unwrap();
     for member in MEMBERS {
-        let folder = field.federation.seat(member).unwrap().folder.clone();
+        let folder = setup.federation.seat(member).unwrap().folder.clone();
         let seen = |name: &str| {
             places.iter().any(|s| s.place.starts_with(&folder) && s.place.to_string_lossy().contains(name))
         };
         assert!(seen("consensus.db"), "the public part of {ballot} is not seen at {member}: {places:#?}");
     }
-    let applied = field.federation.seat("FR").unwrap().folder.clone();
+    let applied = setup.federation.seat("FR").unwrap().folder.clone();
     assert!(places.iter().any(|s| s.place.starts_with(&applied) && s.place.ends_with("DE.cedar")), "{places:#?}");
-    let log = std::fs::read_to_string(field.federation.seat("FR").unwrap().log()).unwrap();
+    let log = std::fs::read_to_string(setup.federation.seat("FR").unwrap().log()).unwrap();
     assert!(log.contains("TRACE") && log.contains("sqlx"), "the nodes are not talkative");
 
-    nowhere(&field, &secret, &proposal, "while all is shared").await;
-    field.ok("FR", Role::Admin, &["node", "rotate-store-key"]).await;
+    nowhere(&setup, &secret, &proposal, "while all is shared").await;
+    setup.ok("FR", Role::Admin, &["node", "rotate-store-key"]).await;
     // A killed node leaves its write-ahead log on disk.
     for seat in 0..MEMBERS.len() {
-        field.federation.kill(seat);
+        setup.federation.kill(seat);
     }
-    nowhere_in_files(&field, &secret, "once killed");
-    field.federation.start(PATIENCE).await.unwrap();
+    nowhere_in_files(&setup, &secret, "once killed");
+    setup.federation.start(PATIENCE).await.unwrap();
 
     let reason = secret.planted("reason");
-    field.approved("FR", Role::Operator, &["recall", "start", &proposal, "--reason", &reason, "--yes"]).await;
-    let fr = field.context("FR", Role::Operator);
+    setup.approved("FR", Role::Operator, &["recall", "start", &proposal, "--reason", &reason, "--yes"]).await;
+    let fr = setup.context("FR", Role::Operator);
     let all = |s: &Value| s["parties"].as_array().unwrap().iter().all(|p| p["standing"] == "destroyed");
-    field.desk.until("both answers", &fr, &["recall", "status", &proposal], all).await.unwrap();
-    nowhere(&field, &secret, &proposal, "once recalled").await;
+    setup.runner.until("both answers", &fr, &["recall", "status", &proposal], all).await.unwrap();
+    nowhere(&setup, &secret, &proposal, "once recalled").await;
     for seat in 0..MEMBERS.len() {
-        field.federation.stop(seat, Duration::from_secs(20)).await;
+        setup.federation.stop(seat, Duration::from_secs(20)).await;
     }
-    nowhere_in_files(&field, &secret, "once stopped");
+    nowhere_in_files(&setup, &secret, "once stopped");
 }
 
 /// Tables a proposal whose public part contains the public canary.
-async fn publish(field: &Field, known: &Canary) -> String {
+async fn publish(setup: &Setup, known: &Canary) -> String {
     let draft = json!({
         "title": "Public", "marking": { "tier": "official", "releasable_to": [] },
         "subject": { "kind": "person", "names": [{ "full": "DOE, Ada", "kind": "primary" }] },
         "statement_of_case": known.planted("case"), "involvement": ["produces"],
     });
-    let draft = write_description(field, "public.json", &draft);
-    let drafted = id(&field.ok("FR", Role::Operator, &["proposal", "draft", "-f", &draft]).await);
-    let ballot = field.table("FR", &drafted).await;
+    let draft = write_description(setup, "public.json", &draft);
+    let drafted = id(&setup.ok("FR", Role::Operator, &["proposal", "draft", "-f", &draft]).await);
+    let ballot = setup.table("FR", &drafted).await;
     for member in MEMBERS {
-        field.ballot(member, &ballot, |_| true).await;
+        setup.ballot(member, &ballot, |_| true).await;
     }
     ballot
 }
@@ -337,34 +337,34 @@ fn any_file_contains(folder: &Path, needle: &[u8]) -> bool {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recall_leaves_neither_key_nor_text_behind() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let known = Canary::fresh().unwrap();
-    policies(&field, &[("FR", "DE")], &known).await;
+    policies(&setup, &[("FR", "DE")], &known).await;
     let mut records = Vec::new();
     for title in ["recalled", "kept"] {
-        let draft = write_description(&field, "draft.json", &proposal(&known, title));
-        let drafted = id(&field.ok("FR", Role::Operator, &["proposal", "draft", "-f", &draft]).await);
-        field.approved("FR", Role::Operator, &["proposal", "share", &drafted, "--with", "DE"]).await;
-        let context = field.context("DE", Role::Operator);
-        field.desk.until("the copy", &context, &["proposal", "show", &drafted], |_| true).await.unwrap();
+        let draft = write_description(&setup, "draft.json", &proposal(&known, title));
+        let drafted = id(&setup.ok("FR", Role::Operator, &["proposal", "draft", "-f", &draft]).await);
+        setup.approved("FR", Role::Operator, &["proposal", "share", &drafted, "--with", "DE"]).await;
+        let context = setup.context("DE", Role::Operator);
+        setup.runner.until("the copy", &context, &["proposal", "show", &drafted], |_| true).await.unwrap();
         records.push(drafted);
     }
-    let data = field.federation.seat("DE").unwrap().folder.join("data");
+    let data = setup.federation.seat("DE").unwrap().folder.join("data");
     let mut before = Vec::new();
     for record in &records {
-        let (key, text) = sealed(&field.federation, "DE", record).await.unwrap();
+        let (key, text) = sealed(&setup.federation, "DE", record).await.unwrap();
         // Search for a piece of the sealed text that is small enough to lie in one page of the database.
         let piece = text[200..232].to_vec();
         assert!(any_file_contains(&data, &key) && any_file_contains(&data, &piece), "the search sees what is there");
         before.push((key, piece));
     }
     let recalled = records[0].clone();
-    field.approved("FR", Role::Operator, &["recall", "start", &recalled, "--reason", "A reason.", "--yes"]).await;
-    let fr = field.context("FR", Role::Operator);
+    setup.approved("FR", Role::Operator, &["recall", "start", &recalled, "--reason", "A reason.", "--yes"]).await;
+    let fr = setup.context("FR", Role::Operator);
     let destroyed = |s: &Value| s["parties"][0]["standing"] == "destroyed";
-    field.desk.until("the answer", &fr, &["recall", "status", &recalled], destroyed).await.unwrap();
+    setup.runner.until("the answer", &fr, &["recall", "status", &recalled], destroyed).await.unwrap();
 
-    assert_eq!(sealed(&field.federation, "DE", &recalled).await, None);
+    assert_eq!(sealed(&setup.federation, "DE", &recalled).await, None);
     let (key, piece) = &before[0];
     let begin = Instant::now();
     // A concurrent reader of the database can keep part of the write-ahead log for a moment, so wait.
@@ -375,10 +375,10 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     let (key, piece) = &before[1];
     assert!(any_file_contains(&data, key) && any_file_contains(&data, piece), "what is kept is there still");
     // The record does not come back, neither by itself nor from an earlier copy of the database.
-    let de = field.seat_of("DE");
-    field.federation.stop(de, Duration::from_secs(20)).await;
+    let de = setup.seat_of("DE");
+    setup.federation.stop(de, Duration::from_secs(20)).await;
     assert!(!any_file_contains(&data, &before[0].0) && !any_file_contains(&data, &before[0].1));
-    let store = comity_tests::stores::open(&field.federation, "DE".parse::<MemberId>().unwrap()).await.unwrap();
+    let store = comity_tests::stores::open(&setup.federation, "DE".parse::<MemberId>().unwrap()).await.unwrap();
     assert!(store.copies().get(recalled.parse().unwrap()).await.unwrap().is_none());
     assert!(store.copies().get(records[1].parse().unwrap()).await.unwrap().is_some());
     store.close().await;

@@ -10,7 +10,7 @@ use std::process::Command;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{self, Admin};
 use comity_core::{Timestamp, sha256};
@@ -49,21 +49,21 @@ async fn shown_to_a_standard_client(folder: &Path, address: &str) -> [u8; 32] {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_renewed_certificate_with_dns_names_is_loaded_while_the_node_runs() {
-    let mut field = Field::laid_out(&["FR", "DE"], "quorum(1/2)");
-    let dir = field.federation.folder.display().to_string();
+    let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(1/2)");
+    let dir = setup.federation.folder.display().to_string();
     let issue = ["pki", "issue", "--member", "FR", "--role", "node", "--name", "node-1", "--dir", &dir, "--dns", NAME];
-    field.ok("FR", Admin, &issue).await;
-    let seat = field.federation.seat("FR").unwrap().clone();
+    setup.ok("FR", Admin, &issue).await;
+    let seat = setup.federation.seat("FR").unwrap().clone();
     let config = fs::read_to_string(seat.config()).unwrap();
     let with_names = "\n[operator.dns]\ncertificate = \"server-node-1.pem\"\nkey = \"server-node-1.key\"\n";
     fs::write(seat.config(), config + with_names).unwrap();
-    field.federation.start(PATIENCE).await.unwrap();
-    let process = field.federation.process_id(0);
+    setup.federation.start(PATIENCE).await.unwrap();
+    let process = setup.federation.process_id(0);
     let certificate = seat.folder.join("server-node-1.pem");
     let first = leaf_of(&certificate);
     assert_eq!(shown_to_a_standard_client(&seat.folder, &seat.operator).await, first);
 
-    field.ok("FR", Admin, &[&issue[..], &["--force", "--yes"]].concat()).await;
+    setup.ok("FR", Admin, &[&issue[..], &["--force", "--yes"]].concat()).await;
     let second = leaf_of(&certificate);
     assert_ne!(first, second);
     let begin = Instant::now();
@@ -71,20 +71,20 @@ async fn a_renewed_certificate_with_dns_names_is_loaded_while_the_node_runs() {
         assert!(begin.elapsed() < PATIENCE, "{}", fs::read_to_string(seat.log()).unwrap());
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
-    assert_eq!(field.federation.process_id(0), process);
+    assert_eq!(setup.federation.process_id(0), process);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn people_are_told_how_to_renew_their_certificate_before_it_ends() {
-    let field = Field::start(&["FR", "DE"], "quorum(1/2)").await;
-    let folder = field.federation.seat("FR").unwrap().folder.clone();
-    let told = field.run("FR", Admin, &["node", "status"]).await;
+    let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
+    let folder = setup.federation.seat("FR").unwrap().folder.clone();
+    let told = setup.run("FR", Admin, &["node", "status"]).await;
     assert!(told.exit == Exit::Ok && !told.err.contains("your certificate"), "{}", told.err);
     // The certificate is valid for a week, of which a little more than a day is left.
     let begins = Timestamp::from_jiff(jiff::Timestamp::now() - jiff::SignedDuration::from_hours(6 * 24 - 2));
     let ending = Authority::load(&folder).unwrap().issue(Role::Admin, "ops-1", begins, 7 * DAY).unwrap();
     ending.save(&folder, true).unwrap();
-    let told = field.run("FR", Admin, &["node", "status"]).await;
+    let told = setup.run("FR", Admin, &["node", "status"]).await;
     assert_eq!(told.exit, Exit::Ok, "{}", told.err);
     let next = "comity pki issue --member FR --role admin --name ops-1 --force";
     assert!(told.err.contains("your certificate ends in 1 d") && told.err.contains(next), "{}", told.err);
@@ -92,16 +92,16 @@ async fn people_are_told_how_to_renew_their_certificate_before_it_ends() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_answers_no_other_user_of_its_machine() {
-    let field = Field::start(&["FR", "DE"], "quorum(1/2)").await;
-    let seat = field.federation.seat("FR").unwrap().clone();
+    let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
+    let seat = setup.federation.seat("FR").unwrap().clone();
     if fs::metadata(&seat.folder).unwrap().uid() != 0 {
         eprintln!("skipped: only root can ask as another user");
         return;
     }
     // The other user may run the program and read the configuration.
-    let own = field.file_at("comity-under-test");
+    let own = setup.file_at("comity-under-test");
     fs::copy(program(), &own).unwrap();
-    for folder in [&field.federation.folder, &seat.folder] {
+    for folder in [&setup.federation.folder, &seat.folder] {
         fs::set_permissions(folder, Permissions::from_mode(0o755)).unwrap();
     }
     let ask = |user: u32| {

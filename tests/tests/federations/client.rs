@@ -8,11 +8,11 @@ use comity_core::Role::Operator;
 use comity_proto::v1;
 use tonic::Code;
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 
-fn context(field: &Field, member: &str) -> Context {
-    let contexts = ContextsFile::read(&field.federation.contexts()).unwrap();
-    contexts.choose(Some(&field.context(member, Operator))).unwrap().1
+fn context(setup: &Setup, member: &str) -> Context {
+    let contexts = ContextsFile::read(&setup.federation.contexts()).unwrap();
+    contexts.choose(Some(&setup.context(member, Operator))).unwrap().1
 }
 
 async fn connect(context: &Context) -> Result<Node, NotConnected> {
@@ -21,13 +21,13 @@ async fn connect(context: &Context) -> Result<Node, NotConnected> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_program_reads_a_ballot_that_matches_its_id() {
-    let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
-    let proposal = field.draft("FR", &[]).await;
-    let id = field.table("FR", &proposal).await;
-    field.vote("FR", &id).await;
-    field.ballot("DE", &id, |ballot| ballot["votes"].as_array().is_some_and(|votes| votes.len() == 1)).await;
+    let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
+    let proposal = setup.draft("FR", &[]).await;
+    let id = setup.table("FR", &proposal).await;
+    setup.vote("FR", &id).await;
+    setup.ballot("DE", &id, |ballot| ballot["votes"].as_array().is_some_and(|votes| votes.len() == 1)).await;
 
-    let node = connect(&context(&field, "DE")).await.unwrap();
+    let node = connect(&context(&setup, "DE")).await.unwrap();
     assert_eq!((node.member().as_str(), node.caller().name()), ("DE", "desk-1"));
     let request = v1::GetBallotRequest { id: id.clone() };
     let answer = node.ballots().get_ballot(request).await.unwrap().into_inner();
@@ -44,15 +44,15 @@ async fn a_program_reads_a_ballot_that_matches_its_id() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_program_can_distinguish_a_refusal_from_an_unreachable_node() {
-    let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
-    let french = context(&field, "FR");
+    let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
+    let french = context(&setup, "FR");
     let node = connect(&french).await.unwrap();
     let status = node.audit().list_access_records(v1::ListAccessRecordsRequest::default()).await.unwrap_err();
     let CallError::Refused(refusal) = CallError::from(status) else { panic!("the node was reached") };
     assert_eq!((refusal.code, refusal.reason.as_str()), (Code::PermissionDenied, "ROLE_NOT_ALLOWED"));
 
     // This is another member's port. Its node is not accepted as the member's own.
-    let elsewhere = Context { endpoint: context(&field, "DE").endpoint, ..french.clone() };
+    let elsewhere = Context { endpoint: context(&setup, "DE").endpoint, ..french.clone() };
     let Err(NotConnected::Unreachable(Unreachable { cause, .. })) = connect(&elsewhere).await else {
         panic!("DE's node was taken for FR's")
     };

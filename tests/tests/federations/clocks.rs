@@ -7,7 +7,7 @@ mod clock;
 
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 use clock::Clock;
 use comity_core::list::ListState;
 use comity_core::{Role, Timestamp};
@@ -18,19 +18,19 @@ use tonic_health::pb::HealthCheckRequest;
 use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 
-async fn is_healthy(field: &Field, member: &str, part: &str) -> Option<bool> {
-    let address = format!("http://{}", field.federation.seat(member).unwrap().health);
+async fn is_healthy(setup: &Setup, member: &str, part: &str) -> Option<bool> {
+    let address = format!("http://{}", setup.federation.seat(member).unwrap().health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.ok()?;
     let answer = HealthClient::new(channel).check(HealthCheckRequest { service: part.to_owned() }).await.ok()?;
     Some(answer.into_inner().status() == ServingStatus::Serving)
 }
 
 /// Waits until a member's node warns of this, and returns what it says.
-async fn warning(field: &Field, member: &str, reason: &str) -> String {
+async fn warning(setup: &Setup, member: &str, reason: &str) -> String {
     let begin = Instant::now();
     loop {
-        let context = field.context(member, Role::Admin);
-        let status = field.desk.json(&context, &["node", "status"]).await.unwrap_or_default();
+        let context = setup.context(member, Role::Admin);
+        let status = setup.runner.json(&context, &["node", "status"]).await.unwrap_or_default();
         let warnings = status["warnings"].as_array().cloned().unwrap_or_default();
         if let Some(found) = warnings.iter().find(|warning| warning["reason"] == reason) {
             return found["message"].as_str().unwrap().to_owned();
@@ -42,23 +42,23 @@ async fn warning(field: &Field, member: &str, reason: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn all_nodes_warn_of_a_clock_that_is_a_day_ahead() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let tomorrow = jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24);
     let Some(clock) = Clock::at(tomorrow) else {
         eprintln!("skipped: there is no faketime");
         return;
     };
     for member in ["FR", "DE"] {
-        assert_eq!(is_healthy(&field, member, "").await, Some(true), "{member}");
+        assert_eq!(is_healthy(&setup, member, "").await, Some(true), "{member}");
     }
-    let seat = field.seat_of("FR");
-    field.federation.stop(seat, Duration::from_secs(15)).await;
-    field.federation.set_program(seat, clock.node(&program()));
-    field.federation.spawn(seat).unwrap();
+    let seat = setup.seat_of("FR");
+    setup.federation.stop(seat, Duration::from_secs(15)).await;
+    setup.federation.set_program(seat, clock.node(&program()));
+    setup.federation.spawn(seat).unwrap();
     // The wrong clock causes warnings, but the node is not cut off.
-    let own = warning(&field, "FR", "CLOCK_WRONG").await;
+    let own = warning(&setup, "FR", "CLOCK_WRONG").await;
     assert!(own.contains("this node's clock is 24 h ahead of those of most other members' nodes"), "{own}");
-    let others = warning(&field, "DE", "PARTNER_CLOCK_WRONG").await;
+    let others = warning(&setup, "DE", "PARTNER_CLOCK_WRONG").await;
     assert!(others.contains("the clock of FR's node is 24 h ahead of"), "{others}");
     let begin = Instant::now();
     for (member, part, healthy) in [
@@ -68,12 +68,12 @@ async fn all_nodes_warn_of_a_clock_that_is_a_day_ahead() {
         ("DE", "clock", true),
         ("DE", "", true),
     ] {
-        while is_healthy(&field, member, part).await != Some(healthy) {
+        while is_healthy(&setup, member, part).await != Some(healthy) {
             assert!(begin.elapsed() < PATIENCE, "{member} `{part}` is not {healthy}");
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
     }
-    let status = field.ok("DE", Role::Admin, &["node", "status"]).await;
+    let status = setup.ok("DE", Role::Admin, &["node", "status"]).await;
     let peers = status["peers"].as_array().unwrap();
     assert!(peers.iter().all(|peer| peer["round_trip_ms"].is_u64() && peer["line"] == "answered"), "{peers:?}");
     let ahead = |member: &str| -> Option<i64> {
@@ -85,12 +85,12 @@ async fn all_nodes_warn_of_a_clock_that_is_a_day_ahead() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_majority_that_pushes_list_time_ahead_is_reported_by_the_others() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let tomorrow = Timestamp::from_jiff(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24));
     for liar in ["FR", "DE"] {
-        let seat = field.federation.seat(liar).unwrap();
-        attest_support(&field.federation, seat, ListState::SUPPORTED_RULES, tomorrow).await.unwrap();
+        let seat = setup.federation.seat(liar).unwrap();
+        attest_support(&setup.federation, seat, ListState::SUPPORTED_RULES, tomorrow).await.unwrap();
     }
-    let said = warning(&field, "CA", "LIST_TIME_AHEAD").await;
+    let said = warning(&setup, "CA", "LIST_TIME_AHEAD").await;
     assert!(said.starts_with("list time is 24 h ahead of this node's clock"), "{said}");
 }

@@ -3,7 +3,7 @@
 
 use std::process::Command;
 
-use crate::support::{Field, flat, program};
+use crate::support::{Setup, flat, program};
 use comity_cli::Exit;
 use comity_core::Role::{self, Approver, Operator, Policy};
 use serde_json::Value;
@@ -14,98 +14,98 @@ fn ids<'a>(answer: &'a Value, list: &str) -> Vec<&'a str> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_approves_it() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    let proposal = field.draft_of("FR", "DOE, Ada", "She ran the laboratory.").await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let proposal = setup.draft_of("FR", "DOE, Ada", "She ran the laboratory.").await;
     let amend = ["proposal", "table", &proposal, "--amends", &entry];
-    let tabled = field.approved("FR", Operator, &amend).await;
+    let tabled = setup.approved("FR", Operator, &amend).await;
     let ballot = tabled["outcome"].as_str().unwrap().rsplit(' ').next().unwrap().to_owned();
-    field.ballot("CA", &ballot, |_| true).await;
-    let late = field.ok("CA", Operator, &["ballot", "vote", &ballot, "yes"]).await;
+    setup.ballot("CA", &ballot, |_| true).await;
+    let late = setup.ok("CA", Operator, &["ballot", "vote", &ballot, "yes"]).await;
     let late = late["id"].as_str().unwrap();
     // Two colleagues ask for different votes. The one that is approved second does not count.
-    let second = field.ok("FR", Operator, &["ballot", "vote", &ballot, "yes"]).await;
+    let second = setup.ok("FR", Operator, &["ballot", "vote", &ballot, "yes"]).await;
     let second = second["id"].as_str().unwrap();
-    field.approved("FR", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
-    let page = flat(&field.read("FR", Approver, &["approve", "show", second]).await);
+    setup.approved("FR", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
+    let page = flat(&setup.read("FR", Approver, &["approve", "show", second]).await);
     assert!(page.contains("Cannot be approved any more Another vote of this member came first: no."), "{page}");
     let words = ["does not count: another one of FR came first, no", "ALREADY_VOTED"];
-    field.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", second], &words).await;
-    field.ballot("DE", &ballot, |_| true).await;
-    field.approved("DE", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
-    field.ballot("CA", &ballot, |ballot| ballot["state"] == "rejected").await;
+    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", second], &words).await;
+    setup.ballot("DE", &ballot, |_| true).await;
+    setup.approved("DE", Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
+    setup.ballot("CA", &ballot, |ballot| ballot["state"] == "rejected").await;
 
     // Its text is erased. That must not be shown as a change of the entry.
-    let shown = field.ok("CA", Approver, &["approve", "show", late]).await;
+    let shown = setup.ok("CA", Approver, &["approve", "show", late]).await;
     assert_eq!(shown["details"]["ballot_closed"], "rejected by the votes", "{shown}");
     assert_eq!(shown["details"]["change"], Value::Null);
-    let page = flat(&field.read("CA", Approver, &["approve", "show", late]).await);
+    let page = flat(&setup.read("CA", Approver, &["approve", "show", late]).await);
     assert!(page.contains("Cannot be approved any more Its ballot is closed: rejected by the votes."), "{page}");
 
     // The ballot is still found by its subject's name, and the proposal by its outcome.
-    let named = field.ok("CA", Operator, &["ballot", "list", "--name", "doe"]).await;
+    let named = setup.ok("CA", Operator, &["ballot", "list", "--name", "doe"]).await;
     assert!(ids(&named, "ballots").contains(&ballot.as_str()), "{named}");
-    let open = field.ok("FR", Operator, &["proposal", "list", "--stands", "not-adopted"]).await;
+    let open = setup.ok("FR", Operator, &["proposal", "list", "--stands", "not-adopted"]).await;
     assert_eq!(ids(&open, "records"), [proposal.as_str()]);
-    let tabled = field.ok("FR", Operator, &["proposal", "list", "--stands", "tabled"]).await;
+    let tabled = setup.ok("FR", Operator, &["proposal", "list", "--stands", "tabled"]).await;
     assert!(!ids(&tabled, "records").contains(&proposal.as_str()), "{tabled}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_measure_is_not_ended_after_its_own_end() {
-    let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
-    let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
+    let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let measure = ["measure", "attach", &entry, "--id", "M1", "--programme", "CW", "--legal-act", "Act 1"];
     let terms = ["--imposes", "asset_freeze", "--from", "2020", "--until", "2021"];
-    let attached = field.approved("FR", Operator, &[&measure[..], &terms[..]].concat()).await;
+    let attached = setup.approved("FR", Operator, &[&measure[..], &terms[..]].concat()).await;
     for said in ["summary", "outcome"] {
         assert!(attached[said].as_str().unwrap().ends_with(": ended 2021"), "{attached}");
     }
-    let history = flat(&field.read("FR", Operator, &["list", "history", &entry]).await);
+    let history = flat(&setup.read("FR", Operator, &["list", "history", &entry]).await);
     assert!(history.contains("M1 attached: asset freeze; ended 2021"), "{history}");
     let merge = ["list", "merge", &entry, "--into", &entry, "--statement", "One person."];
-    field.refused(Exit::Error, "FR", Operator, &merge, &["motion_json.merge.into"]).await;
+    setup.refused(Exit::Error, "FR", Operator, &merge, &["motion_json.merge.into"]).await;
     let end = ["measure", "end", &entry, "--id", "M1", "--ended"];
     let words = ["2025-01-01 is after 2021, when the measure ends by itself"];
-    field.refused(Exit::Error, "FR", Operator, &[&end[..], &["2025-01-01"]].concat(), &words).await;
-    let ended = field.approved("FR", Operator, &[&end[..], &["2020-06-30"]].concat()).await;
+    setup.refused(Exit::Error, "FR", Operator, &[&end[..], &["2025-01-01"]].concat(), &words).await;
+    let ended = setup.approved("FR", Operator, &[&end[..], &["2020-06-30"]].concat()).await;
     assert_eq!(ended["state"], "done");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn approvals_are_found_by_id_prefix_name_and_state() {
-    let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
+    let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
     let asked = async |name: &str| {
-        let proposal = field.draft_of("FR", name, "The case for publication.").await;
-        let asked = field.ok("FR", Operator, &["proposal", "table", &proposal]).await;
+        let proposal = setup.draft_of("FR", name, "The case for publication.").await;
+        let asked = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
         asked["id"].as_str().unwrap().to_owned()
     };
     let (ada, ben) = (asked("DOE, Ada").await, asked("ROE, Ben").await);
     let short = ada.strip_prefix("A-").unwrap()[..6].to_lowercase();
-    assert_eq!(field.ok("FR", Approver, &["approve", "show", &short]).await["id"], ada.as_str());
-    field.ok("FR", Approver, &["approve", "no", &short, "--reason", "Not yet."]).await;
+    assert_eq!(setup.ok("FR", Approver, &["approve", "show", &short]).await["id"], ada.as_str());
+    setup.ok("FR", Approver, &["approve", "no", &short, "--reason", "Not yet."]).await;
 
-    let waiting = field.ok("FR", Approver, &["approve", "list"]).await;
+    let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;
     assert_eq!(ids(&waiting, "approvals"), [ben.as_str()]);
-    let refused = field.ok("FR", Approver, &["approve", "list", "--stands", "refused"]).await;
+    let refused = setup.ok("FR", Approver, &["approve", "list", "--stands", "refused"]).await;
     assert_eq!(ids(&refused, "approvals"), [ada.as_str()]);
-    let named = field.ok("FR", Approver, &["approve", "list", "--all", "--name", "roe"]).await;
+    let named = setup.ok("FR", Approver, &["approve", "list", "--all", "--name", "roe"]).await;
     assert_eq!(ids(&named, "approvals"), [ben.as_str()]);
 }
 
 /// Runs the command after `next:`, without the rest of the sentence. It must succeed.
-fn follow(field: &Field, role: Role, said: &str) {
+fn follow(setup: &Setup, role: Role, said: &str) {
     let next = said.lines().find_map(|line| line.strip_prefix("next:  comity ")).unwrap_or_else(|| panic!("{said}"));
     let mut command = Command::new(program());
     command.args(next.split(", ").next().unwrap().split_whitespace());
-    command.env("COMITY_CONFIG", field.federation.contexts()).env("COMITY_CONTEXT", field.context("FR", role));
-    let output = command.env("COMITY_STATE", field.file_at("state")).output().unwrap();
+    command.env("COMITY_CONFIG", setup.federation.contexts()).env("COMITY_CONTEXT", setup.context("FR", role));
+    let output = command.env("COMITY_STATE", setup.file_at("state")).output().unwrap();
     assert!(output.status.success(), "{next}\n{}", String::from_utf8_lossy(&output.stderr));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_not_found_error_suggests_a_command_that_works() {
-    let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
+    let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
     let attach = [
         "measure",
         "attach",
@@ -129,8 +129,8 @@ async fn a_not_found_error_suggests_a_command_that_works() {
         (Policy, &["policy", "people"]),
     ];
     for (role, arguments) in cases {
-        let answer = field.run("FR", role, arguments).await;
+        let answer = setup.run("FR", role, arguments).await;
         assert_ne!(answer.exit, Exit::Ok, "{arguments:?}: {}", answer.out);
-        follow(&field, role, &answer.err);
+        follow(&setup, role, &answer.err);
     }
 }

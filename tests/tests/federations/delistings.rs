@@ -8,80 +8,80 @@ use comity_proto::v1::RecordKind;
 use comity_tests::staff::Staff;
 use serde_json::{Value, json};
 
-use crate::support::Field;
+use crate::support::Setup;
 
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
 
-async fn allow_by_policy(field: &Field, of: &str, party: &str) {
-    let file = field.file(&format!("{of}-{party}.cedar"), READS);
-    field.approved(of, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
+async fn allow_by_policy(setup: &Setup, of: &str, party: &str) {
+    let file = setup.file(&format!("{of}-{party}.cedar"), READS);
+    setup.approved(of, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
 }
 
 /// Waits until a member's operator finds a request in this state.
-async fn until(field: &Field, member: &str, id: &str, state: &str) -> Value {
+async fn until(setup: &Setup, member: &str, id: &str, state: &str) -> Value {
     let of = |found: &Value| found["requests"].as_array().unwrap().iter().find(|it| it["id"] == id).cloned();
     let wanted = |found: &Value| of(found).is_some_and(|request| request["state"] == state);
-    let operator = field.context(member, Operator);
-    of(&field.desk.until("the request", &operator, &["delisting", "list"], wanted).await.unwrap()).unwrap()
+    let operator = setup.context(member, Operator);
+    of(&setup.runner.until("the request", &operator, &["delisting", "list"], wanted).await.unwrap()).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared() {
-    let field = Field::start(&["FR", "DE"], "quorum(1/2)").await;
-    let entry = field.listed("FR", &["FR"], "QASRELI, Bahur").await;
+    let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
+    let entry = setup.listed("FR", &["FR"], "QASRELI, Bahur").await;
     let [received, due, from] = ["2026-01-12", "2036-04-12", "The lawyer Nemo, in Geneva"];
     let register =
         ["delisting", "register", &entry, "--received", received, "--due", due, "--from", from, "-m", "In French."];
 
     // Nobody is told before another person has approved and the policy lets it through.
-    field.agreed("DE").await;
-    let asked = field.ok("DE", Operator, &register).await;
+    setup.agreed("DE").await;
+    let asked = setup.ok("DE", Operator, &register).await;
     let (approval, id) = (asked["id"].as_str().unwrap(), asked["resource"].as_str().unwrap());
-    until(&field, "DE", id, "not_sent").await;
-    field.ok("DE", Approver, &["approve", "yes", approval]).await;
-    until(&field, "DE", id, "not_sent").await;
-    allow_by_policy(&field, "DE", "FR").await;
-    let at_home = until(&field, "DE", id, "waiting").await;
+    until(&setup, "DE", id, "not_sent").await;
+    setup.ok("DE", Approver, &["approve", "yes", approval]).await;
+    until(&setup, "DE", id, "not_sent").await;
+    allow_by_policy(&setup, "DE", "FR").await;
+    let at_home = until(&setup, "DE", id, "waiting").await;
     assert_eq!((&at_home["from"], &at_home["proposer"]), (&from.into(), &"FR".into()));
-    let there = until(&field, "FR", id, "waiting").await;
+    let there = until(&setup, "FR", id, "waiting").await;
     assert_eq!((&there["from"], &there["note"], &there["due"]), (&"".into(), &"In French.".into(), &due.into()));
-    assert!(!field.ok("FR", Operator, &["opinion", "show", id]).await.to_string().contains("Nemo"));
+    assert!(!setup.ok("FR", Operator, &["opinion", "show", id]).await.to_string().contains("Nemo"));
 
     // Only the proposer answers. Its answer counts once another person has approved it.
     let refuse = ["delisting", "refuse", id, "--because", "The reasons hold."];
-    field.refused(Exit::NotFound, "DE", Operator, &refuse, &["comity delisting list"]).await;
+    setup.refused(Exit::NotFound, "DE", Operator, &refuse, &["comity delisting list"]).await;
     // The same words in an opinion on another member's own proposal are not an answer.
     let text = DelistingRefusal { request: id.parse().unwrap(), because: "Not ours to say.".into() }.to_text();
-    let about = field.draft_of("DE", "ROE, Rita", "Another case.").await;
+    let about = setup.draft_of("DE", "ROE, Rita", "Another case.").await;
     let opinion = json!({ "marking": { "tier": "official" }, "about": about, "stance": "support", "text": text });
-    let staff = Staff::of(&field.federation, "DE".parse().unwrap()).unwrap();
+    let staff = Staff::of(&setup.federation, "DE".parse().unwrap()).unwrap();
     staff.draft(RecordKind::Opinion, &opinion.to_string()).await.unwrap();
-    assert_eq!(field.ok("DE", Operator, &["delisting", "list"]).await["requests"][0]["state"], "waiting");
-    allow_by_policy(&field, "FR", "DE").await;
-    let refused = field.ok("FR", Operator, &refuse).await;
-    until(&field, "FR", id, "waiting").await;
-    field.ok("FR", Approver, &["approve", "yes", refused["id"].as_str().unwrap()]).await;
+    assert_eq!(setup.ok("DE", Operator, &["delisting", "list"]).await["requests"][0]["state"], "waiting");
+    allow_by_policy(&setup, "FR", "DE").await;
+    let refused = setup.ok("FR", Operator, &refuse).await;
+    until(&setup, "FR", id, "waiting").await;
+    setup.ok("FR", Approver, &["approve", "yes", refused["id"].as_str().unwrap()]).await;
     for member in ["FR", "DE"] {
-        assert_eq!(until(&field, member, id, "refused").await["because"], "The reasons hold.");
+        assert_eq!(until(&setup, member, id, "refused").await["because"], "The reasons hold.");
     }
-    field.refused(Exit::Conflict, "FR", Operator, &refuse, &["answered already"]).await;
+    setup.refused(Exit::Conflict, "FR", Operator, &refuse, &["answered already"]).await;
 
     // A motion to delist also answers a request. A request that the proposer itself received involves no other member.
-    let own = field.ok("FR", Operator, &register).await["id"].as_str().unwrap().to_owned();
-    assert_eq!(until(&field, "FR", &own, "waiting").await["from"], from);
+    let own = setup.ok("FR", Operator, &register).await["id"].as_str().unwrap().to_owned();
+    assert_eq!(until(&setup, "FR", &own, "waiting").await["from"], from);
     let delist = ["list", "delist", &entry, "--ground", "other", "--statement", "It ends."];
-    field.approved("FR", Operator, &delist).await;
-    let tabled = until(&field, "FR", &own, "tabled").await;
+    setup.approved("FR", Operator, &delist).await;
+    let tabled = until(&setup, "FR", &own, "tabled").await;
     assert_eq!(tabled["ballot"].as_str().unwrap().len(), 64);
-    let others = field.ok("DE", Operator, &["delisting", "list"]).await;
+    let others = setup.ok("DE", Operator, &["delisting", "list"]).await;
     assert!(others["requests"].as_array().unwrap().iter().all(|request| request["id"] != own.as_str()), "{others}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_invalid_request_is_refused_with_its_field() {
-    let field = Field::start(&["FR", "DE"], "quorum(1/2)").await;
-    let entry = field.listed("FR", &["FR"], "QASRELI, Bahur").await;
+    let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
+    let entry = setup.listed("FR", &["FR"], "QASRELI, Bahur").await;
     for (received, due, entry, exit, named) in [
         ("2036-01-12", "2036-04-12", entry.as_str(), Exit::Error, "received"),
         ("2026-01-12", "2026-01-11", entry.as_str(), Exit::Error, "due"),
@@ -89,8 +89,8 @@ async fn an_invalid_request_is_refused_with_its_field() {
         ("2026-01-12", "2026-04-12", "CW-2026-0999", Exit::NotFound, "CW-2026-0999"),
     ] {
         let register = ["delisting", "register", entry, "--received", received, "--due", due];
-        field.refused(exit, "FR", Operator, &register, &[named]).await;
+        setup.refused(exit, "FR", Operator, &register, &[named]).await;
     }
-    let none = field.ok("FR", Operator, &["delisting", "list"]).await;
+    let none = setup.ok("FR", Operator, &["delisting", "list"]).await;
     assert_eq!(none["requests"].as_array().unwrap().len(), 0);
 }

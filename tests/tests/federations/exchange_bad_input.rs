@@ -11,7 +11,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_core::canonical::{self, Hex32};
 use comity_core::dsse::Envelope;
 use comity_core::recall::{Answer as Answered, AnswerStatement, sign_answer};
@@ -24,8 +24,8 @@ use comity_proto::v1::exchange_request::Message as Ask;
 use comity_proto::v1::exchange_response::Message as Answer;
 use comity_proto::v1::peer_service_client::PeerServiceClient;
 use comity_tests::federation::{certificate, dial, dial_narrowly};
+use comity_tests::initial_data::{InitialData, incident};
 use comity_tests::staff::Staff;
-use comity_tests::stock::{Stock, incident};
 use ed25519_dalek::SigningKey;
 use tokio::sync::mpsc;
 use tokio_stream::wrappers::ReceiverStream;
@@ -215,9 +215,9 @@ fn reason(status: &Status) -> String {
 }
 
 /// FR shares records with DE and CA. Their nodes are down, and the test acts as them. Other members form the quorum.
-async fn start(settings: &str, records: usize) -> (Field, Vec<RecordId>) {
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)", settings);
-    let stock = Stock {
+async fn start(settings: &str, records: usize) -> (Setup, Vec<RecordId>) {
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)", settings);
+    let initial_data = InitialData {
         member: member("FR"),
         records,
         bytes: RECORD_BYTES,
@@ -225,21 +225,21 @@ async fn start(settings: &str, records: usize) -> (Field, Vec<RecordId>) {
         parties: vec![member("DE")],
         policy: READS,
     };
-    let ids = stock.put(&field.federation).await.unwrap();
+    let ids = initial_data.put(&setup.federation).await.unwrap();
     for seat in [0, 3, 4] {
-        field.federation.spawn(seat).unwrap();
+        setup.federation.spawn(seat).unwrap();
     }
     for seat in [0, 3, 4] {
-        field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
-    (field, ids)
+    (setup, ids)
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_requests_are_refused_and_lose_no_data() {
-    let (field, ids) = start("", 3).await;
-    let (de, ca) = (Partner::of(&field.federation, "DE").await, Partner::of(&field.federation, "CA").await);
-    let staff = Staff::of(&field.federation, member("FR")).unwrap();
+    let (setup, ids) = start("", 3).await;
+    let (de, ca) = (Partner::of(&setup.federation, "DE").await, Partner::of(&setup.federation, "CA").await);
+    let staff = Staff::of(&setup.federation, member("FR")).unwrap();
 
     // The first message must be `Open`, for this federation.
     for first in [Ask::Receipt(b"{}".to_vec()), Ask::Receipt(Vec::new())] {
@@ -351,7 +351,7 @@ async fn invalid_requests_are_refused_and_lose_no_data() {
     let numbers: Vec<u64> = items(&page).iter().map(|item| item.number).collect();
     assert_eq!(numbers, [1, 2, 3], "what was asked in vain took numbers");
     // The test acts as two of the four other members, and they cosign nothing.
-    field.ok("FR", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
 }
 
 /// Makes the forged receipt again for the page of its own stream, because salts and roots differ from page to page.
@@ -370,8 +370,8 @@ fn signed_again(forged: &Envelope, page: &ReceiptStatement, what: &str, de: &Par
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_receiver_that_never_acknowledges_is_disconnected_and_loses_nothing() {
-    let (field, ids) = start("[exchange]\nreceipt_timeout_ms = 2000\n", 2 * RECORDS).await;
-    let de = Partner::of(&field.federation, "DE").await;
+    let (setup, ids) = start("[exchange]\nreceipt_timeout_ms = 2000\n", 2 * RECORDS).await;
+    let de = Partner::of(&setup.federation, "DE").await;
     // The partner reads but sends no receipts: it gets a limited number of pages, and then the stream ends.
     let mut stream = de.open(&[]).await.unwrap();
     let (mut taken, mut pages) = (BTreeMap::new(), 0);
@@ -383,14 +383,14 @@ async fn a_receiver_that_never_acknowledges_is_disconnected_and_loses_nothing() 
     assert!(stream.answers.message().await.unwrap().is_none(), "the stream goes on");
 
     // The partner does not even read: it can open a limited number of streams, until the node ends them.
-    let (silent, mut streams) = (Partner::narrow(&field.federation, "DE").await, Vec::new());
+    let (silent, mut streams) = (Partner::narrow(&setup.federation, "DE").await, Vec::new());
     for _ in 0..STREAMS {
         streams.push(silent.open(&[]).await.unwrap());
     }
     let refused = de.open(&[]).await.err().unwrap();
     assert_eq!((refused.code(), reason(&refused).as_str()), (Code::ResourceExhausted, "TOO_MANY_STREAMS"));
     // The limit is per partner.
-    Partner::of(&field.federation, "CA").await.open(&[]).await.unwrap();
+    Partner::of(&setup.federation, "CA").await.open(&[]).await.unwrap();
     drop(de.open_with_retries(&[]).await);
     drop(streams);
 
@@ -421,14 +421,14 @@ async fn a_receiver_that_never_acknowledges_is_disconnected_and_loses_nothing() 
     let after = de.open_with_retries(&cursor).await.next().await.unwrap();
     assert!(matches!(after, Next::NothingNew), "what was acknowledged comes again: {after:?}");
     // The test acts as two of the four other members, and they cosign nothing.
-    field.ok("FR", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn another_partners_recall_is_treated_like_a_missing_one() {
-    let (field, _) = start("", 1).await;
-    let (de, ca) = (Partner::of(&field.federation, "DE").await, Partner::of(&field.federation, "CA").await);
-    let staff = Staff::of(&field.federation, member("FR")).unwrap();
+    let (setup, _) = start("", 1).await;
+    let (de, ca) = (Partner::of(&setup.federation, "DE").await, Partner::of(&setup.federation, "CA").await);
+    let staff = Staff::of(&setup.federation, member("FR")).unwrap();
     staff.apply_policy(member("CA"), READS).await.unwrap();
     let words = incident(Tier::Restricted, &[member("CA")], "For Canada.");
     let for_ca: RecordId = staff.draft(v1::RecordKind::Incident, &words).await.unwrap().id.parse().unwrap();
@@ -436,7 +436,7 @@ async fn another_partners_recall_is_treated_like_a_missing_one() {
     let (mut of_ca, mut of_de) = (ca.open(&[]).await.unwrap(), de.open(&[]).await.unwrap());
     of_ca.page().await;
     let id = for_ca.to_string();
-    field.approved("FR", Role::Operator, &["recall", "start", &id, "--reason", "A reason.", "--yes"]).await;
+    setup.approved("FR", Role::Operator, &["recall", "start", &id, "--reason", "A reason.", "--yes"]).await;
     // The partner that the recall is for is notified at once on its open stream. No other partner is.
     while !matches!(of_ca.notice().await, v1::ExchangeNotice { recalls: true, .. }) {}
     let words = incident(Tier::Restricted, &[member("DE")], "For Germany.");
@@ -453,7 +453,7 @@ async fn another_partners_recall_is_treated_like_a_missing_one() {
     }
     let made = fetch(&ca, 0).await;
     assert_eq!(made.recalls.len(), 1);
-    let recalls = field.ok("FR", Role::Operator, &["recall", "list"]).await;
+    let recalls = setup.ok("FR", Role::Operator, &["recall", "list"]).await;
     let recall: RecordId = recalls["made"][0]["id"].as_str().unwrap().parse().unwrap();
 
     let absent = RecordId::new(member("FR"), RecordKind::Recall, [1; 10]);
@@ -495,10 +495,10 @@ async fn another_partners_recall_is_treated_like_a_missing_one() {
         let refused = answer(partner, key, recall, change).await.unwrap_err();
         assert_eq!((refused.code(), violated(&refused).as_str()), (Code::InvalidArgument, "answer"), "{what}");
     }
-    let status = field.ok("FR", Role::Operator, &["recall", "status", &id]).await;
+    let status = setup.ok("FR", Role::Operator, &["recall", "status", &id]).await;
     assert!(status["parties"][0]["answer"].is_null(), "{status}");
     answer(&ca, &ca.key, recall, &|_| {}).await.unwrap();
-    let status = field.ok("FR", Role::Operator, &["recall", "status", &id]).await;
+    let status = setup.ok("FR", Role::Operator, &["recall", "status", &id]).await;
     assert_eq!(
         (&status["parties"][0]["party"], &status["parties"][0]["standing"]),
         (&"CA".into(), &"destroyed".into())
@@ -529,11 +529,11 @@ mod later {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn unknown_fields_in_a_message_give_no_access() {
-    let (field, ids) = start("", 1).await;
-    let de = Partner::of(&field.federation, "DE").await;
-    let path = certificate(&field.federation, "DE", Role::Node, "node-1");
-    let fr = field.federation.seat("FR").unwrap();
-    let channel = dial(&field.federation, &fr.peer, fr.member, &path).await.unwrap();
+    let (setup, ids) = start("", 1).await;
+    let de = Partner::of(&setup.federation, "DE").await;
+    let path = certificate(&setup.federation, "DE", Role::Node, "node-1");
+    let fr = setup.federation.seat("FR").unwrap();
+    let channel = dial(&setup.federation, &fr.peer, fr.member, &path).await.unwrap();
     let say = async |first: later::Request| {
         let mut grpc = tonic::client::Grpc::new(channel.clone());
         grpc.ready().await.unwrap();

@@ -11,7 +11,7 @@ use comity_node::config::Config;
 use comity_node::{Opened, open};
 use comity_store::access_log::{AccessFilter, Order};
 use comity_tests::federation::{lay_out, plan};
-use comity_tests::stock::Stock;
+use comity_tests::initial_data::InitialData;
 
 const RECORDS: usize = 3_000;
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
@@ -20,7 +20,7 @@ const PUBLIC: &str = r#"@id("public") permit (principal, action in [Action::"dis
     when { resource.tier == 0 };"#;
 
 /// A node with records that are shared with a partner.
-struct Field {
+struct Setup {
     opened: Opened,
     partner: MemberId,
     /// The records of each tier.
@@ -29,7 +29,7 @@ struct Field {
     _folder: tempfile::TempDir,
 }
 
-impl Field {
+impl Setup {
     /// Stores many records of each of these tiers.
     async fn stocked(policy: &'static str, tiers: &[Tier]) -> Self {
         let folder = tempfile::tempdir().unwrap();
@@ -37,11 +37,11 @@ impl Field {
         let federation = lay_out(folder.path(), &members, std::env::current_exe().unwrap()).unwrap();
         let partner: MemberId = "DE".parse().unwrap();
         let (member, parties) = ("FR".parse().unwrap(), vec![partner]);
-        let (mut stock, mut ids) =
-            (Stock { member, records: RECORDS, bytes: 300, tier: Tier::Public, parties, policy }, Vec::new());
+        let (mut initial_data, mut ids) =
+            (InitialData { member, records: RECORDS, bytes: 300, tier: Tier::Public, parties, policy }, Vec::new());
         for tier in tiers {
-            stock.tier = *tier;
-            ids.push(stock.put(&federation).await.unwrap().into_iter().collect());
+            initial_data.tier = *tier;
+            ids.push(initial_data.put(&federation).await.unwrap().into_iter().collect());
         }
         let mut config = Config::load(&federation.seat("FR").unwrap().config(), std::iter::empty()).unwrap();
         config.exchange.answer_tick_ms = 0;
@@ -102,42 +102,42 @@ impl Field {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn many_records_are_retracted_once_each() {
-    let mut field = Field::stocked(READS, &[Tier::Restricted]).await;
-    let all = field.ids[0].clone();
-    assert_eq!(field.pull().await, (all.clone(), BTreeSet::new()));
-    field.policy(PUBLIC).await;
-    assert_eq!(field.pull().await, (BTreeSet::new(), all.clone()));
-    field.policy(READS).await;
-    assert_eq!(field.pull().await, (all, BTreeSet::new()));
-    field.close().await;
+    let mut setup = Setup::stocked(READS, &[Tier::Restricted]).await;
+    let all = setup.ids[0].clone();
+    assert_eq!(setup.pull().await, (all.clone(), BTreeSet::new()));
+    setup.policy(PUBLIC).await;
+    assert_eq!(setup.pull().await, (BTreeSet::new(), all.clone()));
+    setup.policy(READS).await;
+    assert_eq!(setup.pull().await, (all, BTreeSet::new()));
+    setup.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn many_refused_records_are_recorded_once_and_leave_the_queue() {
-    let mut field = Field::stocked(PUBLIC, &[Tier::Restricted]).await;
-    assert_eq!(field.pull().await, (BTreeSet::new(), BTreeSet::new()));
-    let mut refused = field.refused().await;
+    let mut setup = Setup::stocked(PUBLIC, &[Tier::Restricted]).await;
+    assert_eq!(setup.pull().await, (BTreeSet::new(), BTreeSet::new()));
+    let mut refused = setup.refused().await;
     refused.sort();
-    assert_eq!(refused, field.ids[0].iter().map(ToString::to_string).collect::<Vec<_>>());
-    field.policy(READS).await;
-    let all = field.ids[0].clone();
-    assert_eq!(field.pull().await, (all, BTreeSet::new()));
-    field.close().await;
+    assert_eq!(refused, setup.ids[0].iter().map(ToString::to_string).collect::<Vec<_>>());
+    setup.policy(READS).await;
+    let all = setup.ids[0].clone();
+    assert_eq!(setup.pull().await, (all, BTreeSet::new()));
+    setup.close().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn allowed_records_between_refused_ones_arrive_without_another_event() {
-    let mut field = Field::stocked(PUBLIC, &[Tier::Public, Tier::Restricted]).await;
-    let (public, restricted) = (field.ids[0].clone(), field.ids[1].clone());
-    assert_eq!(field.pull().await, (public.clone(), BTreeSet::new()));
-    field.policy(READS).await;
-    assert_eq!(field.pull().await, (restricted.clone(), BTreeSet::new()));
-    field.policy(PUBLIC).await;
-    assert_eq!(field.pull().await, (BTreeSet::new(), restricted.clone()));
-    field.policy("").await;
-    assert_eq!(field.pull().await, (BTreeSet::new(), public));
-    field.policy(READS).await;
-    let (told, taken_back) = field.pull().await;
+    let mut setup = Setup::stocked(PUBLIC, &[Tier::Public, Tier::Restricted]).await;
+    let (public, restricted) = (setup.ids[0].clone(), setup.ids[1].clone());
+    assert_eq!(setup.pull().await, (public.clone(), BTreeSet::new()));
+    setup.policy(READS).await;
+    assert_eq!(setup.pull().await, (restricted.clone(), BTreeSet::new()));
+    setup.policy(PUBLIC).await;
+    assert_eq!(setup.pull().await, (BTreeSet::new(), restricted.clone()));
+    setup.policy("").await;
+    assert_eq!(setup.pull().await, (BTreeSet::new(), public));
+    setup.policy(READS).await;
+    let (told, taken_back) = setup.pull().await;
     assert_eq!((told.len(), taken_back.len()), (2 * RECORDS, 0));
-    field.close().await;
+    setup.close().await;
 }

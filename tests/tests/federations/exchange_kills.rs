@@ -9,7 +9,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_core::canonical;
 use comity_core::dsse::{Envelope, PublicKey};
 use comity_core::merkle;
@@ -22,9 +22,9 @@ use comity_store::copies::StoredCopy;
 use comity_store::outbox::{Numbered, ReleasedChange};
 use comity_store::records::{RecordState, StoredRecord};
 use comity_tests::freeze::Frozen;
+use comity_tests::initial_data::{InitialData, incident};
 use comity_tests::seed::{Dice, Seed};
 use comity_tests::staff::Staff;
-use comity_tests::stock::{Stock, incident};
 use comity_tests::stores;
 use serde_json::Value;
 
@@ -80,18 +80,18 @@ async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
     let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
     let mut dice = seed.dice("exchange kills");
-    let (mut field, net, records) = start().await;
-    let staff = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap();
+    let (mut setup, net, records) = start().await;
+    let staff = Staff::of(&setup.federation, "FR".parse().unwrap()).unwrap();
     let over = Arc::new(AtomicBool::new(false));
     let changes = tokio::spawn(change(staff.clone(), records, seed.dice("changes"), Arc::clone(&over)));
 
     let mut killed = 0;
     while killed < kills {
         tokio::time::sleep(Duration::from_millis(dice.below(900) as u64)).await;
-        killed += cause_fault(&mut field, &net, &mut dice).await;
+        killed += cause_fault(&mut setup, &net, &mut dice).await;
     }
     net.mend();
-    field.federation.start(PATIENCE).await.unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
     over.store(true, Ordering::Relaxed);
     let acknowledged = changes.await.unwrap();
     // A last policy and a last record. When these have arrived, everything before them has, too.
@@ -101,20 +101,20 @@ async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
     until_ok("the last record", async || share_new(&staff, Tier::Restricted).await.map(drop)).await;
     until_all_acknowledged(&staff, de).await;
 
-    let (sent, received) = (log_of(&field, "FR", "PeerService/Exchange page", "DE").await, {
-        log_of(&field, "DE", "receive page", "FR").await
+    let (sent, received) = (log_of(&setup, "FR", "PeerService/Exchange page", "DE").await, {
+        log_of(&setup, "DE", "receive page", "FR").await
     });
     for member in ["FR", "DE"] {
-        field.ok(member, Role::Auditor, &["audit", "verify"]).await;
+        setup.ok(member, Role::Auditor, &["audit", "verify"]).await;
     }
     for seat in [FR, DE] {
-        field.federation.stop(seat, Duration::from_secs(20)).await;
+        setup.federation.stop(seat, Duration::from_secs(20)).await;
     }
-    let sender = stores::open(&field.federation, "FR".parse().unwrap()).await.unwrap();
-    let receiver = stores::open(&field.federation, de).await.unwrap();
+    let sender = stores::open(&setup.federation, "FR".parse().unwrap()).await.unwrap();
+    let receiver = stores::open(&setup.federation, de).await.unwrap();
     nothing_acknowledged_is_lost(&sender, &acknowledged).await;
-    let held = assert_holds_allowed_copies(&field, &sender, &receiver).await;
-    receipts_verify(&field, &sender).await;
+    let held = assert_holds_allowed_copies(&setup, &sender, &receiver).await;
+    receipts_verify(&setup, &sender).await;
     nothing_arrived_unrecorded(&sent, &received);
     let arrived: usize = received.values().map(Vec::len).sum();
     eprintln!("{killed} kills, {} changes acknowledged, {arrived} items arrived, {held} held", acknowledged.changes);
@@ -123,29 +123,29 @@ async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
 }
 
 /// A federation with a proxy in front of each node. FR's store has many records that it shares with DE.
-async fn start() -> (Field, Net, Vec<RecordId>) {
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SHORT_BACKOFF);
-    let net = Net::lay(&field.federation).await.unwrap();
+async fn start() -> (Setup, Net, Vec<RecordId>) {
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SHORT_BACKOFF);
+    let net = Net::lay(&setup.federation).await.unwrap();
     let mut records = Vec::new();
     for tier in [Tier::Restricted, Tier::Confidential] {
         let (member, parties) = ("FR".parse().unwrap(), vec!["DE".parse().unwrap()]);
-        let stock = Stock { member, records: RECORDS, bytes: 600, tier, parties, policy: POLICIES[0].0 };
-        records.extend(stock.put(&field.federation).await.unwrap());
+        let initial_data = InitialData { member, records: RECORDS, bytes: 600, tier, parties, policy: POLICIES[0].0 };
+        records.extend(initial_data.put(&setup.federation).await.unwrap());
     }
     for seat in 0..3 {
-        field.federation.spawn(seat).unwrap();
+        setup.federation.spawn(seat).unwrap();
     }
-    field.federation.start(PATIENCE).await.unwrap();
-    (field, net, records)
+    setup.federation.start(PATIENCE).await.unwrap();
+    (setup, net, records)
 }
 
 /// One fault: one or both sides are killed and restarted, perhaps with the connection cut meanwhile, or one side is
 /// paused. Returns how many processes were killed.
-async fn cause_fault(field: &mut Field, net: &Net, dice: &mut Dice) -> usize {
+async fn cause_fault(setup: &mut Setup, net: &Net, dice: &mut Dice) -> usize {
     let side = [FR, DE][dice.below(2)];
     let victims: &[usize] = match dice.below(6) {
         0 => {
-            let frozen = Frozen::process(field.federation.process_id(side).unwrap()).unwrap();
+            let frozen = Frozen::process(setup.federation.process_id(side).unwrap()).unwrap();
             tokio::time::sleep(Duration::from_millis(dice.below(1_500) as u64)).await;
             drop(frozen);
             return 0;
@@ -158,14 +158,14 @@ async fn cause_fault(field: &mut Field, net: &Net, dice: &mut Dice) -> usize {
         net.cut(FR, DE);
         tokio::time::sleep(Duration::from_millis(dice.below(500) as u64)).await;
     }
-    victims.iter().for_each(|seat| field.federation.kill(*seat));
+    victims.iter().for_each(|seat| setup.federation.kill(*seat));
     tokio::time::sleep(Duration::from_millis(dice.below(500) as u64)).await;
-    victims.iter().for_each(|seat| field.federation.spawn(*seat).unwrap());
+    victims.iter().for_each(|seat| setup.federation.spawn(*seat).unwrap());
     net.mend();
     // One time in four, the next kill hits a node that is still starting.
     if !dice.once_in(4) {
         for seat in victims {
-            field.federation.wait_serving(*seat, PATIENCE).await.unwrap();
+            setup.federation.wait_serving(*seat, PATIENCE).await.unwrap();
         }
     }
     victims.len()
@@ -244,10 +244,10 @@ async fn until_all_acknowledged(staff: &Staff, partner: MemberId) {
 type Exchanged = BTreeMap<(String, String, String), Vec<Timestamp>>;
 
 /// The exchanged records in a member's access log, as its auditor reads them.
-async fn log_of(field: &Field, member: &str, action: &str, partner: &str) -> Exchanged {
+async fn log_of(setup: &Setup, member: &str, action: &str, partner: &str) -> Exchanged {
     let command =
         ["audit", "log", "--action", action, "--member", partner, "--outcome", "allowed", "--limit", "1000000"];
-    let log = field.ok(member, Role::Auditor, &command).await;
+    let log = setup.ok(member, Role::Auditor, &command).await;
     let mut crossed = Exchanged::new();
     for record in log["records"].as_array().unwrap() {
         let at: Timestamp = record["time"].as_str().unwrap().parse().unwrap();
@@ -287,7 +287,7 @@ async fn nothing_acknowledged_is_lost(sender: &NationalStore, acknowledged: &Ack
 
 /// Checks that the receiver has exactly the copies that the sender's records, shares and policy allow. Each has the
 /// current version, its latest number and a valid proof of origin. Returns how many there are.
-async fn assert_holds_allowed_copies(field: &Field, sender: &NationalStore, receiver: &NationalStore) -> usize {
+async fn assert_holds_allowed_copies(setup: &Setup, sender: &NationalStore, receiver: &NationalStore) -> usize {
     let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());
     let policy = sender.policies().current(de).await.unwrap().unwrap().text;
     let (_, restricted, confidential) = *POLICIES.iter().find(|(text, ..)| *text == policy).unwrap();
@@ -320,7 +320,7 @@ async fn assert_holds_allowed_copies(field: &Field, sender: &NationalStore, rece
         assert!(
             matches!(latest[&record.id].change, ReleasedChange::Upsert { version, .. } if version == record.version)
         );
-        proves_its_origin(&copy, &field.federation.genesis.member(fr).unwrap().node_key);
+        proves_its_origin(&copy, &setup.federation.genesis.member(fr).unwrap().node_key);
     }
     assert!(copies.is_empty(), "copies of records that are not there: {:?}", copies.keys());
     held
@@ -342,9 +342,9 @@ fn proves_its_origin(copy: &StoredCopy, key: &PublicKey) {
 
 /// Checks the receipts that the sender has stored: the receiver's node key signed each, with the stored number and
 /// root, and the last one is for the last number that was sent.
-async fn receipts_verify(field: &Field, sender: &NationalStore) {
+async fn receipts_verify(setup: &Setup, sender: &NationalStore) {
     let de: MemberId = "DE".parse().unwrap();
-    let key = field.federation.genesis.member(de).unwrap().node_key;
+    let key = setup.federation.genesis.member(de).unwrap().node_key;
     let last = sender.outbox().last_number(de).await.unwrap();
     let mut after = 0;
     loop {

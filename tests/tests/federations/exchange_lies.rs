@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::canonical::Hex32;
 use comity_core::document::Document;
@@ -234,16 +234,16 @@ fn lies(
 }
 
 /// DE's and CA's nodes run. A fake node replaces FR's.
-async fn start() -> (Field, Liar) {
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
-    let liar = Liar::in_place_of(&field.federation, member("FR"), member("DE")).await.unwrap();
+async fn start() -> (Setup, Liar) {
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
+    let liar = Liar::in_place_of(&setup.federation, member("FR"), member("DE")).await.unwrap();
     for seat in [1, 2] {
-        field.federation.spawn(seat).unwrap();
+        setup.federation.spawn(seat).unwrap();
     }
     for seat in [1, 2] {
-        field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
-    (field, liar)
+    (setup, liar)
 }
 
 /// Waits until the fake node receives the wanted message.
@@ -262,15 +262,15 @@ async fn until_received(liar: &mut Liar, what: &str, wanted: impl Fn(&Heard) -> 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_of_an_invalid_page_is_stored() {
-    let (field, mut liar) = start().await;
+    let (setup, mut liar) = start().await;
     let (staff, mut fake_sender) =
-        (Staff::of(&field.federation, member("DE")).unwrap(), FakeSender::of(&field.federation));
+        (Staff::of(&setup.federation, member("DE")).unwrap(), FakeSender::of(&setup.federation));
     let words = json!({
         "title": "A title of DE", "marking": { "tier": "restricted", "releasable_to": ["FR"] },
         "date": "2017-04-04", "place": "Somewhere",
     });
     let own = staff.draft(v1::RecordKind::Incident, &words.to_string()).await.unwrap();
-    let lies = lies(&mut fake_sender, &field.federation, own.id.parse().unwrap());
+    let lies = lies(&mut fake_sender, &setup.federation, own.id.parse().unwrap());
     let count = lies.len();
     for (word, lie) in lies {
         liar.say(lie);
@@ -282,10 +282,10 @@ async fn nothing_of_an_invalid_page_is_stored() {
         assert_eq!(status.copies, 0, "{word}: {status:?}");
     }
     assert!(count > 40, "{count}");
-    let listed = field.ok("DE", Role::Operator, &["incident", "list"]).await;
+    let listed = setup.ok("DE", Role::Operator, &["incident", "list"]).await;
     assert_eq!(listed["records"].as_array().map(Vec::len), Some(1), "{listed}");
     assert_eq!(staff.get(own.id.parse().unwrap()).await.unwrap(), own);
-    field.ok("DE", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
+    setup.ok("DE", Role::Auditor, &["audit", "verify", "--accept-uncosigned"]).await;
 
     // A valid page is stored and gets a receipt. Sending its number again changes nothing.
     let record = fake_sender.id("FR");
@@ -294,7 +294,7 @@ async fn nothing_of_an_invalid_page_is_stored() {
     liar.say(first.clone());
     let receipt = until_received(&mut liar, "a page that is right", |heard| matches!(heard, Heard::Receipt(_))).await;
     let (Heard::Receipt(receipt), Some(Answer::Page(page))) = (receipt, first.message) else { panic!() };
-    let key = field.federation.genesis.member(member("DE")).unwrap().node_key;
+    let key = setup.federation.genesis.member(member("DE")).unwrap().node_key;
     let receipt = verify_receipt(&Envelope::from_bytes(&receipt).unwrap(), &key.0).unwrap();
     let page: PageStatement =
         comity_core::canonical::from_slice(&Envelope::from_bytes(&page.envelope).unwrap().payload).unwrap();
@@ -327,19 +327,19 @@ async fn until_problem(staff: &Staff, word: &str) -> v1::PeerStatus {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_originator_can_recall_a_record() {
-    let (field, mut liar) = start().await;
+    let (setup, mut liar) = start().await;
     let (ca, de) =
-        (Staff::of(&field.federation, member("CA")).unwrap(), Staff::of(&field.federation, member("DE")).unwrap());
+        (Staff::of(&setup.federation, member("CA")).unwrap(), Staff::of(&setup.federation, member("DE")).unwrap());
     let policy = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 4 };"#;
     ca.apply_policy(member("DE"), policy).await.unwrap();
-    let words = comity_tests::stock::incident(comity_core::Tier::Restricted, &[member("DE")], "Of CA.");
+    let words = comity_tests::initial_data::incident(comity_core::Tier::Restricted, &[member("DE")], "Of CA.");
     let record: RecordId = ca.draft(v1::RecordKind::Incident, &words).await.unwrap().id.parse().unwrap();
     ca.share(&[record], member("DE")).await.unwrap();
-    let context = field.context("DE", Role::Operator);
+    let context = setup.context("DE", Role::Operator);
     let id = record.to_string();
-    field.desk.until("the record", &context, &["incident", "show", &id], |_| true).await.unwrap();
+    setup.runner.until("the record", &context, &["incident", "show", &id], |_| true).await.unwrap();
 
-    let (fr, federation) = (node_key(&field.federation, "FR"), field.federation.genesis.federation());
+    let (fr, federation) = (node_key(&setup.federation, "FR"), setup.federation.genesis.federation());
     let id_of = |originator: &str| RecordId::new(member(originator), RecordKind::Recall, [7; 10]);
     let statement = RecallStatement {
         federation,
@@ -363,7 +363,7 @@ async fn only_the_originator_can_recall_a_record() {
         }
         assert!(de.get(record).await.is_ok(), "{lie:?}");
     }
-    let received = field.ok("DE", Role::Operator, &["recall", "list"]).await;
+    let received = setup.ok("DE", Role::Operator, &["recall", "list"]).await;
     assert_eq!(received["received"].as_array().map(Vec::len), Some(0), "{received}");
 
     // Wait until no notice is on its way any more.
@@ -373,7 +373,7 @@ async fn only_the_originator_can_recall_a_record() {
     liar.recall(vec![sign_recall(&right, &fr).to_bytes()]);
     // Without a new notice, the node asks again for recalls that it could not carry out.
     until_received(&mut liar, "an answer", |heard| matches!(heard, Heard::AnsweredRecall(_))).await;
-    field.refused(Exit::NotFound, "DE", Role::Operator, &["incident", "show", &own.to_string()], &[]).await;
+    setup.refused(Exit::NotFound, "DE", Role::Operator, &["incident", "show", &own.to_string()], &[]).await;
     assert!(de.get(record).await.is_ok());
 }
 

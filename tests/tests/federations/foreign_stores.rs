@@ -5,14 +5,14 @@ use std::fs::{self, File};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 
 const FR: usize = 0;
 const DE: usize = 1;
 const STOP: Duration = Duration::from_secs(20);
 
-fn data(field: &Field, seat: usize) -> PathBuf {
-    field.federation.seats[seat].folder.join("data")
+fn data(setup: &Setup, seat: usize) -> PathBuf {
+    setup.federation.seats[seat].folder.join("data")
 }
 
 /// Puts a database in the place of another, with what it has not taken over from its write-ahead log yet.
@@ -27,9 +27,9 @@ fn put(from: &Path, to: &Path, name: &str) {
 }
 
 /// FR's node does not start, and says all of these words.
-async fn refused(field: &mut Field, what: &str, words: &[&str]) {
-    field.federation.spawn(FR).unwrap();
-    let said = field.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
+async fn refused(setup: &mut Setup, what: &str, words: &[&str]) {
+    setup.federation.spawn(FR).unwrap();
+    let said = setup.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
     for word in words {
         assert!(said.contains(word), "{what}: `{word}` in {said}");
     }
@@ -37,12 +37,12 @@ async fn refused(field: &mut Field, what: &str, words: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_folder_that_was_put_together_wrongly_is_refused_and_serves_again_once_it_is_right() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     for seat in [FR, DE] {
-        field.federation.stop(seat, STOP).await;
+        setup.federation.stop(seat, STOP).await;
     }
-    let (own, other, kept) = (data(&field, FR), data(&field, DE), field.file_at("kept"));
+    let (own, other, kept) = (data(&setup, FR), data(&setup, DE), setup.file_at("kept"));
     fs::create_dir(&kept).unwrap();
     for name in ["national.db", "consensus.db", "checkpoints.db"] {
         put(&own, &kept, name);
@@ -52,7 +52,7 @@ async fn a_folder_that_was_put_together_wrongly_is_refused_and_serves_again_once
         ("consensus.db", ["fr/data/consensus.db", "belongs to DE", "name another folder"]),
     ] {
         put(&other, &own, name);
-        refused(&mut field, name, &words).await;
+        refused(&mut setup, name, &words).await;
         put(&kept, &own, name);
     }
     for name in ["national.db", "consensus.db", "checkpoints.db"] {
@@ -60,17 +60,17 @@ async fn a_folder_that_was_put_together_wrongly_is_refused_and_serves_again_once
         let length = fs::metadata(own.join(name)).unwrap().len();
         File::options().write(true).open(own.join(name)).unwrap().set_len(length / 2).unwrap();
         let path = format!("fr/data/{name}");
-        refused(&mut field, name, &[&path, "copied in part", "comity node restore --help"]).await;
+        refused(&mut setup, name, &[&path, "copied in part", "comity node restore --help"]).await;
         put(&kept, &own, name);
     }
     // Without the key that opens it, a store is half a copy, too.
-    let key = field.federation.seats[FR].folder.join("store.key");
+    let key = setup.federation.seats[FR].folder.join("store.key");
     let bytes = fs::read(&key).unwrap();
     fs::remove_file(&key).unwrap();
-    refused(&mut field, "no key", &["store.key"]).await;
-    fs::copy(field.federation.seats[DE].folder.join("store.key"), &key).unwrap();
-    refused(&mut field, "another member's key", &["store.key"]).await;
+    refused(&mut setup, "no key", &["store.key"]).await;
+    fs::copy(setup.federation.seats[DE].folder.join("store.key"), &key).unwrap();
+    refused(&mut setup, "another member's key", &["store.key"]).await;
     fs::write(&key, bytes).unwrap();
-    field.federation.start(PATIENCE).await.unwrap();
-    field.listed("FR", &["FR", "DE"], "ROE, Rita").await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.listed("FR", &["FR", "DE"], "ROE, Rita").await;
 }

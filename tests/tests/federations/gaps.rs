@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
 use comity_core::designation::Designation;
@@ -41,21 +41,21 @@ const BYSTANDER: &str = "<INDIVIDUAL><FIRST_NAME>ADA</FIRST_NAME><SECOND_NAME>DO
 const SCOPE: &str = "[[include]]\nprogramme = { authority = \"UN-SC\", code = \"CHEM\" }\nbecause = \"the regime on chemical weapons\"\n";
 
 /// Tables a draft with the command that is printed for it, and adopts it.
-async fn adopt(field: &Field, draft: &Value) {
+async fn adopt(setup: &Setup, draft: &Value) {
     let proposal = draft["proposal"].as_str().unwrap();
     let next: Vec<&str> = draft["next"].as_str().unwrap().split(' ').skip(1).collect();
     if draft["entry"].as_str().unwrap_or_default().is_empty() {
-        field.refused(Exit::Error, "FR", Operator, &next, &["To be completed before tabling"]).await;
+        setup.refused(Exit::Error, "FR", Operator, &next, &["To be completed before tabling"]).await;
     }
-    field.complete("FR", proposal).await;
-    field.approved("FR", Operator, &next).await;
-    let shown = field.ok("FR", Operator, &["proposal", "show", proposal]).await;
+    setup.complete("FR", proposal).await;
+    setup.approved("FR", Operator, &next).await;
+    let shown = setup.ok("FR", Operator, &["proposal", "show", proposal]).await;
     let ballot = shown["ballot"].as_str().unwrap();
     for voter in ["FR", "DE"] {
-        field.vote(voter, ballot).await;
+        setup.vote(voter, ballot).await;
     }
     for member in MEMBERS {
-        field.ballot(member, ballot, |ballot| ballot["state"] == "adopted").await;
+        setup.ballot(member, ballot, |ballot| ballot["state"] == "adopted").await;
     }
 }
 
@@ -66,32 +66,32 @@ fn lines(gaps: &Value, kind: &str) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let of_us = field.file("us.xml", &list(&[CENTRE, FACTORY, GENERAL, BYSTANDER]));
-    let of_au = field.file("au.xml", &list(&[CENTRE_THERE, GENERAL_THERE]));
-    let scope = field.file("scope.toml", SCOPE);
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let of_us = setup.file("us.xml", &list(&[CENTRE, FACTORY, GENERAL, BYSTANDER]));
+    let of_au = setup.file("au.xml", &list(&[CENTRE_THERE, GENERAL_THERE]));
+    let scope = setup.file("scope.toml", SCOPE);
     let us = ["import", "un-xml", &of_us, "--list", "us-ofac-sdn", "--member", "US"];
     let au = ["import", "un-xml", &of_au, "--list", "au-dfat", "--member", "AU", "--imposes", "asset_freeze"];
     for member in ["FR", "AU"] {
-        let imported = field.ok(member, Operator, &us).await;
+        let imported = setup.ok(member, Operator, &us).await;
         assert_eq!(
             (&imported["snapshot"]["records"], &imported["unchanged"]),
             (&4.into(), &false.into()),
             "{imported}"
         );
-        field.ok(member, Operator, &au).await;
-        field.ok(member, Operator, &["gaps", "scope", "apply", &scope]).await;
+        setup.ok(member, Operator, &au).await;
+        setup.ok(member, Operator, &["gaps", "scope", "apply", &scope]).await;
     }
-    assert_eq!(field.ok("FR", Operator, &us).await["unchanged"], true);
+    assert_eq!(setup.ok("FR", Operator, &us).await["unchanged"], true);
 
     // At first the list has only the centre, imported from one state's list.
     let record = [&us[..5], &["--record", "10", "--tier", "official", "--draft"]].concat();
-    let draft = field.ok("FR", Operator, &record).await;
+    let draft = setup.ok("FR", Operator, &record).await;
     let draft = serde_json::json!({ "proposal": draft["id"], "next": format!("comity proposal table {}", draft["id"].as_str().unwrap()) });
-    adopt(&field, &draft).await;
+    adopt(&setup, &draft).await;
 
     // A person links records that share no number, and includes a subject that no rule finds.
-    let gaps = field.ok("FR", Operator, &["gaps"]).await;
+    let gaps = setup.ok("FR", Operator, &["gaps"]).await;
     assert_eq!(
         lines(&gaps, "missing_entry"),
         ["TELLBAN MUNITIONS FACTORY sanctioned by US, and not on the agreed list"]
@@ -99,22 +99,22 @@ async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
     assert_eq!(lines(&gaps, "missing_measure"), [""; 0]);
     for member in ["FR", "AU"] {
         let same = ["match", "same", "us-ofac-sdn:10", "au-dfat:2361", "--because", "one centre, two spellings"];
-        field.ok(member, Operator, &same).await;
+        setup.ok(member, Operator, &same).await;
         let include = ["gaps", "include", "au-dfat:5413", "--because", "he signed for the precursors"];
-        field.ok(member, Operator, &include).await;
+        setup.ok(member, Operator, &include).await;
     }
-    let subject = field.ok("FR", Approver, &["match", "show", "us-ofac-sdn:12"]).await;
+    let subject = setup.ok("FR", Approver, &["match", "show", "us-ofac-sdn:12"]).await;
     assert_eq!(subject["records"].as_array().unwrap().len(), 2, "one passport, one man: {subject}");
     assert_eq!(subject["is_in_scope"], true);
 
-    let gaps = field.ok("FR", Operator, &["gaps"]).await;
+    let gaps = setup.ok("FR", Operator, &["gaps"]).await;
     assert_eq!(lines(&gaps, "missing_entry").len(), 2, "{gaps}");
     let measures = lines(&gaps, "missing_measure");
     assert!(matches!(measures.as_slice(), [only] if only.contains("no measure of AU")), "{gaps}");
     let details = lines(&gaps, "missing_detail").join("\n");
     assert!(details.contains("MERIDAN RESEARCH CENTER") && details.contains("P.O. Box 4470"), "{gaps}");
     assert_eq!(
-        field.ok("FR", Operator, &["gaps", "--member", "AU", "--kind", "missing_entry"]).await["gaps"]
+        setup.ok("FR", Operator, &["gaps", "--member", "AU", "--kind", "missing_entry"]).await["gaps"]
             .as_array()
             .unwrap()
             .len(),
@@ -123,52 +123,52 @@ async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
 
     // One command drafts all of them. Repeating it drafts nothing twice.
     let apply = ["gaps", "--apply", "drafts", "--tier", "official"];
-    let drafted = field.ok("FR", Operator, &apply).await;
+    let drafted = setup.ok("FR", Operator, &apply).await;
     let drafts = drafted["drafts"].as_array().unwrap();
     assert_eq!(drafts.len(), 3, "two subjects and an amendment: {drafted}");
-    let again = field.ok("FR", Operator, &apply).await;
+    let again = setup.ok("FR", Operator, &apply).await;
     assert_eq!(again["drafts"].as_array().unwrap().len(), 0, "{again}");
     assert!(again["drafted_before"].as_u64().unwrap() >= 3, "{again}");
     for draft in drafts {
-        adopt(&field, draft).await;
+        adopt(&setup, draft).await;
     }
 
     // Australia attaches the measures that its own list has.
-    let measures = field.ok("AU", Operator, &apply).await;
+    let measures = setup.ok("AU", Operator, &apply).await;
     let asked: Vec<&str> =
         measures["drafts"].as_array().unwrap().iter().filter_map(|d| d["approval"].as_str()).collect();
     assert_eq!(asked.len(), 2, "{measures}");
     for approval in asked {
-        field.ok("AU", Approver, &["approve", "yes", approval]).await;
+        setup.ok("AU", Approver, &["approve", "yes", approval]).await;
     }
 
     // The remaining gaps are dismissed with a reason. Then none is left.
-    let fr = field.context("FR", Operator);
+    let fr = setup.context("FR", Operator);
     let only_members_are_left = |gaps: &Value| lines(gaps, "missing_measure").is_empty();
-    let left = field.desk.until("Australia's measures", &fr, &["gaps"], only_members_are_left).await.unwrap();
+    let left = setup.runner.until("Australia's measures", &fr, &["gaps"], only_members_are_left).await.unwrap();
     for gap in left["gaps"].as_array().unwrap() {
         assert_eq!(gap["kind"], "no_contribution", "{left}");
-        field
+        setup
             .ok("FR", Operator, &["gaps", "dismiss", gap["id"].as_str().unwrap(), "--because", "it joined this year"])
             .await;
     }
-    let gaps = field.ok("FR", Operator, &["gaps"]).await;
+    let gaps = setup.ok("FR", Operator, &["gaps"]).await;
     assert_eq!(gaps["gaps"].as_array().unwrap().len(), 0, "{gaps}");
     assert_eq!(gaps["dismissed"], left["gaps"].as_array().unwrap().len(), "{gaps}");
-    let dismissed = field.ok("FR", Operator, &["gaps", "dismissed"]).await;
+    let dismissed = setup.ok("FR", Operator, &["gaps", "dismissed"]).await;
     assert!(dismissed.to_string().contains("it joined this year"), "{dismissed}");
 
     // A dismissal lapses when the list gives the number to somebody else.
     for (name, is_dismissed) in [("HALVERD SHIPPING", true), ("ORMUZ DYE WORKS", false)] {
         let newcomer = FACTORY.replace("TELLBAN MUNITIONS FACTORY", name).replace(">11<", ">14<");
-        field.file("us.xml", &list(&[CENTRE, FACTORY, GENERAL, BYSTANDER, &newcomer]));
-        field.ok("FR", Operator, &us).await;
-        let gaps = field.ok("FR", Operator, &["gaps"]).await;
+        setup.file("us.xml", &list(&[CENTRE, FACTORY, GENERAL, BYSTANDER, &newcomer]));
+        setup.ok("FR", Operator, &us).await;
+        let gaps = setup.ok("FR", Operator, &["gaps"]).await;
         let gap = gaps["gaps"].as_array().unwrap().iter().find(|gap| gap["subject"] == name).expect(name);
         if is_dismissed {
-            field.ok("FR", Operator, &["gaps", "dismiss", gap["id"].as_str().unwrap(), "--because", "dissolved"]).await;
+            setup.ok("FR", Operator, &["gaps", "dismiss", gap["id"].as_str().unwrap(), "--because", "dissolved"]).await;
         }
-        let dismissed = field.ok("FR", Operator, &["gaps", "dismissed"]).await.to_string();
+        let dismissed = setup.ok("FR", Operator, &["gaps", "dismissed"]).await.to_string();
         assert_eq!(dismissed.contains("dissolved"), is_dismissed, "{dismissed}");
     }
 }
@@ -203,23 +203,23 @@ async fn the_official_lists_show_what_the_present_list_misses() {
     let gb = ["uk-ofsi-csv", &at("uk/ofsi-sanctionsconlist-2018-04-13.csv")];
     let au = ["au-xlsx", &at("au/regulation8_consolidated-2024.xlsx")];
     let ca = ["ca-xml", &at("ca/sema-lmes-2025-05.xml")];
-    let field = Field::start(&["FR", "AU", "CA"], "quorum(2/3)").await;
+    let setup = Setup::start(&["FR", "AU", "CA"], "quorum(2/3)").await;
     for (member, [format, files]) in [("FR", us), ("FR", gb), ("FR", au), ("FR", ca), ("AU", au), ("CA", ca)] {
-        let imported = field.ok(member, Operator, &["import", format, files]).await;
+        let imported = setup.ok(member, Operator, &["import", format, files]).await;
         assert_eq!(imported["tally"]["records"], imported["snapshot"]["records"], "{imported}");
     }
     let scope = "[[include]]\nlinked_to = \"us-ofac-sdn:9352\"\nbecause = \"works for the research centre\"\n";
-    field.ok("FR", Operator, &["gaps", "scope", "apply", &field.file("scope.toml", scope)]).await;
+    setup.ok("FR", Operator, &["gaps", "scope", "apply", &setup.file("scope.toml", scope)]).await;
 
     // The present list.
     let record = ["import", us[0], us[1], "--record", "9352", "--tier", "official", "--draft"];
-    let centre = field.ok("FR", Operator, &record).await["id"].as_str().unwrap().to_owned();
-    field.complete("FR", &centre).await;
-    let ballot = field.table("FR", &centre).await;
+    let centre = setup.ok("FR", Operator, &record).await["id"].as_str().unwrap().to_owned();
+    setup.complete("FR", &centre).await;
+    let ballot = setup.table("FR", &centre).await;
     for voter in ["FR", "AU"] {
-        field.vote(voter, &ballot).await;
+        setup.vote(voter, &ballot).await;
     }
-    field.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await;
+    setup.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await;
 
     // People add what no number shows: which records are the same subject, and that al-Hassan and Armanazi are in
     // scope.
@@ -231,14 +231,14 @@ async fn the_official_lists_show_what_the_present_list_misses() {
         let known = format!("us-ofac-sdn:{id}");
         for ([format, files], words) in others {
             let other = record_of(format, files, &words);
-            field.ok("FR", Operator, &["match", "same", &known, &other, "--because", "looked at side by side"]).await;
+            setup.ok("FR", Operator, &["match", "same", &known, &other, "--because", "looked at side by side"]).await;
         }
     }
     for id in ["us-ofac-sdn:16235", "us-ofac-sdn:15488"] {
-        field.ok("FR", Operator, &["gaps", "include", id, "--because", "named by the commission of inquiry"]).await;
+        setup.ok("FR", Operator, &["gaps", "include", id, "--because", "named by the commission of inquiry"]).await;
     }
 
-    let gaps = field.ok("FR", Operator, &["gaps"]).await;
+    let gaps = setup.ok("FR", Operator, &["gaps"]).await;
     let all = gaps["gaps"].as_array().unwrap();
     let in_all = ["au-dfat", "ca-sema", "uk-ofsi-conlist", "us-ofac-sdn"];
     let missed: Vec<&Value> =
@@ -262,41 +262,41 @@ async fn the_official_lists_show_what_the_present_list_misses() {
 
     // One command drafts all of them. Three of them and the centre's fuller text are voted on. The rest is refused with
     // a reason.
-    let drafted = field.ok("FR", Operator, &["gaps", "--apply", "drafts", "--tier", "official"]).await;
+    let drafted = setup.ok("FR", Operator, &["gaps", "--apply", "drafts", "--tier", "official"]).await;
     let drafts = drafted["drafts"].as_array().unwrap();
     let is_voted_on = |draft: &&Value| draft["entry"] != "" || missed.iter().any(|gap| draft["gaps"][0] == gap["id"]);
     let (voted_on, refused): (Vec<&Value>, Vec<&Value>) = drafts.iter().partition(is_voted_on);
     assert_eq!(voted_on.len(), 4, "{drafted}");
     for draft in voted_on {
         let proposal = draft["proposal"].as_str().unwrap();
-        field.complete("FR", proposal).await;
+        setup.complete("FR", proposal).await;
         let table: Vec<&str> = draft["next"].as_str().unwrap().split(' ').skip(1).collect();
-        field.approved("FR", Operator, &table).await;
-        let shown = field.ok("FR", Operator, &["proposal", "show", proposal]).await;
+        setup.approved("FR", Operator, &table).await;
+        let shown = setup.ok("FR", Operator, &["proposal", "show", proposal]).await;
         let ballot = shown["ballot"].as_str().unwrap();
         for voter in ["FR", "AU"] {
-            field.vote(voter, ballot).await;
+            setup.vote(voter, ballot).await;
         }
         for member in ["FR", "AU", "CA"] {
-            field.ballot(member, ballot, |ballot| ballot["state"] == "adopted").await;
+            setup.ballot(member, ballot, |ballot| ballot["state"] == "adopted").await;
         }
     }
     for draft in refused {
         let gap = draft["gaps"][0].as_str().unwrap();
-        field.ok("FR", Operator, &["gaps", "dismiss", gap, "--because", "no case of its own yet"]).await;
+        setup.ok("FR", Operator, &["gaps", "dismiss", gap, "--because", "no case of its own yet"]).await;
     }
 
     // Australia and Canada attach the measures that their own lists have.
     for member in ["AU", "CA"] {
         let apply = ["gaps", "--apply", "drafts", "--kind", "missing_measure", "--tier", "official"];
-        let asked = field.ok(member, Operator, &apply).await;
+        let asked = setup.ok(member, Operator, &apply).await;
         for draft in asked["drafts"].as_array().unwrap() {
-            field.ok(member, Approver, &["approve", "yes", draft["approval"].as_str().unwrap()]).await;
+            setup.ok(member, Approver, &["approve", "yes", draft["approval"].as_str().unwrap()]).await;
         }
     }
-    let fr = field.context("FR", Operator);
+    let fr = setup.context("FR", Operator);
     let attached = |gaps: &Value| lines(gaps, "missing_measure").is_empty();
-    let left = field.desk.until("the members' measures", &fr, &["gaps"], attached).await.unwrap();
+    let left = setup.runner.until("the members' measures", &fr, &["gaps"], attached).await.unwrap();
     assert_eq!(left["gaps"].as_array().unwrap().len(), 0, "{left}");
     assert!(left["dismissed"].as_u64().unwrap() > 0, "{left}");
 }

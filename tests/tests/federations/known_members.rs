@@ -6,7 +6,7 @@ use std::process::Command;
 use std::time::{Duration, Instant};
 
 use crate::support::renewal::renew;
-use crate::support::{Field, PATIENCE, flat, program};
+use crate::support::{PATIENCE, Setup, flat, program};
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{Admin, Auditor};
 use serde_json::Value;
@@ -14,89 +14,89 @@ use serde_json::Value;
 const STOP: Duration = Duration::from_secs(20);
 
 /// Waits until the status of a member's node is as wanted, while the node serves nothing else.
-async fn until_status(field: &Field, member: &str, wanted: impl Fn(&Value) -> bool) -> Value {
-    let admin = field.context(member, Admin);
-    field.desk.until("the node's status as wanted", &admin, &["node", "status"], wanted).await.unwrap()
+async fn until_status(setup: &Setup, member: &str, wanted: impl Fn(&Value) -> bool) -> Value {
+    let admin = setup.context(member, Admin);
+    setup.runner.until("the node's status as wanted", &admin, &["node", "status"], wanted).await.unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_and_addresses() {
-    let mut field = Field::laid_out_with(
+    let mut setup = Setup::laid_out_with(
         &["FR", "DE", "CA"],
         "quorum(2/3)",
         "[access_log]\ncheckpoint_interval_s = 1\n[exchange]\nbackoff_max_ms = 500\n",
     );
-    field.federation.start(PATIENCE).await.unwrap();
-    renew(&mut field, "DE").await;
-    renew(&mut field, "CA").await;
-    let fr = field.seat_of("FR");
-    field.federation.stop(fr, STOP).await;
-    field.federation.spawn(fr).unwrap();
-    field.federation.wait_serving(fr, PATIENCE).await.unwrap();
-    field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    field.ok("FR", Auditor, &["audit", "verify"]).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    renew(&mut setup, "DE").await;
+    renew(&mut setup, "CA").await;
+    let fr = setup.seat_of("FR");
+    setup.federation.stop(fr, STOP).await;
+    setup.federation.spawn(fr).unwrap();
+    setup.federation.wait_serving(fr, PATIENCE).await.unwrap();
+    setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    setup.ok("FR", Auditor, &["audit", "verify"]).await;
 
     // FR changes them as well, and then loses its list. With the roster file it still reaches the others and accepts
     // its own people.
-    renew(&mut field, "FR").await;
-    let size = field.log_size("FR").await;
-    field.witnessed("FR", size).await;
-    let data = field.federation.seats[fr].folder.join("data");
+    renew(&mut setup, "FR").await;
+    let size = setup.log_size("FR").await;
+    setup.witnessed("FR", size).await;
+    let data = setup.federation.seats[fr].folder.join("data");
     let forget = |names: &[&str]| names.iter().for_each(|name| drop(fs::remove_file(data.join(name))));
     let list = ["consensus.db", "consensus.db-wal", "consensus.db-shm", "checkpoints.db"];
-    field.federation.stop(fr, STOP).await;
+    setup.federation.stop(fr, STOP).await;
     forget(&list);
-    field.federation.spawn(fr).unwrap();
-    until_status(&field, "FR", |status| status["standing"] == "put-back").await;
+    setup.federation.spawn(fr).unwrap();
+    until_status(&setup, "FR", |status| status["standing"] == "put-back").await;
 
     // Without that file it uses the genesis, which has another key for it. The message says what to get.
-    field.federation.stop(fr, STOP).await;
+    setup.federation.stop(fr, STOP).await;
     forget(&list);
     forget(&["roster.json", "roster-row.json"]);
-    let config = field.federation.seats[fr].config();
+    let config = setup.federation.seats[fr].config();
     let checked =
         Command::new(program()).args([NODE_PROCESS, "config", "check", "--config"]).arg(&config).output().unwrap();
     let said = flat(&String::from_utf8(checked.stderr).unwrap());
     assert!(said.contains("bootstrap = \"list.json\"") && said.contains("comity list export --commands"), "{said}");
 
     // Follow that advice.
-    let exported = field.export("DE", "exported.json", &["--commands"]).await;
-    fs::copy(exported, field.federation.seats[fr].folder.join("list.json")).unwrap();
+    let exported = setup.export("DE", "exported.json", &["--commands"]).await;
+    fs::copy(exported, setup.federation.seats[fr].folder.join("list.json")).unwrap();
     let text = fs::read_to_string(&config).unwrap();
     fs::write(&config, format!("bootstrap = \"list.json\"\n{text}")).unwrap();
-    field.federation.spawn(fr).unwrap();
-    until_status(&field, "FR", |status| status["standing"] == "put-back").await;
+    setup.federation.spawn(fr).unwrap();
+    until_status(&setup, "FR", |status| status["standing"] == "put-back").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
-    let mut field =
-        Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", "[access_log]\ncheckpoint_interval_s = 1\n");
-    field.federation.start(PATIENCE).await.unwrap();
-    let fr = field.seat_of("FR");
-    let data = field.federation.seats[fr].folder.join("data");
-    field.approved("FR", Admin, &["member", "contact", "--email", "sanctions@fr.example"]).await;
+    let mut setup =
+        Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", "[access_log]\ncheckpoint_interval_s = 1\n");
+    setup.federation.start(PATIENCE).await.unwrap();
+    let fr = setup.seat_of("FR");
+    let data = setup.federation.seats[fr].folder.join("data");
+    setup.approved("FR", Admin, &["member", "contact", "--email", "sanctions@fr.example"]).await;
     let kept = || fs::read_to_string(data.join("roster.json")).unwrap_or_default();
-    until_status(&field, "FR", |_| kept().contains("sanctions@fr.example")).await;
+    until_status(&setup, "FR", |_| kept().contains("sanctions@fr.example")).await;
     let older = kept();
-    renew(&mut field, "DE").await;
-    renew(&mut field, "CA").await;
-    field.federation.stop(fr, STOP).await;
+    renew(&mut setup, "DE").await;
+    renew(&mut setup, "CA").await;
+    setup.federation.stop(fr, STOP).await;
 
     // A roster from a backup is as useless as the genesis.
     fs::remove_dir_all(&data).unwrap();
     fs::create_dir(&data).unwrap();
     fs::write(data.join("roster.json"), older).unwrap();
-    field.federation.spawn(fr).unwrap();
-    until_status(&field, "FR", |status| status["warnings"].to_string().contains("ROSTER_MAY_BE_OLD")).await;
-    field.federation.stop(fr, STOP).await;
+    setup.federation.spawn(fr).unwrap();
+    until_status(&setup, "FR", |status| status["warnings"].to_string().contains("ROSTER_MAY_BE_OLD")).await;
+    setup.federation.stop(fr, STOP).await;
 
     fs::remove_dir_all(&data).unwrap();
-    field.federation.spawn(fr).unwrap();
-    let told = until_status(&field, "FR", |status| status["warnings"].to_string().contains("ROSTER_OF_GENESIS")).await;
+    setup.federation.spawn(fr).unwrap();
+    let told = until_status(&setup, "FR", |status| status["warnings"].to_string().contains("ROSTER_OF_GENESIS")).await;
     assert!(told["warnings"].to_string().contains("comity list export --commands"), "{told}");
     let begin = Instant::now();
-    let config = field.federation.seats[fr].config();
+    let config = setup.federation.seats[fr].config();
     loop {
         let asked = Command::new(program()).args([NODE_PROCESS, "status", "--config"]).arg(&config).output().unwrap();
         let said = String::from_utf8(asked.stdout).unwrap();
@@ -111,11 +111,11 @@ async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
 /// The roster file is needed only if the log is gone.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_damaged_or_foreign_roster_file_is_ignored_and_rewritten() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    let (fr, name) = (field.seat_of("FR"), field.federation.genesis.federation().to_string());
-    let file = field.federation.seats[fr].folder.join("data").join("roster.json");
-    field.federation.stop(fr, STOP).await;
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let (fr, name) = (setup.seat_of("FR"), setup.federation.genesis.federation().to_string());
+    let file = setup.federation.seats[fr].folder.join("data").join("roster.json");
+    setup.federation.stop(fr, STOP).await;
     let whole = fs::read_to_string(&file).unwrap();
     assert!(whole.contains(&name), "{whole}");
     for (written, says) in [
@@ -124,15 +124,15 @@ async fn a_damaged_or_foreign_roster_file_is_ignored_and_rewritten() {
         (whole.replace(&name, &"0".repeat(name.len())), "it is of federation 0000"),
     ] {
         fs::write(&file, written).unwrap();
-        field.federation.spawn(fr).unwrap();
-        field.federation.wait_serving(fr, PATIENCE).await.unwrap();
-        let log = fs::read_to_string(field.federation.seats[fr].log()).unwrap();
+        setup.federation.spawn(fr).unwrap();
+        setup.federation.wait_serving(fr, PATIENCE).await.unwrap();
+        let log = fs::read_to_string(setup.federation.seats[fr].log()).unwrap();
         assert!(log.contains(says), "`{says}` in {log}");
         let begin = Instant::now();
         while !fs::read_to_string(&file).unwrap().contains(&name) {
             assert!(begin.elapsed() < PATIENCE, "it stays as it was");
             tokio::time::sleep(Duration::from_millis(100)).await;
         }
-        field.federation.stop(fr, STOP).await;
+        setup.federation.stop(fr, STOP).await;
     }
 }

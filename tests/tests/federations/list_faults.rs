@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_core::Role;
 use comity_tests::failing_disk::{Injected, has_strace};
 use serde_json::Value;
@@ -43,17 +43,17 @@ async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
         eprintln!("skipped: there is no strace");
         return;
     }
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.listed("DE", &["DE", "CA"], "DOE, Ada").await;
-    field.agreed("FR").await;
-    let data = field.federation.seats[FR].folder.join("data");
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.listed("DE", &["DE", "CA"], "DOE, Ada").await;
+    setup.agreed("FR").await;
+    let data = setup.federation.seats[FR].folder.join("data");
     let log = write_ahead_log(&data);
     let synced = fs::read(&log).unwrap().len();
-    let failing = Injected::into(field.federation.process_id(FR).unwrap(), &log, "fsync,fdatasync:error=EIO").await;
+    let failing = Injected::into(setup.federation.process_id(FR).unwrap(), &log, "fsync,fdatasync:error=EIO").await;
     let begin = Instant::now();
     // The next decision is written to the log, but does not reach the disk.
-    field.listed("DE", &["DE", "CA"], "ROE, Rita").await;
-    while !fs::read_to_string(field.federation.seats[FR].log()).unwrap().contains("consensus.db cannot be written") {
+    setup.listed("DE", &["DE", "CA"], "ROE, Rita").await;
+    while !fs::read_to_string(setup.federation.seats[FR].log()).unwrap().contains("consensus.db cannot be written") {
         assert!(begin.elapsed() < PATIENCE, "nothing was written to it");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
@@ -62,18 +62,18 @@ async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
         let warnings = status["warnings"].as_array().unwrap();
         warnings.iter().any(|it| it["reason"] == "LIST_STOPPED" && it["message"].as_str().unwrap().contains("disk I/O"))
     };
-    let admin = field.context("FR", Role::Admin);
-    field.desk.until("that it stopped", &admin, &["node", "status"], warned).await.unwrap();
-    field.federation.kill(FR);
+    let admin = setup.context("FR", Role::Admin);
+    setup.runner.until("that it stopped", &admin, &["node", "status"], warned).await.unwrap();
+    setup.federation.kill(FR);
     drop(failing);
     let before = fs::read(&log).unwrap();
     assert!(before.len() > synced, "the system has what the disk has not");
 
     // After the restart it acknowledges new entries.
-    field.federation.start(PATIENCE).await.unwrap();
-    field.listed("FR", &["FR", "CA"], "POE, Edgar").await;
-    field.agreed("FR").await;
-    field.federation.kill(FR);
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.listed("FR", &["FR", "CA"], "POE, Edgar").await;
+    setup.agreed("FR").await;
+    setup.federation.kill(FR);
     let acknowledged = held(&data).await;
 
     // The power fails: the data that never reached the disk is lost, unless the write-ahead log has begun anew since.
@@ -84,6 +84,6 @@ async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
     }
     let kept = held(&data).await;
     assert!(kept >= acknowledged, "it had answered for {acknowledged:?}, and has {kept:?}");
-    field.federation.start(PATIENCE).await.unwrap();
-    field.verified("FR").await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.verified("FR").await;
 }

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role;
 use comity_core::access::LOG_WRITTEN_AGAIN;
@@ -85,80 +85,80 @@ impl Drop for SmallDisk {
     }
 }
 
-async fn health(field: &Field, part: &str) -> Option<ServingStatus> {
-    let address = format!("http://{}", field.federation.seats[FR].health);
+async fn health(setup: &Setup, part: &str) -> Option<ServingStatus> {
+    let address = format!("http://{}", setup.federation.seats[FR].health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.ok()?;
     let answer = HealthClient::new(channel).check(HealthCheckRequest { service: part.to_owned() }).await.ok()?;
     ServingStatus::try_from(answer.into_inner().status).ok()
 }
 
-async fn until_health(field: &Field, part: &str, wanted: ServingStatus) {
+async fn until_health(setup: &Setup, part: &str, wanted: ServingStatus) {
     let begin = Instant::now();
     loop {
-        let found = health(field, part).await;
+        let found = health(setup, part).await;
         if found == Some(wanted) {
             return;
         }
-        assert!(begin.elapsed() < PATIENCE, "`{part}` is {found:?}, not {wanted:?}: {}", tail(field));
+        assert!(begin.elapsed() < PATIENCE, "`{part}` is {found:?}, not {wanted:?}: {}", tail(setup));
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }
 
-fn tail(field: &Field) -> String {
-    let log = std::fs::read_to_string(field.federation.seats[FR].log()).unwrap_or_default();
+fn tail(setup: &Setup) -> String {
+    let log = std::fs::read_to_string(setup.federation.seats[FR].log()).unwrap_or_default();
     let lines: Vec<&str> = log.lines().collect();
     lines[lines.len().saturating_sub(20)..].join("\n")
 }
 
-fn store_of(field: &Field) -> PathBuf {
-    field.federation.seats[FR].folder.join("data").join("national.db")
+fn store_of(setup: &Setup) -> PathBuf {
+    setup.federation.seats[FR].folder.join("data").join("national.db")
 }
 
 /// Checks that every call is refused during the fault, and that the node recovers by itself afterwards.
-async fn refused_while<T>(field: &Field, what: &str, why: &str, trouble: T) {
+async fn refused_while<T>(setup: &Setup, what: &str, why: &str, trouble: T) {
     let list = ["proposal", "list"];
     // The first call makes the node notice the fault.
     let begin = Instant::now();
     loop {
-        let answer = field.run("FR", Role::Operator, &list).await;
+        let answer = setup.run("FR", Role::Operator, &list).await;
         assert!(!answer.out.contains("FR-P-"), "{what}: answered all the same: {}", answer.out);
         if answer.err.contains("the access log cannot be written") && answer.err.contains(why) {
             break;
         }
-        assert!(begin.elapsed() < PATIENCE, "{what}: {}\n{}", answer.err, tail(field));
+        assert!(begin.elapsed() < PATIENCE, "{what}: {}\n{}", answer.err, tail(setup));
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
-    until_health(field, "access-log", ServingStatus::NotServing).await;
-    until_health(field, "", ServingStatus::NotServing).await;
+    until_health(setup, "access-log", ServingStatus::NotServing).await;
+    until_health(setup, "", ServingStatus::NotServing).await;
     for role in [Role::Operator, Role::Approver, Role::Auditor] {
         let asked: &[&str] = if role == Role::Auditor { &["audit", "log"] } else { &list };
-        field.refused(Exit::Error, "FR", role, asked, &["the access log cannot be written", why]).await;
+        setup.refused(Exit::Error, "FR", role, asked, &["the access log cannot be written", why]).await;
     }
     drop(trouble);
-    until_health(field, "access-log", ServingStatus::Serving).await;
-    until_health(field, "", ServingStatus::Serving).await;
-    let found = field.ok("FR", Role::Operator, &list).await;
+    until_health(setup, "access-log", ServingStatus::Serving).await;
+    until_health(setup, "", ServingStatus::Serving).await;
+    let found = setup.ok("FR", Role::Operator, &list).await;
     assert!(found.to_string().contains("FR-P-"), "{what}: {found}");
-    field.draft("FR", &[]).await;
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.draft("FR", &[]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
 /// How many outages of the access log are recorded in it.
-async fn recorded_outages(field: &Field) -> usize {
+async fn recorded_outages(setup: &Setup) -> usize {
     let command = ["audit", "log", "--action", LOG_WRITTEN_AGAIN, "--limit", "1000"];
-    let log = field.ok("FR", Role::Auditor, &command).await;
+    let log = setup.ok("FR", Role::Auditor, &command).await;
     log["records"].as_array().unwrap().len()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_whose_file_is_gone_answers_nothing_until_it_is_back() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.draft("FR", &[]).await;
-    let store = store_of(&field);
-    refused_while(&field, "the file is gone", "moved, removed or replaced", Moved::away(store.clone())).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.draft("FR", &[]).await;
+    let store = store_of(&setup);
+    refused_while(&setup, "the file is gone", "moved, removed or replaced", Moved::away(store.clone())).await;
     let log = store.with_extension("db-wal");
-    refused_while(&field, "its log is gone", "moved, removed or replaced", Moved::away(log)).await;
-    assert_eq!(recorded_outages(&field).await, 2);
+    refused_while(&setup, "its log is gone", "moved, removed or replaced", Moved::away(log)).await;
+    assert_eq!(recorded_outages(&setup).await, 2);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -167,44 +167,44 @@ async fn a_log_whose_disk_fails_answers_nothing_until_it_works_again() {
         eprintln!("skipped: there is no strace");
         return;
     }
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.draft("FR", &[]).await;
-    let log = store_of(&field).with_extension("db-wal");
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.draft("FR", &[]).await;
+    let log = store_of(&setup).with_extension("db-wal");
     let causes = [
         ("a sync fails", "fsync,fdatasync:error=EIO", "the disk fails"),
         ("the file system became read-only", "pwrite64:error=EROFS", "the disk fails"),
         ("no room is left", "pwrite64:error=ENOSPC", "the disk is full"),
     ];
     for (what, calls, why) in causes {
-        let process = field.federation.process_id(FR).unwrap();
+        let process = setup.federation.process_id(FR).unwrap();
         let injected = Injected::into(process, &log, calls).await;
-        refused_while(&field, what, why, injected).await;
+        refused_while(&setup, what, why, injected).await;
     }
-    assert_eq!(recorded_outages(&field).await, causes.len());
+    assert_eq!(recorded_outages(&setup).await, causes.len());
     // The next process does not treat a half-written record from the failure as written.
-    let process = field.federation.process_id(FR).unwrap();
+    let process = setup.federation.process_id(FR).unwrap();
     let injected = Injected::into(process, &log, "fsync,fdatasync:error=EIO").await;
-    let refused = field.run("FR", Role::Operator, &["proposal", "list"]).await;
+    let refused = setup.run("FR", Role::Operator, &["proposal", "list"]).await;
     assert!(!refused.out.contains("FR-P-"), "{}", refused.out);
-    field.federation.kill(FR);
+    setup.federation.kill(FR);
     drop(injected);
-    field.federation.start(PATIENCE).await.unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_whose_disk_is_full_answers_nothing_until_there_is_room() {
-    let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let Some(disk) = SmallDisk::mount(field.federation.folder.join("small")) else {
+    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+    let Some(disk) = SmallDisk::mount(setup.federation.folder.join("small")) else {
         eprintln!("skipped: no file system can be mounted");
         return;
     };
-    let data = field.federation.seats[FR].folder.join("data");
+    let data = setup.federation.seats[FR].folder.join("data");
     std::fs::create_dir_all(&data).unwrap();
     std::os::unix::fs::symlink(disk.0.join("national.db"), data.join("national.db")).unwrap();
     std::fs::File::create(disk.0.join("national.db")).unwrap();
-    field.federation.start(PATIENCE).await.unwrap();
-    field.draft("FR", &[]).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.draft("FR", &[]).await;
 
     struct Full<'a>(&'a SmallDisk);
     impl Drop for Full<'_> {
@@ -213,28 +213,28 @@ async fn a_log_whose_disk_is_full_answers_nothing_until_there_is_room() {
         }
     }
     disk.fill();
-    refused_while(&field, "the disk is full", "the disk is full", Full(&disk)).await;
-    assert_eq!(recorded_outages(&field).await, 1);
+    refused_while(&setup, "the disk is full", "the disk is full", Full(&disk)).await;
+    assert_eq!(recorded_outages(&setup).await, 1);
 
     // A node that starts on a full disk says so, and serves when there is room.
-    field.federation.stop(FR, Duration::from_secs(20)).await;
+    setup.federation.stop(FR, Duration::from_secs(20)).await;
     disk.fill();
-    field.federation.spawn(FR).unwrap();
-    field.until_local_status("FR", "national.db: the disk is full").await;
+    setup.federation.spawn(FR).unwrap();
+    setup.until_local_status("FR", "national.db: the disk is full").await;
     drop(Full(&disk));
-    field.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
 
     // A file system that is being written to cannot be made read-only. So stop the node first, and check that it does
     // not start.
-    field.federation.stop(FR, Duration::from_secs(20)).await;
+    setup.federation.stop(FR, Duration::from_secs(20)).await;
     assert!(disk.is_read_only(true));
-    field.federation.spawn(FR).unwrap();
-    let refused = field.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
+    setup.federation.spawn(FR).unwrap();
+    let refused = setup.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
     assert!(refused.contains("national"), "{refused}");
     assert!(disk.is_read_only(false));
-    field.federation.start(PATIENCE).await.unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
-    field.federation.stop(FR, Duration::from_secs(20)).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.federation.stop(FR, Duration::from_secs(20)).await;
 }
 
 /// A folder without any permissions.
@@ -287,26 +287,26 @@ async fn a_log_without_file_permissions_answers_nothing_until_they_are_back() {
         eprintln!("skipped: nothing here makes a process heed permissions");
         return;
     };
-    let mut field = Field::run_by(&plan(&["FR", "DE", "CA"], "quorum(2/3)").unwrap(), program);
+    let mut setup = Setup::run_by(&plan(&["FR", "DE", "CA"], "quorum(2/3)").unwrap(), program);
     // Use a separate folder, so that no other file becomes inaccessible.
-    let (data, own) = (field.federation.seats[FR].folder.join("data"), field.file_at("own"));
+    let (data, own) = (setup.federation.seats[FR].folder.join("data"), setup.file_at("own"));
     std::fs::create_dir_all(&data).unwrap();
     std::fs::create_dir(&own).unwrap();
     std::fs::File::create(own.join("national.db")).unwrap();
     std::os::unix::fs::symlink(own.join("national.db"), data.join("national.db")).unwrap();
-    field.federation.start(PATIENCE).await.unwrap();
-    field.draft("FR", &[]).await;
-    refused_while(&field, "its folder is closed", "may not open its file", Closed::now(&own)).await;
-    assert_eq!(recorded_outages(&field).await, 1);
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.draft("FR", &[]).await;
+    refused_while(&setup, "its folder is closed", "may not open its file", Closed::now(&own)).await;
+    assert_eq!(recorded_outages(&setup).await, 1);
     // A file that is already open can still be written. A restarted node cannot open it, and names the file.
     mode(&own.join("national.db"), 0o000);
-    field.federation.stop(FR, Duration::from_secs(20)).await;
-    field.federation.spawn(FR).unwrap();
-    let refused = field.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
+    setup.federation.stop(FR, Duration::from_secs(20)).await;
+    setup.federation.spawn(FR).unwrap();
+    let refused = setup.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
     assert!(refused.contains("national"), "{refused}");
     mode(&own.join("national.db"), 0o600);
-    field.federation.start(PATIENCE).await.unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
 /// The path at which a process still has a deleted file open.
@@ -320,36 +320,36 @@ fn unlinked(process: u32, file: &Path) -> PathBuf {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_is_acknowledged_into_a_file_that_was_removed() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let before = field.draft("FR", &[]).await;
-    let store = store_of(&field).canonicalize().unwrap();
-    let process = field.federation.process_id(FR).unwrap();
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let before = setup.draft("FR", &[]).await;
+    let store = store_of(&setup).canonicalize().unwrap();
+    let process = setup.federation.process_id(FR).unwrap();
     std::fs::remove_file(&store).unwrap();
-    let draft = field.file("late.json", r#"{"title":"Too late","marking":{"tier":"official"},"subject":{"kind":"person","names":[{"full":"DOE, Ada","kind":"primary"}]},"statement_of_case":"x"}"#);
+    let draft = setup.file("late.json", r#"{"title":"Too late","marking":{"tier":"official"},"subject":{"kind":"person","names":[{"full":"DOE, Ada","kind":"primary"}]},"statement_of_case":"x"}"#);
     for command in [&["proposal", "draft", "-f", &draft][..], &["proposal", "list"]] {
         let words = ["the access log cannot be written", "moved, removed or replaced"];
-        field.refused(Exit::Error, "FR", Role::Operator, command, &words).await;
+        setup.refused(Exit::Error, "FR", Role::Operator, command, &words).await;
     }
-    until_health(&field, "access-log", ServingStatus::NotServing).await;
+    until_health(&setup, "access-log", ServingStatus::NotServing).await;
     // The system keeps the file as long as the process runs. Copy it back, and restart the node with it.
     std::fs::copy(unlinked(process, &store), &store).unwrap();
-    field.federation.kill(FR);
-    field.federation.start(PATIENCE).await.unwrap();
-    let found = field.ok("FR", Role::Operator, &["proposal", "list"]).await;
+    setup.federation.kill(FR);
+    setup.federation.start(PATIENCE).await.unwrap();
+    let found = setup.ok("FR", Role::Operator, &["proposal", "list"]).await;
     assert!(found.to_string().contains(&before) && !found.to_string().contains("Too late"), "{found}");
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
-async fn records(field: &Field, filter: &[&str]) -> Vec<Value> {
-    let log = field.ok("FR", Role::Auditor, &[&["audit", "log", "--limit", "1000"], filter].concat()).await;
+async fn records(setup: &Setup, filter: &[&str]) -> Vec<Value> {
+    let log = setup.ok("FR", Role::Auditor, &[&["audit", "log", "--limit", "1000"], filter].concat()).await;
     log["records"].as_array().unwrap().clone()
 }
 
 /// Waits until an auditor gets an answer again, because health can be a moment behind.
-async fn until_answered(field: &Field) {
+async fn until_answered(setup: &Setup) {
     let begin = Instant::now();
-    while field.run("FR", Role::Auditor, &["audit", "log", "--limit", "1"]).await.exit != Exit::Ok {
-        assert!(begin.elapsed() < PATIENCE, "{}", tail(field));
+    while setup.run("FR", Role::Auditor, &["audit", "log", "--limit", "1"]).await.exit != Exit::Ok {
+        assert!(begin.elapsed() < PATIENCE, "{}", tail(setup));
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
@@ -363,33 +363,33 @@ async fn an_action_whose_answer_was_withheld_is_recorded_later() {
         return;
     }
     let silence = [(BallotKind::List, "no_objection(period=10,notice=5,presence=2/3)")];
-    let field = Field::start_by(&["FR", "DE", "CA"], "quorum(2/3)", &silence).await;
-    let process = field.federation.process_id(FR).unwrap();
-    let log = store_of(&field).with_extension("db-wal");
+    let setup = Setup::start_by(&["FR", "DE", "CA"], "quorum(2/3)", &silence).await;
+    let process = setup.federation.process_id(FR).unwrap();
+    let log = store_of(&setup).with_extension("db-wal");
     for attempt in 0.. {
-        let proposal = field.draft("DE", &[]).await;
-        let ballot = field.table("DE", &proposal).await;
-        field.ballot("FR", &ballot, |_| true).await;
+        let proposal = setup.draft("DE", &[]).await;
+        let ballot = setup.table("DE", &proposal).await;
+        setup.ballot("FR", &ballot, |_| true).await;
         // Make only this call. The command would read the ballot first.
-        let mut ballots = BallotServiceClient::new(channel(&field, Role::Operator, "desk-1").await);
+        let mut ballots = BallotServiceClient::new(channel(&setup, Role::Operator, "desk-1").await);
         let injected = Injected::into(process, &log, "fsync,fdatasync:error=EIO").await;
         let request = v1::AcknowledgeBallotRequest { ballot: ballot.clone(), ..Default::default() };
         let told = ballots.acknowledge_ballot(request).await.unwrap_err();
         assert!(told.message().contains("access log cannot be written"), "{told}");
-        let refused = field.run("FR", Role::Approver, &["proposal", "list"]).await;
+        let refused = setup.run("FR", Role::Approver, &["proposal", "list"]).await;
         assert_eq!(refused.exit, Exit::Error, "{}", refused.out);
         drop(injected);
-        until_answered(&field).await;
-        let shown = field.ok("DE", Role::Operator, &["ballot", "show", &ballot]).await;
+        until_answered(&setup).await;
+        let shown = setup.ok("DE", Role::Operator, &["ballot", "show", &ballot]).await;
         let is_done = shown["silence"]["acknowledged"].to_string().contains("FR");
         // The record is written as soon as possible, which may be a moment later.
         let begin = Instant::now();
         let acknowledged = loop {
-            let found = records(&field, &["--action", "BallotService/AcknowledgeBallot"]).await;
+            let found = records(&setup, &["--action", "BallotService/AcknowledgeBallot"]).await;
             if found.len() > attempt {
                 break found[0].clone();
             }
-            assert!(begin.elapsed() < PATIENCE, "{told}\n{}", tail(&field));
+            assert!(begin.elapsed() < PATIENCE, "{told}\n{}", tail(&setup));
             tokio::time::sleep(Duration::from_millis(100)).await;
         };
         assert!(acknowledged["who"].as_str().unwrap().ends_with("operator/desk-1"), "{acknowledged}");
@@ -402,31 +402,31 @@ async fn an_action_whose_answer_was_withheld_is_recorded_later() {
         // Another write noticed the failure first, so the call was refused before it was carried out. Try again.
         assert!(attempt < 5, "never let in");
     }
-    let refused = records(&field, &["--person", "approver/desk-2", "--action", "RecordService/ListRecords"]).await;
+    let refused = records(&setup, &["--person", "approver/desk-2", "--action", "RecordService/ListRecords"]).await;
     assert!(refused.iter().any(|record| record["outcome"] == "failed"), "{refused:?}");
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
-async fn channel(field: &Field, role: Role, name: &str) -> Channel {
-    let seat = &field.federation.seats[FR];
-    dial(&field.federation, &seat.operator, seat.member, &certificate(&field.federation, "FR", role, name))
+async fn channel(setup: &Setup, role: Role, name: &str) -> Channel {
+    let seat = &setup.federation.seats[FR];
+    dial(&setup.federation, &seat.operator, seat.member, &certificate(&setup.federation, "FR", role, name))
         .await
         .unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn streams_end_when_the_log_cannot_be_written() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.draft("FR", &[]).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.draft("FR", &[]).await;
     let watched = v1::WatchListRequest { from: 1_000, agreed_only: false };
-    let mut list = ListServiceClient::new(channel(&field, Role::Operator, "desk-1").await);
+    let mut list = ListServiceClient::new(channel(&setup, Role::Operator, "desk-1").await);
     let mut list = list.watch_list(watched).await.unwrap().into_inner();
     let followed = v1::WatchAccessRecordsRequest { follow: true, ..Default::default() };
-    let mut log = AuditServiceClient::new(channel(&field, Role::Auditor, "audit-1").await);
+    let mut log = AuditServiceClient::new(channel(&setup, Role::Auditor, "audit-1").await);
     let mut log = log.watch_access_records(followed).await.unwrap().into_inner();
     assert!(log.message().await.unwrap().is_some());
-    let store = Moved::away(store_of(&field));
-    field.refused(Exit::Error, "FR", Role::Operator, &["proposal", "list"], &["access log cannot be written"]).await;
+    let store = Moved::away(store_of(&setup));
+    setup.refused(Exit::Error, "FR", Role::Operator, &["proposal", "list"], &["access log cannot be written"]).await;
     let ended = async {
         let list = list.message().await.unwrap_err();
         let log = loop {
@@ -442,11 +442,11 @@ async fn streams_end_when_the_log_cannot_be_written() {
         assert!(status.message().contains("moved, removed or replaced"), "{status}");
     }
     drop(store);
-    until_answered(&field).await;
+    until_answered(&setup).await;
     // The log also records how much the stream had shown until then.
     let begin = Instant::now();
-    while records(&field, &["--action", comity_app::WATCH_ENDED]).await.is_empty() {
-        assert!(begin.elapsed() < PATIENCE, "{}", tail(&field));
+    while records(&setup, &["--action", comity_app::WATCH_ENDED]).await.is_empty() {
+        assert!(begin.elapsed() < PATIENCE, "{}", tail(&setup));
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
@@ -455,17 +455,17 @@ async fn streams_end_when_the_log_cannot_be_written() {
 /// to the health port are recorded, too.
 #[tokio::test(flavor = "multi_thread")]
 async fn counts_are_written_while_connections_are_open() {
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", "[access_log]\ncounts_interval_s = 1\n");
-    field.federation.start(PATIENCE).await.unwrap();
-    assert_eq!(health(&field, "").await, Some(ServingStatus::Serving));
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", "[access_log]\ncounts_interval_s = 1\n");
+    setup.federation.start(PATIENCE).await.unwrap();
+    assert_eq!(health(&setup, "").await, Some(ServingStatus::Serving));
     let begin = Instant::now();
     let counted = async |action: &str| {
         loop {
-            let found = records(&field, &["--action", action]).await;
+            let found = records(&setup, &["--action", action]).await;
             if !found.is_empty() {
                 return found;
             }
-            assert!(begin.elapsed() < PATIENCE, "{action}: {}", tail(&field));
+            assert!(begin.elapsed() < PATIENCE, "{action}: {}", tail(&setup));
             tokio::time::sleep(Duration::from_millis(200)).await;
         }
     };
@@ -473,7 +473,7 @@ async fn counts_are_written_while_connections_are_open() {
     counted("ConsensusService/*").await;
     let asked = counted("Health/Check").await;
     assert_eq!((&asked[0]["from"], &asked[0]["outcome"]), (&"127.0.0.1".into(), &"allowed".into()), "{asked:?}");
-    field.federation.kill(FR);
-    field.federation.start(PATIENCE).await.unwrap();
-    assert!(!records(&field, &["--action", "ConsensusService/*"]).await.is_empty());
+    setup.federation.kill(FR);
+    setup.federation.start(PATIENCE).await.unwrap();
+    assert!(!records(&setup, &["--action", "ConsensusService/*"]).await.is_empty());
 }

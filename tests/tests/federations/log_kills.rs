@@ -8,16 +8,16 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_core::access::{AccessLeaf, AccessRecord, Outcome, PAGE_RECEIVED, PAGE_SENT};
 use comity_core::canonical::Hex32;
 use comity_core::testing::tries;
 use comity_core::{MemberId, RecordId, Role, Tier};
 use comity_demo::federation::Federation;
 use comity_proto::v1;
+use comity_tests::initial_data::{InitialData, incident};
 use comity_tests::seed::Seed;
 use comity_tests::staff::Staff;
-use comity_tests::stock::{Stock, incident};
 use comity_tests::stores;
 use sqlx::Row as _;
 use sqlx::sqlite::{SqliteConnectOptions, SqlitePool};
@@ -43,48 +43,54 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
     let mut dice = seed.dice("log kills");
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
     let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());
-    let stock =
-        Stock { member: fr, records: RECORDS, bytes: 600, tier: Tier::Restricted, parties: vec![de], policy: POLICY };
-    let records = stock.put(&field.federation).await.unwrap();
-    field.federation.start(PATIENCE).await.unwrap();
+    let initial_data = InitialData {
+        member: fr,
+        records: RECORDS,
+        bytes: 600,
+        tier: Tier::Restricted,
+        parties: vec![de],
+        policy: POLICY,
+    };
+    let records = initial_data.put(&setup.federation).await.unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
 
     let answered: Answered = Arc::new(records.iter().map(|record| (*record, AtomicU64::new(0))).collect());
     let over = Arc::new(AtomicBool::new(false));
     let mut people = JoinSet::new();
     for _ in 0..READERS {
-        let staff = Staff::of(&field.federation, fr).unwrap();
+        let staff = Staff::of(&setup.federation, fr).unwrap();
         people.spawn(read(staff, Arc::clone(&answered), Arc::clone(&over)));
     }
-    people.spawn(share(Staff::of(&field.federation, fr).unwrap(), de, Arc::clone(&over)));
+    people.spawn(share(Staff::of(&setup.federation, fr).unwrap(), de, Arc::clone(&over)));
     let mut longest = 0;
     for kill in 0..kills {
         tokio::time::sleep(Duration::from_millis(100 + dice.below(500) as u64)).await;
-        field.federation.kill(FR);
+        setup.federation.kill(FR);
         // Before the restart: every call that was answered so far must be on the disk.
         let answers: u64 = answered.values().map(|count| count.load(Ordering::SeqCst)).sum();
-        let leaves = leaves_on_disk(&field.federation).await;
+        let leaves = leaves_on_disk(&setup.federation).await;
         assert!(leaves.len() >= longest, "kill {kill}: {} leaves, {longest} before", leaves.len());
         longest = leaves.len();
         let reads = leaves.iter().filter(|record| is_read(record)).count() as u64;
         assert!(reads >= answers, "kill {kill} of {seed:?}: {answers} answers, {reads} recorded");
-        field.federation.spawn(FR).unwrap();
+        setup.federation.spawn(FR).unwrap();
         // One time in four, the next kill hits a node that is still starting.
         if !dice.once_in(4) {
-            field.federation.wait_serving(FR, PATIENCE).await.unwrap();
+            setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
         }
     }
-    field.federation.start(PATIENCE).await.unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
     over.store(true, Ordering::Relaxed);
     while people.join_next().await.transpose().unwrap().is_some() {}
-    until_all_acknowledged(&field.federation, fr, de).await;
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
-    field.federation.shut_down(Duration::from_secs(20)).await;
+    until_all_acknowledged(&setup.federation, fr, de).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.federation.shut_down(Duration::from_secs(20)).await;
 
     let (sent, received) = (
-        stores::access_records(&field.federation, fr).await.unwrap(),
-        stores::access_records(&field.federation, de).await.unwrap(),
+        stores::access_records(&setup.federation, fr).await.unwrap(),
+        stores::access_records(&setup.federation, de).await.unwrap(),
     );
     for (record, count) in answered.iter() {
         let id = record.to_string();

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, Joined};
+use crate::support::{Joined, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Approver, Operator};
 use comity_tests::federation::dial;
@@ -16,18 +16,18 @@ const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 const BOUND: Duration = Duration::from_secs(5);
 
 /// FR tables a motion, and the members decide it.
-async fn decided(field: &Field, motion: &[&str], voters: &[&str]) {
-    let ballot = field.moved("FR", motion).await;
+async fn decided(setup: &Setup, motion: &[&str], voters: &[&str]) {
+    let ballot = setup.moved("FR", motion).await;
     for voter in voters {
-        field.vote(voter, &ballot).await;
+        setup.vote(voter, &ballot).await;
     }
-    field.ballot("FR", &ballot, |b| b["state"] == "adopted").await;
+    setup.ballot("FR", &ballot, |b| b["state"] == "adopted").await;
 }
 
-async fn invite(field: &Field) -> String {
-    field.agreed("FR").await;
-    let file = field.federation.folder.join("invite.json").display().to_string();
-    field.ok("FR", Admin, &["member", "invite", "-O", &file, "--force"]).await;
+async fn invite(setup: &Setup) -> String {
+    setup.agreed("FR").await;
+    let file = setup.federation.folder.join("invite.json").display().to_string();
+    setup.ok("FR", Admin, &["member", "invite", "-O", &file, "--force"]).await;
     file
 }
 
@@ -52,30 +52,30 @@ fn member<'a>(members: &'a Value, code: &str) -> &'a Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let entry = field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
 
     // Joining takes an invitation file, one command and a ballot.
-    let mut jp = Joined::start(&field, "JP", &invite(&field).await, "jp");
+    let mut jp = Joined::start(&setup, "JP", &invite(&setup).await, "jp");
     let row = jp.row().await;
     let waits = jp.until(&["--stale-ok", "node", "status"], |_| true).await;
     assert_eq!(waits["member"], "JP", "its node serves its people while it waits");
     let admit = ["member", "admit", row.as_str(), "--statement", "Japan has asked to take part."];
-    decided(&field, &admit, &["FR", "DE"]).await;
+    decided(&setup, &admit, &["FR", "DE"]).await;
     let shown = jp.until(&["list", "show", &entry], |e| e["agreed"] == true).await;
     assert_eq!(shown["public_part"]["subject"]["names"][0]["full"], "DOE, Ada");
-    let members = field.read("CA", Operator, &["member", "list"]).await;
+    let members = setup.read("CA", Operator, &["member", "list"]).await;
     assert!(members.lines().any(|line| line.starts_with("JP") && line.contains("active")), "{members}");
 
     // Its vote decides a ballot, it cosigns, and its list verifies.
-    let proposal = field.draft_of("FR", "ROE, Rita", "The case for publication.").await;
-    let ballot = field.table("FR", &proposal).await;
-    field.vote("FR", &ballot).await;
-    field.vote("DE", &ballot).await;
-    let open = field.ok("FR", Operator, &["ballot", "show", &ballot]).await;
+    let proposal = setup.draft_of("FR", "ROE, Rita", "The case for publication.").await;
+    let ballot = setup.table("FR", &proposal).await;
+    setup.vote("FR", &ballot).await;
+    setup.vote("DE", &ballot).await;
+    let open = setup.ok("FR", Operator, &["ballot", "show", &ballot]).await;
     assert_eq!((&open["state"], open["needed"].as_i64()), (&"open".into(), Some(3)), "{open}");
     jp.vote(&ballot).await;
-    field.ballot("CA", &ballot, |b| b["state"] == "adopted").await;
+    setup.ballot("CA", &ballot, |b| b["state"] == "adopted").await;
     jp.until(&["list", "status"], |s| s["cosigners"].as_array().unwrap().contains(&"JP".into())).await;
     let (file, genesis) = (jp.folder.join("export.json"), jp.folder.join("genesis.json"));
     let (file, genesis) = (file.display().to_string(), genesis.display().to_string());
@@ -85,14 +85,14 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
     assert_eq!(proven["voters"], serde_json::json!(["CA", "DE", "FR", "JP"]));
 
     // Suspended: its node's connections end in time, and its votes are refused.
-    let fr = field.federation.seat("FR").unwrap();
-    let line = dial(&field.federation, &fr.peer, fr.member, &jp.folder.join("node-node-1")).await.unwrap();
+    let fr = setup.federation.seat("FR").unwrap();
+    let line = dial(&setup.federation, &fr.peer, fr.member, &jp.folder.join("node-node-1")).await.unwrap();
     assert!(is_answered(&line).await);
-    let proposal = field.draft_of("FR", "POE, Paul", "The case for publication.").await;
-    let open = field.table("FR", &proposal).await;
+    let proposal = setup.draft_of("FR", "POE, Paul", "The case for publication.").await;
+    let open = setup.table("FR", &proposal).await;
     jp.until(&["ballot", "show", &open], |_| true).await;
     let suspend = ["member", "suspend", "JP", "--statement", "Its node was taken over."];
-    decided(&field, &suspend, &["FR", "DE"]).await;
+    decided(&setup, &suspend, &["FR", "DE"]).await;
     let begin = Instant::now();
     while is_answered(&line).await {
         assert!(begin.elapsed() < BOUND, "it is answered {} s after its suspension", BOUND.as_secs());
@@ -105,26 +105,26 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
         let approved = jp.run(Approver, &["--timeout-ms", "8000", "approve", "yes", &id]).await;
         assert_ne!(approved.exit, Exit::Ok, "{}", approved.out);
     }
-    let shown = field.ok("FR", Operator, &["ballot", "show", &open]).await;
+    let shown = setup.ok("FR", Operator, &["ballot", "show", &open]).await;
     assert_eq!(shown["electorate"], serde_json::json!(["CA", "DE", "FR"]));
 
     // Readmitted: it takes part in what is tabled from now on.
-    decided(&field, &["member", "readmit", "JP", "--statement", "It is its own again."], &["FR", "DE"]).await;
-    let members = field.ok("FR", Operator, &["member", "list"]).await;
+    decided(&setup, &["member", "readmit", "JP", "--statement", "It is its own again."], &["FR", "DE"]).await;
+    let members = setup.ok("FR", Operator, &["member", "list"]).await;
     assert_eq!(member(&members, "JP")["status"], "active");
-    let proposal = field.draft_of("DE", "COE, Carl", "The case for publication.").await;
-    let ballot = field.table("DE", &proposal).await;
+    let proposal = setup.draft_of("DE", "COE, Carl", "The case for publication.").await;
+    let ballot = setup.table("DE", &proposal).await;
     jp.vote(&ballot).await;
-    field.ballot("DE", &ballot, |b| b["votes"].as_array().unwrap().iter().any(|v| v["member"] == "JP")).await;
+    setup.ballot("DE", &ballot, |b| b["votes"].as_array().unwrap().iter().any(|v| v["member"] == "JP")).await;
 
     // It is expelled while it is unreachable. The others continue, and its earlier votes still verify.
     jp.kill();
     let expel = ["member", "expel", "JP", "--statement", "It left the partnership.", "--yes"];
-    decided(&field, &expel, &["FR", "DE"]).await;
-    field.listed("FR", &["FR", "DE"], "NOE, Nora").await;
-    let members = field.ok("FR", Operator, &["member", "list"]).await;
+    decided(&setup, &expel, &["FR", "DE"]).await;
+    setup.listed("FR", &["FR", "DE"], "NOE, Nora").await;
+    let members = setup.ok("FR", Operator, &["member", "list"]).await;
     assert_eq!(member(&members, "JP")["status"], "expelled");
-    let proven = field.verified("DE").await;
+    let proven = setup.verified("DE").await;
     assert_eq!(proven["voters"], serde_json::json!(["CA", "DE", "FR"]));
     let rita = proven["entries"].as_array().unwrap().iter().find(|e| e["subject"] == "ROE, Rita").unwrap();
     assert_eq!(rita["consents"], serde_json::json!(["DE", "FR", "JP"]));
@@ -132,10 +132,10 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_invitation_is_compared_and_proved_before_anything_is_made() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    let invite = invite(&field).await;
-    let folder = field.federation.folder.join("jp").display().to_string();
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let invite = invite(&setup).await;
+    let folder = setup.federation.folder.join("jp").display().to_string();
     let join = |invite: &str, federation: &str| {
         let join = ["member", "join", invite, "--member", "JP", "--endpoint", "127.0.0.1:9", "--dir", &folder];
         join.map(str::to_owned)
@@ -143,40 +143,40 @@ async fn an_invitation_is_compared_and_proved_before_anything_is_made() {
             .chain(["--federation".to_owned(), federation.to_owned()])
             .collect::<Vec<_>>()
     };
-    let name = field.federation.genesis.federation().to_string();
+    let name = setup.federation.genesis.federation().to_string();
     let altered = std::fs::read_to_string(&invite).unwrap().replace("DOE, Ada", "DOE, Eve");
-    let altered = field.file("altered.json", &altered);
+    let altered = setup.file("altered.json", &altered);
     for (arguments, exit, words) in [
         (join(&invite, "0000000000"), Exit::VerificationFailed, "not to 0000000000"),
         (join(&invite, &name[..4]), Exit::VerificationFailed, "at least 8 digits"),
         (join(&altered, &name), Exit::VerificationFailed, "NOT PROVEN"),
-        (join(&field.federation.contexts().display().to_string(), &name), Exit::Error, "not an invitation"),
+        (join(&setup.federation.contexts().display().to_string(), &name), Exit::Error, "not an invitation"),
     ] {
         let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
-        field.refused(exit, "FR", Operator, &arguments, &[words, "next:"]).await;
+        setup.refused(exit, "FR", Operator, &arguments, &[words, "next:"]).await;
         assert!(!std::path::Path::new(&folder).exists(), "{arguments:?} made something");
     }
     // A rule is changed, and the next ballot of that kind is decided by it.
     let change = ["member", "change-rule", "list", "unanimity", "--statement", "As agreed in plenary."];
-    decided(&field, &change, &["FR", "DE"]).await;
-    let proposal = field.draft_of("FR", "ROE, Rita", "The case for publication.").await;
-    let ballot = field.table("FR", &proposal).await;
-    let shown = field.ok("FR", Operator, &["ballot", "show", &ballot]).await;
+    decided(&setup, &change, &["FR", "DE"]).await;
+    let proposal = setup.draft_of("FR", "ROE, Rita", "The case for publication.").await;
+    let ballot = setup.table("FR", &proposal).await;
+    let shown = setup.ok("FR", Operator, &["ballot", "show", &ballot]).await;
     assert_eq!((&shown["rule"], shown["needed"].as_i64()), (&"unanimity".into(), Some(3)));
     let same = ["member", "change-rule", "list", "unanimity", "--statement", "Again."];
-    field.refused(Exit::Conflict, "FR", Operator, &same, &["NO_CHANGE"]).await;
+    setup.refused(Exit::Conflict, "FR", Operator, &same, &["NO_CHANGE"]).await;
     let high = ["member", "raise-version", "9", "--statement", "Too far."];
-    field.refused(Exit::Conflict, "FR", Operator, &high, &["RULES_VERSION"]).await;
+    setup.refused(Exit::Conflict, "FR", Operator, &high, &["RULES_VERSION"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_federation_is_founded_with_a_rule_for_each_kind_of_ballot() {
-    let field = Field::laid_out(&MEMBERS, "quorum(2/3)");
-    let folder = field.federation.folder.join("found");
+    let setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
+    let folder = setup.federation.folder.join("found");
     let (dir, genesis) = (folder.display().to_string(), folder.join("genesis.json").display().to_string());
     let mut rows = Vec::new();
     for (member, endpoint) in [("NO", "127.0.0.1:7101"), ("SE", "127.0.0.1:7201")] {
-        field.ok("FR", Operator, &["pki", "init", "--member", member, "--endpoint", endpoint, "--dir", &dir]).await;
+        setup.ok("FR", Operator, &["pki", "init", "--member", member, "--endpoint", endpoint, "--dir", &dir]).await;
         rows.push(folder.join(member.to_lowercase()).join("member.json").display().to_string());
     }
     let found = |rules: &[&str]| {
@@ -191,13 +191,13 @@ async fn a_federation_is_founded_with_a_rule_for_each_kind_of_ballot() {
     ] {
         let wrong = found(&rules);
         let wrong: Vec<&str> = wrong.iter().map(String::as_str).collect();
-        field.refused(Exit::Usage, "FR", Operator, &wrong, &[words]).await;
+        setup.refused(Exit::Usage, "FR", Operator, &wrong, &[words]).await;
     }
     let silence = "list=no_objection(period=7,notice=3)";
     let right = found(&["--rule", "unanimity", "--rule-for", silence, "--rule-for", "amend=quorum(1/2)"]);
     let right: Vec<&str> = right.iter().map(String::as_str).collect();
-    field.ok("FR", Operator, &right).await;
-    let shown = field.read("FR", Operator, &["member", "list", "--genesis", &genesis]).await;
+    setup.ok("FR", Operator, &right).await;
+    let shown = setup.read("FR", Operator, &["member", "list", "--genesis", &genesis]).await;
     let shown = crate::support::flat(&shown);
     for words in
         ["list no_objection(period=7,notice=3,presence=2/3", "amend quorum(1/2)", "expel unanimity", "NO", "SE"]

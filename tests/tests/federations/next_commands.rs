@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-use crate::support::{Field, flat, program};
+use crate::support::{Setup, flat, program};
 use comity_core::Role::{Admin, Operator};
 use comity_core::canonical;
 
@@ -20,22 +20,22 @@ fn typed(folder: &Path, line: &str) -> (bool, String) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_joins_with_its_agreed_keys_from_an_invitation_that_has_them() {
-    let mut field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let (folder, de) = (field.federation.folder.clone(), field.federation.seat("DE").unwrap().clone());
-    let seat = field.seat_of("DE");
-    field.federation.kill(seat);
+    let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let (folder, de) = (setup.federation.folder.clone(), setup.federation.seat("DE").unwrap().clone());
+    let seat = setup.seat_of("DE");
+    setup.federation.kill(seat);
     let (made, said) = typed(&folder, &format!("pki init --member DE --endpoint {} --dir anew", de.peer));
     assert!(made, "{said}");
     let row = folder.join("anew/de/member.json").display().to_string();
     let replace = ["member", "replace-keys", "DE", &row, "--next-incarnation", "--statement", "Its disk failed."];
-    let motion = field.moved("FR", &replace).await;
-    field.vote("FR", &motion).await;
-    field.vote("CA", &motion).await;
+    let motion = setup.moved("FR", &replace).await;
+    setup.vote("FR", &motion).await;
+    setup.vote("CA", &motion).await;
     // Get the invitation at once, from the member that learnt of the decision last.
     let invite = folder.join("invite.json").display().to_string();
-    field.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
+    setup.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
 
-    let name = field.federation.genesis.federation();
+    let name = setup.federation.genesis.federation();
     let join = format!("member join invite.json --member DE --endpoint {} --federation {name}", de.peer);
     let (joined, said) = typed(&folder, &format!("{join} --dir elsewhere"));
     assert!(!joined && said.contains("nothing was made") && said.contains("--dir anew/de"), "{said}");
@@ -52,15 +52,15 @@ async fn a_member_joins_with_its_agreed_keys_from_an_invitation_that_has_them() 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recipient_that_joins_again_keeps_its_node() {
-    let field = Field::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
-    let (folder, opcw) = (field.federation.folder.clone(), field.federation.seat("OPCW").unwrap().clone());
-    let row = field.federation.genesis.member("OPCW".parse().unwrap()).unwrap();
+    let setup = Setup::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
+    let (folder, opcw) = (setup.federation.folder.clone(), setup.federation.seat("OPCW").unwrap().clone());
+    let row = setup.federation.genesis.member("OPCW".parse().unwrap()).unwrap();
     fs::write(opcw.folder.join("member.json"), canonical::to_vec(row)).unwrap();
-    field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let invite = folder.join("invite.json").display().to_string();
-    field.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
+    setup.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
 
-    let name = field.federation.genesis.federation();
+    let name = setup.federation.genesis.federation();
     let endpoint = &opcw.peer;
     let join = format!("member join invite.json --member OPCW --recipient --endpoint {endpoint} --federation {name}");
     let (joined, said) = typed(&folder, &format!("{join} --dir second"));
@@ -81,7 +81,7 @@ async fn a_recipient_that_joins_again_keeps_its_node() {
     let (joined, said) = typed(&folder, &format!("{join} --dir opcw"));
     assert!(joined && said.contains("bootstrap = \"list.json\""), "{said}");
     assert!(opcw.folder.join("list.json").exists() && !opcw.folder.join("ca.key").exists());
-    field.ok("OPCW", Operator, &["--stale-ok", "member", "list"]).await;
+    setup.ok("OPCW", Operator, &["--stale-ok", "member", "list"]).await;
 }
 
 #[test]

@@ -11,7 +11,7 @@ use comity_cli::NODE_PROCESS;
 use comity_core::Role::{Admin, Approver, Operator};
 use serde_json::Value;
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 
 /// A script that saves its arguments and input, in a new file for each call.
 const KEEPS: &str = "#!/bin/sh\nnew=$(mktemp \"$0.new.XXXXXX\") && { echo \"$*\"; cat; } > \"$new\" && mv \"$new\" \"$0.told.${new##*.}\"\n";
@@ -43,8 +43,8 @@ async fn until_notified(script: &Path, whom: &str, times: usize) -> Vec<String> 
 }
 
 /// Adds `[notify]` to a member's configuration.
-fn notify(field: &Field, member: &str, how: &str, people: &[(&str, &str, &str)]) -> PathBuf {
-    let seat = field.federation.seat(member).unwrap();
+fn notify(setup: &Setup, member: &str, how: &str, people: &[(&str, &str, &str)]) -> PathBuf {
+    let seat = setup.federation.seat(member).unwrap();
     let mut text = fs::read_to_string(seat.config()).unwrap();
     text.push_str(&format!("\n[notify]\ninterval_s = 1\n{how}\n"));
     for (role, name, language) in people {
@@ -57,20 +57,20 @@ fn notify(field: &Field, member: &str, how: &str, people: &[(&str, &str, &str)])
     seat.folder.clone()
 }
 
-fn node_command(field: &Field, member: &str, words: &[&str], more: &[&str]) -> Output {
-    let config = field.federation.seat(member).unwrap().config();
+fn node_command(setup: &Setup, member: &str, words: &[&str], more: &[&str]) -> Output {
+    let config = setup.federation.seat(member).unwrap().config();
     Command::new(program()).arg(NODE_PROCESS).args(words).arg("--config").arg(config).args(more).output().unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn people_are_notified_once_and_without_details() {
-    let mut field = Field::laid_out(&["FR", "DE"], "unanimity");
+    let mut setup = Setup::laid_out(&["FR", "DE"], "unanimity");
     let people = [("approver", "desk-2", "fr"), ("approver", "desk-1", "en"), ("operator", "desk-1", "en")];
-    let tell = notify(&field, "FR", "command = [\"tell\"]", &people).join("tell");
-    let send = notify(&field, "DE", "sendmail = \"send\"", &[("operator", "desk-1", "fr")]).join("send");
+    let tell = notify(&setup, "FR", "command = [\"tell\"]", &people).join("tell");
+    let send = notify(&setup, "DE", "sendmail = \"send\"", &[("operator", "desk-1", "fr")]).join("send");
 
     // Invalid settings are reported before the node is started.
-    let refused = node_command(&field, "FR", &["config", "check"], &[]);
+    let refused = node_command(&setup, "FR", &["config", "check"], &[]);
     let said = String::from_utf8_lossy(&refused.stderr).into_owned();
     assert!(!refused.status.success() && said.contains("notify.command") && said.contains("fr/tell"), "{said}");
     script(&tell, KEEPS);
@@ -78,25 +78,25 @@ async fn people_are_notified_once_and_without_details() {
         &send,
         &KEEPS.replace("\nnew", "\n[ -e \"$0.works\" ] || { echo 'the queue is closed' >&2; exit 75; }\nnew"),
     );
-    assert!(node_command(&field, "FR", &["config", "check"], &[]).status.success());
+    assert!(node_command(&setup, "FR", &["config", "check"], &[]).status.success());
 
     // An administrator sends a test message.
-    let tried = node_command(&field, "FR", &["notify", "test"], &["--to", "approver/desk-2"]);
+    let tried = node_command(&setup, "FR", &["notify", "test"], &["--to", "approver/desk-2"]);
     assert!(tried.status.success(), "{}", String::from_utf8_lossy(&tried.stderr));
     let test = until_notified(&tell, "Ceci est un essai", 1).await.remove(0);
     assert!(test.starts_with("desk-2@fr.example approver/desk-2\n"), "{test}");
     for (member, to, why) in
         [("FR", "desk-3", "expected one of approver/desk-2"), ("DE", "desk-1", "exit code 75: the queue is closed")]
     {
-        let failed = node_command(&field, member, &["notify", "test"], &["--to", to]);
+        let failed = node_command(&setup, member, &["notify", "test"], &["--to", to]);
         let said = String::from_utf8_lossy(&failed.stderr).into_owned();
         assert!(!failed.status.success() && said.contains(why), "{said}");
     }
 
-    field.federation.start(PATIENCE).await.unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
     let table = async |name: &str| {
-        let proposal = field.draft_of("FR", name, "The case for publication.").await;
-        let asked = field.ok("FR", Operator, &["proposal", "table", &proposal]).await;
+        let proposal = setup.draft_of("FR", name, "The case for publication.").await;
+        let asked = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
         asked["id"].as_str().unwrap().to_owned()
     };
     let first = table("QASRELI, Bahur").await;
@@ -110,32 +110,32 @@ async fn people_are_notified_once_and_without_details() {
     }
 
     // Once it is tabled, it waits for the operators of both members. One member's mail program fails at first.
-    field.ok("FR", Approver, &["approve", "yes", &first]).await;
+    setup.ok("FR", Approver, &["approve", "yes", &first]).await;
     let operator = "desk-1@fr.example operator/desk-1";
     until_notified(&tell, operator, 1).await;
     let warned = |status: &Value| {
         let said = status["warnings"].as_array().unwrap().iter().find(|it| it["reason"] == "NOT_TOLD");
         said.is_some_and(|it| it["message"].as_str().unwrap().contains("send ended with exit code 75"))
     };
-    let admin = field.context("DE", Admin);
-    field.desk.until("the warning", &admin, &["node", "status"], warned).await.unwrap();
+    let admin = setup.context("DE", Admin);
+    setup.runner.until("the warning", &admin, &["node", "status"], warned).await.unwrap();
     fs::write(send.with_extension("works"), "").unwrap();
     let mail = until_notified(&send, "", 1).await.remove(0);
     let head = "-t -i\nTo: desk-1@de.example\nSubject: Quelque chose vous attend dans comity\n";
     assert!(mail.starts_with(head) && mail.is_ascii(), "{mail}");
-    field.desk.until("no warning", &admin, &["node", "status"], |status| !warned(status)).await.unwrap();
+    setup.runner.until("no warning", &admin, &["node", "status"], |status| !warned(status)).await.unwrap();
 
     // After a restart, nobody is notified again of the same thing.
-    field.federation.stop(0, PATIENCE).await;
-    field.federation.start(PATIENCE).await.unwrap();
+    setup.federation.stop(0, PATIENCE).await;
+    setup.federation.start(PATIENCE).await.unwrap();
     let table = async |name: &str| {
-        let proposal = field.draft_of("FR", name, "The case for publication.").await;
-        let asked = field.ok("FR", Operator, &["proposal", "table", &proposal]).await;
+        let proposal = setup.draft_of("FR", name, "The case for publication.").await;
+        let asked = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
         asked["id"].as_str().unwrap().to_owned()
     };
     let second = table("DOE, Ada").await;
     until_notified(&tell, "Quelque chose", 2).await;
-    field.ok("FR", Approver, &["approve", "yes", &second]).await;
+    setup.ok("FR", Approver, &["approve", "yes", &second]).await;
     until_notified(&tell, operator, 2).await;
     // When somebody else is notified of a third item, the node has completed another check.
     table("ROE, Max").await;

@@ -1,6 +1,6 @@
 //! Paging through filtered lists, and through lists whose items are removed between two pages.
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_core::Role::{Approver, Operator};
 use comity_proto::v1;
 use comity_proto::v1::ballot_service_client::BallotServiceClient;
@@ -8,22 +8,22 @@ use comity_proto::v1::gap_service_client::GapServiceClient;
 use comity_tests::federation::{certificate, dial_lazily};
 use tonic::transport::Channel;
 
-fn channel(field: &Field) -> Channel {
-    let (federation, member) = (&field.federation, "FR".parse().unwrap());
+fn channel(setup: &Setup) -> Channel {
+    let (federation, member) = (&setup.federation, "FR".parse().unwrap());
     let seat = federation.seat("FR").unwrap();
     dial_lazily(federation, &seat.operator, member, &certificate(federation, "FR", Operator, "desk-1")).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_ballot_that_matches_a_filter_is_on_exactly_one_page() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let mut wanted = Vec::new();
     for (name, is_wanted) in [("ROE, Rita", true), ("DOE, Ada", false), ("ROE, Max", true), ("DOE, Bo", false)] {
-        let proposal = field.draft_of("FR", name, "The case for publication.").await;
-        let ballot = field.table("FR", &proposal).await;
+        let proposal = setup.draft_of("FR", name, "The case for publication.").await;
+        let ballot = setup.table("FR", &proposal).await;
         wanted.extend(Some(ballot).filter(|_| is_wanted));
     }
-    let (mut ballots, mut found) = (BallotServiceClient::new(channel(&field)), Vec::new());
+    let (mut ballots, mut found) = (BallotServiceClient::new(channel(&setup)), Vec::new());
     let mut request = v1::ListBallotsRequest { page_size: 1, name: "roe".to_owned(), ..Default::default() };
     for _ in 0..2 {
         let page = ballots.list_ballots(request.clone()).await.unwrap().into_inner();
@@ -37,8 +37,8 @@ async fn each_ballot_that_matches_a_filter_is_on_exactly_one_page() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_page_token_still_works_after_its_last_item_is_removed() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let (mut gaps, mut found) = (GapServiceClient::new(channel(&field)), Vec::new());
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let (mut gaps, mut found) = (GapServiceClient::new(channel(&setup)), Vec::new());
     let mut page_token = String::new();
     // Nobody has contributed anything to the list yet.
     for _ in 0..3 {
@@ -50,7 +50,7 @@ async fn a_page_token_still_works_after_its_last_item_is_removed() {
             page.next_page_token = answer.next_page_token;
         }
         let [gap] = page.gaps.as_slice() else { panic!("{page:?}") };
-        field.ok("FR", Operator, &["gaps", "dismiss", &gap.id, "--because", "it has just joined"]).await;
+        setup.ok("FR", Operator, &["gaps", "dismiss", &gap.id, "--because", "it has just joined"]).await;
         found.push(gap.subject.clone());
         page_token = page.next_page_token;
     }
@@ -59,12 +59,12 @@ async fn a_page_token_still_works_after_its_last_item_is_removed() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_list_names_only_partners_that_can_see_the_record() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let proposal = field.draft("FR", &["DE"]).await;
-    let asked = field.ok("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    field.ok("FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    let asked = setup.ok("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    setup.ok("FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
     // No policy lets Germany see it.
-    let listed = &field.ok("FR", Operator, &["proposal", "list"]).await["records"][0];
+    let listed = &setup.ok("FR", Operator, &["proposal", "list"]).await["records"][0];
     assert_eq!((&listed["state"], &listed["shared_with"]), (&"draft".into(), &serde_json::json!([])));
     assert_eq!(listed["shares"], serde_json::json!([{ "party": "DE", "sees_nothing": true }]));
 }

@@ -1,6 +1,6 @@
 //! A member requires personal signatures: each decision needs two people, and nobody can sign for another person.
 
-use crate::support::{Field, flat};
+use crate::support::{Setup, flat};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Approver, Operator};
 use comity_core::list::Choice;
@@ -18,17 +18,17 @@ struct Signer {
 
 impl Signer {
     /// Makes a key for the certificate of a role and name, and a context with both.
-    async fn new(field: &Field, role: comity_core::Role, name: &str, key: &str) -> Self {
-        let folder = field.federation.seat("FR").unwrap().folder.clone();
+    async fn new(setup: &Setup, role: comity_core::Role, name: &str, key: &str) -> Self {
+        let folder = setup.federation.seat("FR").unwrap().folder.clone();
         let key = folder.join(format!("{key}.key"));
         if !key.exists() {
             let made = ["pki", "person", "--name", name, "-O", key.to_str().unwrap()];
-            field.ok("FR", Operator, &made).await;
+            setup.ok("FR", Operator, &made).await;
         }
         let context = format!("signs-{role}-{name}-{}", key.file_stem().unwrap().to_str().unwrap());
         let file = |ending: &str| folder.join(format!("{role}-{name}.{ending}")).display().to_string();
-        let endpoint = field.federation.seat("FR").unwrap().operator.clone();
-        let genesis = field.federation.folder.join("genesis.json").display().to_string();
+        let endpoint = setup.federation.seat("FR").unwrap().operator.clone();
+        let genesis = setup.federation.folder.join("genesis.json").display().to_string();
         let (certificate, certificate_key) = (file("pem"), file("key"));
         let add = [
             "context",
@@ -45,17 +45,17 @@ impl Signer {
             "--signing-key",
             key.to_str().unwrap(),
         ];
-        let added = field.run("FR", Operator, &add).await;
+        let added = setup.run("FR", Operator, &add).await;
         assert_eq!(added.exit, Exit::Ok, "{}", added.err);
         Self { context }
     }
 
-    async fn asks(&self, field: &Field, arguments: &[&str]) -> Value {
-        field.desk.json(&self.context, arguments).await.unwrap()
+    async fn asks(&self, setup: &Setup, arguments: &[&str]) -> Value {
+        setup.runner.json(&self.context, arguments).await.unwrap()
     }
 
-    async fn is_refused(&self, field: &Field, exit: Exit, arguments: &[&str], words: &[&str]) {
-        let answer = field.desk.run(&self.context, arguments).await;
+    async fn is_refused(&self, setup: &Setup, exit: Exit, arguments: &[&str], words: &[&str]) {
+        let answer = setup.runner.run(&self.context, arguments).await;
         assert_eq!(answer.exit, exit, "{arguments:?}: {}{}", answer.out, answer.err);
         words.iter().for_each(|word| assert!(answer.err.contains(word), "`{word}` in\n{}", answer.err));
     }
@@ -64,99 +64,99 @@ impl Signer {
 #[tokio::test(flavor = "multi_thread")]
 async fn decisions_need_two_signatures_and_acknowledgements_one() {
     let silence = [(BallotKind::List, "no_objection(period=10,notice=5)")];
-    let field = Field::start_by(&MEMBERS, "quorum(2/3)", &silence).await;
+    let setup = Setup::start_by(&MEMBERS, "quorum(2/3)", &silence).await;
     let (desk_1, desk_2) = (
-        Signer::new(&field, Operator, "desk-1", "desk-1").await,
-        Signer::new(&field, Approver, "desk-2", "desk-2").await,
+        Signer::new(&setup, Operator, "desk-1", "desk-1").await,
+        Signer::new(&setup, Approver, "desk-2", "desk-2").await,
     );
-    let ops_1 = Signer::new(&field, Admin, "ops-1", "ops-1").await;
-    let fr = |name: &str| field.federation.seat("FR").unwrap().folder.join(name).display().to_string();
+    let ops_1 = Signer::new(&setup, Admin, "ops-1", "ops-1").await;
+    let fr = |name: &str| setup.federation.seat("FR").unwrap().folder.join(name).display().to_string();
 
     // Nobody is enrolled yet, so signatures cannot be required.
     let require = ["member", "require-signatures", "on"];
-    field.refused(Exit::Conflict, "FR", Admin, &require, &["TOO_FEW_PEOPLE"]).await;
+    setup.refused(Exit::Conflict, "FR", Admin, &require, &["TOO_FEW_PEOPLE"]).await;
     for (name, role, key) in [
         ("desk-1", "operator", fr("desk-1.key")),
         ("desk-2", "approver", fr("desk-2.key")),
         ("ops-1", "admin", fr("ops-1.key")),
     ] {
-        field.approved("FR", Admin, &["member", "enroll", name, "--role", role, "--key", &key]).await;
+        setup.approved("FR", Admin, &["member", "enroll", name, "--role", role, "--key", &key]).await;
     }
-    field.approved("FR", Admin, &require).await;
-    let shown = field.read("DE", Operator, &["member", "show", "FR"]).await;
+    setup.approved("FR", Admin, &require).await;
+    let shown = setup.read("DE", Operator, &["member", "show", "FR"]).await;
     assert!(flat(&shown).contains("two different enrolled people") && shown.contains("desk-1, operator"), "{shown}");
 
     // Without keys, the request waits unsigned and cannot be approved.
-    let proposal = field.draft_of("FR", "DOE, Ada", "The case for publication.").await;
+    let proposal = setup.draft_of("FR", "DOE, Ada", "The case for publication.").await;
     let table = ["proposal", "table", &proposal];
-    let asked = field.run("FR", Operator, &table).await;
+    let asked = setup.run("FR", Operator, &table).await;
     assert!(asked.err.contains("comity approve sign"), "{}", asked.err);
-    let asked = field.ok("FR", Operator, &table).await;
+    let asked = setup.ok("FR", Operator, &table).await;
     let id = asked["id"].as_str().unwrap().to_owned();
     assert_eq!((asked["signatures_needed"].as_i64(), &asked["signed_by"]), (Some(2), &serde_json::json!([])));
-    field.refused(Exit::Error, "FR", Approver, &["approve", "yes", &id], &["--signing-key"]).await;
+    setup.refused(Exit::Error, "FR", Approver, &["approve", "yes", &id], &["--signing-key"]).await;
     // The approver has signed, the author has not.
-    desk_2.is_refused(&field, Exit::Conflict, &["approve", "yes", &id], &["SIGNATURE_MISSING", "desk-1"]).await;
+    desk_2.is_refused(&setup, Exit::Conflict, &["approve", "yes", &id], &["SIGNATURE_MISSING", "desk-1"]).await;
     // Nobody can sign for another person, or sign twice.
-    let twice = Signer::new(&field, Approver, "desk-1", "desk-1").await;
-    twice.is_refused(&field, Exit::RoleMayNot, &["approve", "yes", &id], &["same person"]).await;
-    let stolen = Signer::new(&field, Approver, "desk-2", "desk-1").await;
-    stolen.is_refused(&field, Exit::Error, &["approve", "yes", &id], &["enrolled for desk-1"]).await;
+    let twice = Signer::new(&setup, Approver, "desk-1", "desk-1").await;
+    twice.is_refused(&setup, Exit::RoleMayNot, &["approve", "yes", &id], &["same person"]).await;
+    let stolen = Signer::new(&setup, Approver, "desk-2", "desk-1").await;
+    stolen.is_refused(&setup, Exit::Error, &["approve", "yes", &id], &["enrolled for desk-1"]).await;
 
-    let signed = desk_1.asks(&field, &["approve", "sign", &id]).await;
+    let signed = desk_1.asks(&setup, &["approve", "sign", &id]).await;
     // The approver's earlier signature is kept, because it was valid.
     assert_eq!(signed["signed_by"], serde_json::json!(["desk-2", "desk-1"]));
-    let done = desk_2.asks(&field, &["approve", "yes", &id]).await;
+    let done = desk_2.asks(&setup, &["approve", "yes", &id]).await;
     assert_eq!(done["state"], "done", "{done}");
-    let ballot = field.ok("FR", Operator, &["proposal", "show", &proposal]).await["ballot"].clone();
+    let ballot = setup.ok("FR", Operator, &["proposal", "show", &proposal]).await["ballot"].clone();
     let ballot = ballot.as_str().unwrap();
 
     // After an edit there is nothing to sign. The approval is still shown, and can be refused but not approved.
-    let edited = field.draft_of("FR", "POE, Pia", "The first case.").await;
+    let edited = setup.draft_of("FR", "POE, Pia", "The first case.").await;
     let table = ["proposal", "table", &edited];
-    let asked = [desk_1.asks(&field, &table).await, desk_1.asks(&field, &table).await];
+    let asked = [desk_1.asks(&setup, &table).await, desk_1.asks(&setup, &table).await];
     let [first, second] = asked.each_ref().map(|asked| asked["id"].as_str().unwrap());
-    field.complete("FR", &edited).await;
-    assert_eq!(desk_2.asks(&field, &["approve", "show", first]).await["details"]["changed_since"][0], edited);
-    assert_eq!(desk_2.asks(&field, &["approve", "no", first, "--reason", "Outdated."]).await["state"], "refused");
-    desk_2.is_refused(&field, Exit::Conflict, &["approve", "yes", second], &["asked for anew"]).await;
+    setup.complete("FR", &edited).await;
+    assert_eq!(desk_2.asks(&setup, &["approve", "show", first]).await["details"]["changed_since"][0], edited);
+    assert_eq!(desk_2.asks(&setup, &["approve", "no", first, "--reason", "Outdated."]).await["state"], "refused");
+    desk_2.is_refused(&setup, Exit::Conflict, &["approve", "yes", second], &["asked for anew"]).await;
 
     // If the context has a key, a request is signed when it is made.
-    let hold = desk_1.asks(&field, &["ballot", "hold", ballot, "--reason", "One moment."]).await;
+    let hold = desk_1.asks(&setup, &["ballot", "hold", ballot, "--reason", "One moment."]).await;
     assert_eq!(hold["signed_by"], serde_json::json!(["desk-1"]));
-    desk_2.asks(&field, &["approve", "yes", hold["id"].as_str().unwrap()]).await;
-    field.ballot("DE", ballot, |b| b["silence"]["holds"][0]["member"] == "FR").await;
+    desk_2.asks(&setup, &["approve", "yes", hold["id"].as_str().unwrap()]).await;
+    setup.ballot("DE", ballot, |b| b["silence"]["holds"][0]["member"] == "FR").await;
 
     // An acknowledgement needs only one person, but is signed, too.
-    let proposal = field.draft_of("DE", "ROE, Rita", "The case for publication.").await;
-    let ballot = field.table("DE", &proposal).await;
-    field.ballot("FR", &ballot, |_| true).await;
+    let proposal = setup.draft_of("DE", "ROE, Rita", "The case for publication.").await;
+    let ballot = setup.table("DE", &proposal).await;
+    setup.ballot("FR", &ballot, |_| true).await;
     let acknowledge = ["ballot", "acknowledge", &ballot];
-    field.refused(Exit::Conflict, "FR", Operator, &acknowledge, &["SIGNATURE_MISSING"]).await;
-    let seen = desk_1.asks(&field, &acknowledge).await;
+    setup.refused(Exit::Conflict, "FR", Operator, &acknowledge, &["SIGNATURE_MISSING"]).await;
+    let seen = desk_1.asks(&setup, &acknowledge).await;
     assert_eq!(seen["silence"]["acknowledged"].as_array().unwrap().len(), 2, "{seen}");
 
     // A vote signed only with the member's decision key is committed and then refused by every node. An accepted `no`
     // would end the ballot.
-    let authors = Authors::of(&field.federation).unwrap();
+    let authors = Authors::of(&setup.federation).unwrap();
     let alone = authors.vote(0, ballot.parse().unwrap(), Choice::No, &mut Dice::fresh().unwrap()).unwrap();
-    commit(&field.federation, &alone).await.unwrap();
+    commit(&setup.federation, &alone).await.unwrap();
     for member in MEMBERS {
-        let shown = field.ok(member, Operator, &["ballot", "show", &ballot]).await;
+        let shown = setup.ok(member, Operator, &["ballot", "show", &ballot]).await;
         assert_eq!((&shown["state"], &shown["votes"]), (&"open".into(), &serde_json::json!([])), "{member}");
     }
 
     // A revoked person's key cannot sign any more. At least two people must remain.
-    let people = field.ok("DE", Operator, &["member", "show", "FR"]).await["people"].clone();
+    let people = setup.ok("DE", Operator, &["member", "show", "FR"]).await["people"].clone();
     let key_of = |name: &str| {
         let person = people.as_array().unwrap().iter().find(|person| person["name"] == name).unwrap();
         person["key"].as_str().unwrap().to_owned()
     };
-    let revoke = ops_1.asks(&field, &["member", "revoke-person", &key_of("desk-1")]).await;
-    desk_2.asks(&field, &["approve", "yes", revoke["id"].as_str().unwrap()]).await;
-    desk_1.is_refused(&field, Exit::Error, &["ballot", "vote", &ballot, "yes"], &["no enrolled person"]).await;
-    let revoke = ops_1.asks(&field, &["member", "revoke-person", &key_of("ops-1")]).await;
+    let revoke = ops_1.asks(&setup, &["member", "revoke-person", &key_of("desk-1")]).await;
+    desk_2.asks(&setup, &["approve", "yes", revoke["id"].as_str().unwrap()]).await;
+    desk_1.is_refused(&setup, Exit::Error, &["ballot", "vote", &ballot, "yes"], &["no enrolled person"]).await;
+    let revoke = ops_1.asks(&setup, &["member", "revoke-person", &key_of("ops-1")]).await;
     let last = ["approve", "yes", revoke["id"].as_str().unwrap()];
-    desk_2.is_refused(&field, Exit::Conflict, &last, &["TOO_FEW_PEOPLE"]).await;
-    field.verified("DE").await;
+    desk_2.is_refused(&setup, Exit::Conflict, &last, &["TOO_FEW_PEOPLE"]).await;
+    setup.verified("DE").await;
 }

@@ -4,7 +4,7 @@
 use std::io::Write as _;
 use std::time::{Duration, Instant};
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_core::Role;
 use comity_tests::postgres::{Pooler, Server, has, put_store};
 use sqlx::postgres::PgConnectOptions;
@@ -29,22 +29,22 @@ async fn a_node_on_postgres_shares_audits_and_comes_back_after_a_kill() {
         .execute(&mut shell)
         .await
         .unwrap();
-    let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = field.seat_of("FR");
+    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+    let seat = setup.seat_of("FR");
     let join = if url.contains('?') { '&' } else { '?' };
     let setting = format!("\n[store]\nurl = \"{url}{join}options=-c%20search_path%3D{name}\"\n");
-    let config = field.federation.seats[seat].config();
+    let config = setup.federation.seats[seat].config();
     std::fs::OpenOptions::new().append(true).open(config).unwrap().write_all(setting.as_bytes()).unwrap();
-    field.federation.start(crate::support::PATIENCE).await.unwrap();
-    assert!(!field.federation.seats[seat].folder.join("data").join("national.db").exists());
+    setup.federation.start(crate::support::PATIENCE).await.unwrap();
+    assert!(!setup.federation.seats[seat].folder.join("data").join("national.db").exists());
 
-    let policy = field.file("de.cedar", READS);
-    field.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
-    let proposal = field.draft("FR", &["DE"]).await;
-    field.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    let de = field.context("DE", Role::Operator);
-    field.desk.until("the proposal", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    let policy = setup.file("de.cedar", READS);
+    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    setup.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    let de = setup.context("DE", Role::Operator);
+    setup.runner.until("the proposal", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
     let rows =
         sqlx::query(AssertSqlSafe(format!("SELECT document FROM {name}.record_version"))).fetch_all(&mut shell).await;
     for row in rows.unwrap() {
@@ -52,22 +52,22 @@ async fn a_node_on_postgres_shares_audits_and_comes_back_after_a_kill() {
         assert!(!String::from_utf8_lossy(&document).contains("quiet title"), "it is sealed there, too");
     }
 
-    field.federation.kill(seat);
-    field.federation.spawn(seat).unwrap();
-    field.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap();
-    field.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
-    field.ok("FR", Role::Admin, &["node", "rotate-store-key"]).await;
-    field.ok("FR", Role::Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
+    setup.federation.kill(seat);
+    setup.federation.spawn(seat).unwrap();
+    setup.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
+    setup.ok("FR", Role::Admin, &["node", "rotate-store-key"]).await;
+    setup.ok("FR", Role::Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
     let begin = std::time::Instant::now();
-    while field.run("DE", Role::Operator, &["proposal", "show", &proposal]).await.exit == comity_cli::Exit::Ok {
+    while setup.run("DE", Role::Operator, &["proposal", "show", &proposal]).await.exit == comity_cli::Exit::Ok {
         assert!(begin.elapsed() < crate::support::PATIENCE, "Germany has it still");
         tokio::time::sleep(std::time::Duration::from_millis(50)).await;
     }
     shell.close().await.unwrap();
 }
 
-async fn is_healthy(field: &Field, member: &str) -> bool {
-    let address = format!("http://{}", field.federation.seat(member).unwrap().health);
+async fn is_healthy(setup: &Setup, member: &str) -> bool {
+    let address = format!("http://{}", setup.federation.seat(member).unwrap().health);
     let Ok(channel) = Endpoint::from_shared(address).unwrap().connect().await else { return false };
     let answer = HealthClient::new(channel).check(HealthCheckRequest::default()).await;
     answer.is_ok_and(|answer| answer.into_inner().status() == ServingStatus::Serving)
@@ -80,17 +80,17 @@ async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
         return;
     }
     let server = Server::new().unwrap();
-    let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = field.seat_of("FR");
-    put_store(&field.federation.seats[seat].config(), &server.url()).unwrap();
-    field.federation.spawn(seat).unwrap();
-    field.until_local_status("FR", "waits for      the national store's server (store.url), which is away").await;
+    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+    let seat = setup.seat_of("FR");
+    put_store(&setup.federation.seats[seat].config(), &server.url()).unwrap();
+    setup.federation.spawn(seat).unwrap();
+    setup.until_local_status("FR", "waits for      the national store's server (store.url), which is away").await;
     server.start().unwrap();
-    field.federation.start(crate::support::PATIENCE).await.unwrap();
-    let proposal = field.draft("FR", &[]).await;
+    setup.federation.start(crate::support::PATIENCE).await.unwrap();
+    let proposal = setup.draft("FR", &[]).await;
     // Many concurrent calls, so that the greatest possible number of connections is open.
     let list = async || {
-        let asked = (0..12).map(|_| field.run("FR", Role::Operator, &["proposal", "list"]));
+        let asked = (0..12).map(|_| setup.run("FR", Role::Operator, &["proposal", "list"]));
         futures::future::join_all(asked).await
     };
     list().await;
@@ -98,8 +98,8 @@ async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
     server.stop().unwrap();
     server.start().unwrap();
     let begin = Instant::now();
-    while !is_healthy(&field, "FR").await {
-        assert!(begin.elapsed() < crate::support::PATIENCE, "{}", field.local_status("FR"));
+    while !is_healthy(&setup, "FR").await {
+        assert!(begin.elapsed() < crate::support::PATIENCE, "{}", setup.local_status("FR"));
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
     for answer in list().await {
@@ -108,7 +108,7 @@ async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
 
     // A longer outage is noticed without any call, and the first calls after it are answered.
     server.stop().unwrap();
-    field.until_local_status("FR", "its database cannot be reached").await;
+    setup.until_local_status("FR", "its database cannot be reached").await;
     for answer in list().await {
         assert!(answer.err.contains("its database cannot be reached"), "{}", answer.err);
     }
@@ -116,7 +116,7 @@ async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
     for answer in list().await {
         assert!(answer.out.contains(&proposal), "{}", answer.err);
     }
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -127,9 +127,9 @@ async fn a_pooler_works_with_sessions_and_other_modes_are_reported() {
     }
     let server = Server::new().unwrap();
     server.start().unwrap();
-    let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = field.seat_of("FR");
-    let config = field.federation.seats[seat].config();
+    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+    let seat = setup.seat_of("FR");
+    let config = setup.federation.seats[seat].config();
     const IGNORE: &str = "ignore_startup_parameters = extra_float_digits";
     for (settings, says) in [
         ("pool_mode = session", "set ignore_startup_parameters = extra_float_digits"),
@@ -138,16 +138,16 @@ async fn a_pooler_works_with_sessions_and_other_modes_are_reported() {
     ] {
         let pooler = Pooler::start(&server, settings).unwrap();
         put_store(&config, &pooler.url()).unwrap();
-        field.federation.spawn(seat).unwrap();
-        let refused = field.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap_err().to_string();
+        setup.federation.spawn(seat).unwrap();
+        let refused = setup.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap_err().to_string();
         assert!(refused.contains(says), "{settings}: {refused}");
     }
     let pooler = Pooler::start(&server, &format!("pool_mode = session\n{IGNORE}")).unwrap();
     put_store(&config, &pooler.url()).unwrap();
-    field.federation.start(crate::support::PATIENCE).await.unwrap();
-    let proposal = field.draft("FR", &[]).await;
-    field.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.federation.start(crate::support::PATIENCE).await.unwrap();
+    let proposal = setup.draft("FR", &[]).await;
+    setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
 /// The pooler gives the clients of one database their own sessions, but not those of the other databases.
@@ -160,22 +160,22 @@ async fn a_node_keeps_its_records_through_a_pooler_with_sessions_and_refuses_one
     let mut shell = url.parse::<PgConnectOptions>().unwrap().connect().await.unwrap();
     sqlx::raw_sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public").execute(&mut shell).await.unwrap();
     shell.close().await.unwrap();
-    let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = field.seat_of("FR");
-    let config = field.federation.seats[seat].config();
+    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+    let seat = setup.seat_of("FR");
+    let config = setup.federation.seats[seat].config();
     let (server, _) = url.rsplit_once('/').unwrap();
     for database in ["by_transaction", "by_statement"] {
         put_store(&config, &format!("{server}/{database}")).unwrap();
-        field.federation.spawn(seat).unwrap();
-        let refused = field.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap_err().to_string();
+        setup.federation.spawn(seat).unwrap();
+        let refused = setup.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap_err().to_string();
         assert!(refused.contains("set pool_mode = session"), "{database}: {refused}");
     }
     put_store(&config, &url).unwrap();
-    field.federation.start(crate::support::PATIENCE).await.unwrap();
-    let proposal = field.draft("FR", &[]).await;
-    field.federation.kill(seat);
-    field.federation.spawn(seat).unwrap();
-    field.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap();
-    field.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.federation.start(crate::support::PATIENCE).await.unwrap();
+    let proposal = setup.draft("FR", &[]).await;
+    setup.federation.kill(seat);
+    setup.federation.spawn(seat).unwrap();
+    setup.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap();
+    setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }

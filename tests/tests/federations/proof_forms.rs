@@ -10,7 +10,7 @@ use comity_core::Role::Operator;
 use comity_core::canonical::Hex32;
 use sha2::{Digest as _, Sha256};
 
-use crate::support::Field;
+use crate::support::Setup;
 
 /// Names a Python that has the package cryptography.
 const PYTHON: &str = "COMITY_TEST_PYTHON";
@@ -22,15 +22,15 @@ async fn a_proof_in_another_form_is_refused_by_both_verifiers() {
         eprintln!("skipped: set {PYTHON} to a Python with the package cryptography");
         return;
     };
-    let field = Field::start(&["FR", "DE"], "quorum(1/2)").await;
-    field.listed("FR", &["FR"], "DOE, Ada").await;
-    field.agreed("FR").await;
-    let (dir, genesis) = (field.file_at("public"), field.file_at("genesis.json").display().to_string());
+    let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
+    setup.listed("FR", &["FR"], "DOE, Ada").await;
+    setup.agreed("FR").await;
+    let (dir, genesis) = (setup.file_at("public"), setup.file_at("genesis.json").display().to_string());
     let shown = dir.display().to_string();
-    field.ok("FR", Operator, &["list", "publish", &shown]).await;
+    setup.ok("FR", Operator, &["list", "publish", &shown]).await;
     let verify = ["list", "verify", &shown, "--genesis", &genesis];
     let taken = || Command::new(&python).args(["-B", SCRIPT, &shown, &genesis]).output().unwrap().status.success();
-    field.ok("FR", Operator, &verify).await;
+    setup.ok("FR", Operator, &verify).await;
     assert!(taken());
 
     let (proof, index) = (fs::read_to_string(dir.join("proof.json")).unwrap(), dir.join("index.json"));
@@ -51,6 +51,6 @@ async fn a_proof_in_another_form_is_refused_by_both_verifiers() {
         assert_ne!(fitting, sums);
         fs::write(&index, fitting).unwrap();
         assert!(!taken(), "{to}");
-        field.refused(Exit::VerificationFailed, "FR", Operator, &verify, &["NOT PROVEN"]).await;
+        setup.refused(Exit::VerificationFailed, "FR", Operator, &verify, &["NOT PROVEN"]).await;
     }
 }

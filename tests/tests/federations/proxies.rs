@@ -12,7 +12,7 @@ use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
 use tokio_rustls::TlsAcceptor;
 
-use crate::support::Field;
+use crate::support::Setup;
 
 const BAD_GATEWAY: &[u8] = b"HTTP/1.1 502 Bad Gateway\r\ncontent-length: 0\r\n\r\n";
 
@@ -55,25 +55,25 @@ fn own_certificate() -> TlsAcceptor {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_proxy_in_the_place_of_a_node_is_reported() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let seat = field.seat_of("DE");
-    let address = field.federation.seats[seat].peer.clone();
-    field.federation.stop(seat, Duration::from_secs(20)).await;
-    let admin = field.context("FR", Role::Admin);
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let seat = setup.seat_of("DE");
+    let address = setup.federation.seats[seat].peer.clone();
+    setup.federation.stop(seat, Duration::from_secs(20)).await;
+    let admin = setup.context("FR", Role::Admin);
     for (tls, words) in [(None, "does not speak TLS"), (Some(own_certificate()), "certificate")] {
         let proxy = answer_at(&address, tls).await;
         let named = |status: &serde_json::Value| {
             let peers = status["peers"].as_array().into_iter().flatten();
             peers.filter(|peer| peer["member"] == "DE").any(|peer| peer["problem"].to_string().contains(words))
         };
-        let status = field.desk.until("a word on the proxy", &admin, &["node", "status"], named).await.unwrap();
+        let status = setup.runner.until("a word on the proxy", &admin, &["node", "status"], named).await.unwrap();
         println!("{}", status["peers"]);
-        field.listed("FR", &["FR", "CA"], &format!("DOE, {}", words.len())).await;
+        setup.listed("FR", &["FR", "CA"], &format!("DOE, {}", words.len())).await;
         proxy.abort();
         // The address is free only after the proxy has ended.
         proxy.await.unwrap_err();
     }
     // When the real node is back, it is accepted again.
-    field.federation.start(Duration::from_secs(60)).await.unwrap();
-    field.listed("DE", &["DE", "CA"], "ROE, Rita").await;
+    setup.federation.start(Duration::from_secs(60)).await.unwrap();
+    setup.listed("DE", &["DE", "CA"], "ROE, Rita").await;
 }

@@ -2,39 +2,39 @@
 
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Operator};
-use comity_tests::door::leader;
+use comity_tests::connection::leader;
 use serde_json::Value;
 
 const MEMBERS: [&str; 4] = ["FR", "DE", "CA", "AU"];
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_minority_reads_what_it_knew_and_writes_nothing() {
-    let mut field = Field::start(&MEMBERS, "quorum(3/4)").await;
-    let entry = field.listed("FR", &["FR", "DE", "CA"], "DOE, Ada").await;
-    let proposal = field.draft_of("FR", "ROE, Rita", "The case for publication.").await;
-    let asked = field.ok("FR", Operator, &["proposal", "table", &proposal]).await;
+    let mut setup = Setup::start(&MEMBERS, "quorum(3/4)").await;
+    let entry = setup.listed("FR", &["FR", "DE", "CA"], "DOE, Ada").await;
+    let proposal = setup.draft_of("FR", "ROE, Rita", "The case for publication.").await;
+    let asked = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
     for seat in 2..4 {
-        field.federation.kill(seat);
+        setup.federation.kill(seat);
     }
     // A leader that is cut off needs some time to notice it.
     let begin = Instant::now();
     let show = ["list", "show", &entry];
-    while field.run("FR", Operator, &show).await.exit == Exit::Ok {
+    while setup.run("FR", Operator, &show).await.exit == Exit::Ok {
         assert!(begin.elapsed() < PATIENCE, "two of four go on as if they were the members");
     }
     let words = ["NO_QUORUM", "--stale-ok", "comity node status"];
-    field.refused(Exit::NoQuorum, "FR", Operator, &show, &words).await;
-    let stale = field.run("FR", Operator, &["--stale-ok", "list", "show", &entry]).await;
+    setup.refused(Exit::NoQuorum, "FR", Operator, &show, &words).await;
+    let stale = setup.run("FR", Operator, &["--stale-ok", "list", "show", &entry]).await;
     assert_eq!(stale.exit, Exit::Ok, "{}", stale.err);
     assert!(stale.out.contains("DOE, Ada") && stale.err.contains("as this node knew it "), "{}", stale.err);
     // The data of leader and follower ages equally. Contact between only these two does not make it current.
     for member in ["FR", "DE"] {
         let begin = Instant::now();
         loop {
-            let told = field.run(member, Operator, &["--stale-ok", "list", "show", &entry]).await.err;
+            let told = setup.run(member, Operator, &["--stale-ok", "list", "show", &entry]).await.err;
             let age = told.split_once("as this node knew it ").and_then(|(_, rest)| rest.split_once(" s ago"));
             if age.is_some_and(|(age, _)| age.parse::<u64>().unwrap() >= 5) {
                 break;
@@ -44,20 +44,20 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
         }
     }
     let id = asked["id"].as_str().unwrap();
-    field.refused(Exit::NoQuorum, "FR", Approver, &["approve", "yes", id], &["NO_QUORUM"]).await;
+    setup.refused(Exit::NoQuorum, "FR", Approver, &["approve", "yes", id], &["NO_QUORUM"]).await;
     // The submitted command may still be committed, so the approval cannot be refused any more.
     let no = ["approve", "no", id, "--reason", "We changed our mind."];
-    field.refused(Exit::Conflict, "FR", Approver, &no, &["APPROVAL_UNDERWAY", "may still take effect"]).await;
+    setup.refused(Exit::Conflict, "FR", Approver, &no, &["APPROVAL_UNDERWAY", "may still take effect"]).await;
 
     // With a quorum again, the approval is still waiting, and is carried out once.
     for seat in 2..4 {
-        field.federation.spawn(seat).unwrap();
+        setup.federation.spawn(seat).unwrap();
     }
-    field.federation.wait_serving(2, PATIENCE).await.unwrap();
-    let approver = field.context("FR", Approver);
+    setup.federation.wait_serving(2, PATIENCE).await.unwrap();
+    let approver = setup.context("FR", Approver);
     let begin = Instant::now();
     loop {
-        let answer = field.desk.run(&approver, &["approve", "yes", id]).await;
+        let answer = setup.runner.run(&approver, &["approve", "yes", id]).await;
         match answer.exit {
             // "Already": the first attempt was committed after all, once there was a quorum again.
             Exit::Ok | Exit::Conflict => break,
@@ -65,41 +65,41 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    assert_eq!(ballots_of(&field, "DE", &proposal).await, 1);
-    let fresh = field.run("FR", Operator, &show).await;
+    assert_eq!(ballots_of(&setup, "DE", &proposal).await, 1);
+    let fresh = setup.run("FR", Operator, &show).await;
     assert!(fresh.exit == Exit::Ok && !fresh.err.contains("as this node knew it"), "{}", fresh.err);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_lost_leader_causes_a_short_delay_and_nothing_is_done_twice() {
-    let mut field = Field::start(&MEMBERS, "quorum(4/4)").await;
+    let mut setup = Setup::start(&MEMBERS, "quorum(4/4)").await;
     for round in 0..3 {
-        let proposal = field.draft_of("FR", &format!("DOE, Ada {round}"), "The case for publication.").await;
-        let asked = field.ok("FR", Operator, &["proposal", "table", &proposal]).await;
+        let proposal = setup.draft_of("FR", &format!("DOE, Ada {round}"), "The case for publication.").await;
+        let asked = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
         let id = asked["id"].as_str().unwrap();
-        let led = leader(&field.federation).await.unwrap();
-        let seat = field.seat_of(led.as_str());
+        let led = leader(&setup.federation).await.unwrap();
+        let seat = setup.seat_of(led.as_str());
         let approve = ["approve", "yes", id];
         if led.as_str() == "FR" {
             // The caller's own node is the leader. It hands over the leadership, and is back before the call.
-            field.federation.stop(seat, Duration::from_secs(15)).await;
+            setup.federation.stop(seat, Duration::from_secs(15)).await;
         } else {
-            field.federation.kill(seat);
+            setup.federation.kill(seat);
         }
-        field.federation.spawn(seat).unwrap();
+        setup.federation.spawn(seat).unwrap();
         if led.as_str() == "FR" {
-            field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+            setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
         }
         // One attempt is enough: the node finds the next leader itself.
-        let answer = field.run("FR", Approver, &approve).await;
+        let answer = setup.run("FR", Approver, &approve).await;
         assert_eq!(answer.exit, Exit::Ok, "led by {led}: {}", answer.err);
-        field.federation.wait_serving(seat, PATIENCE).await.unwrap();
-        assert_eq!(ballots_of(&field, "DE", &proposal).await, 1);
+        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        assert_eq!(ballots_of(&setup, "DE", &proposal).await, 1);
     }
 }
 
 /// How many ballots there are on a proposal, at a member's node.
-async fn ballots_of(field: &Field, member: &str, proposal: &str) -> usize {
-    let all = field.ok(member, Operator, &["ballot", "list"]).await;
+async fn ballots_of(setup: &Setup, member: &str, proposal: &str) -> usize {
+    let all = setup.ok(member, Operator, &["ballot", "list"]).await;
     all["ballots"].as_array().unwrap().iter().filter(|b: &&Value| b["proposal"] == proposal).count()
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_core::Role;
 use comity_core::designation::Designation;
 use comity_core::subject::Subject;
@@ -21,21 +21,21 @@ async fn six_real_subjects_are_complete_on_every_members_list() {
     }
     let folder_text = folder.display().to_string();
     let official = subjects(folder);
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     for uid in UIDS {
         let uid_text = uid.to_string();
         let import = ["import", "ofac-csv", &folder_text, "--record", &uid_text, "--draft", "--tier", "official"];
-        let draft = field.ok("FR", Role::Operator, &import).await;
+        let draft = setup.ok("FR", Role::Operator, &import).await;
         let proposal = draft["id"].as_str().unwrap();
-        field.complete("FR", proposal).await;
-        let ballot = field.table("FR", proposal).await;
-        field.vote("FR", &ballot).await;
-        field.vote("DE", &ballot).await;
+        setup.complete("FR", proposal).await;
+        let ballot = setup.table("FR", proposal).await;
+        setup.vote("FR", &ballot).await;
+        setup.vote("DE", &ballot).await;
     }
     for member in ["FR", "DE", "CA"] {
-        let operator = field.context(member, Role::Operator);
-        let listed = field
-            .desk
+        let operator = setup.context(member, Role::Operator);
+        let listed = setup
+            .runner
             .until("six agreed entries", &operator, &["list", "list"], |answer| {
                 let entries = answer["entries"].as_array();
                 entries.is_some_and(|e| e.len() == UIDS.len() && e.iter().all(|e| e["agreed"] == true))
@@ -44,14 +44,14 @@ async fn six_real_subjects_are_complete_on_every_members_list() {
             .unwrap();
         for (uid, entry) in UIDS.iter().zip(listed["entries"].as_array().unwrap()) {
             let id = entry["id"].as_str().unwrap();
-            let shown = field.ok(member, Role::Operator, &["list", "show", id]).await;
+            let shown = setup.ok(member, Role::Operator, &["list", "show", id]).await;
             let subject = &shown["public_part"]["subject"];
             // The whole subject as the importer reads it from the official files: names, dates, identifiers, addresses,
             // programmes, links, notes.
             let expected = serde_json::to_value(&official[&uid.to_string()]).unwrap();
             assert_eq!(*subject, expected, "uid {uid} as {id} on the list of {member}");
         }
-        spot_checks(&field, member, &listed).await;
+        spot_checks(&setup, member, &listed).await;
     }
 }
 
@@ -70,7 +70,7 @@ fn subjects(folder: &Path) -> BTreeMap<String, Subject> {
 
 /// Compares with values that were taken directly from the official files, so that an error of the importer is found,
 /// too.
-async fn spot_checks(field: &Field, member: &str, listed: &serde_json::Value) {
+async fn spot_checks(setup: &Setup, member: &str, listed: &serde_json::Value) {
     let expected: [(&str, &[&str], &[&str]); 6] = [
         (
             "METALLIC MANUFACTURING FACTORY",
@@ -129,7 +129,7 @@ async fn spot_checks(field: &Field, member: &str, listed: &serde_json::Value) {
     ];
     for ((name, holds, lacks), entry) in expected.iter().zip(listed["entries"].as_array().unwrap()) {
         assert_eq!(entry["subject"], *name);
-        let shown = field.ok(member, Role::Operator, &["list", "show", entry["id"].as_str().unwrap()]).await;
+        let shown = setup.ok(member, Role::Operator, &["list", "show", entry["id"].as_str().unwrap()]).await;
         let text = shown["public_part"]["subject"].to_string();
         holds.iter().for_each(|word| assert!(text.contains(word), "{word} of {name} on the list of {member}:\n{text}"));
         lacks

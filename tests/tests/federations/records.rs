@@ -1,7 +1,7 @@
 //! Records of every kind: what their originator lets partners see, what it hides, and what a member's own people may
 //! see.
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role;
 use serde_json::Value;
@@ -10,9 +10,9 @@ use serde_json::Value;
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
     when { resource.tier <= 4 };"#;
 
-async fn policy(field: &Field, of: &str, party: &str, text: &str) {
-    let file = field.file(&format!("{of}-{party}.cedar"), text);
-    field.approved(of, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
+async fn policy(setup: &Setup, of: &str, party: &str, text: &str) {
+    let file = setup.file(&format!("{of}-{party}.cedar"), text);
+    setup.approved(of, Role::Policy, &["policy", "apply", "--party", party, &file]).await;
 }
 
 fn view<'a>(record: &'a Value, name: &str) -> Option<&'a Value> {
@@ -21,21 +21,21 @@ fn view<'a>(record: &'a Value, name: &str) -> Option<&'a Value> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    policy(&field, "FR", "DE", READS).await;
-    let (shown, hidden) = (field.draft("FR", &["DE"]).await, field.draft("FR", &["DE"]).await);
-    let incident = field.file(
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    policy(&setup, "FR", "DE", READS).await;
+    let (shown, hidden) = (setup.draft("FR", &["DE"]).await, setup.draft("FR", &["DE"]).await);
+    let incident = setup.file(
         "attack.yaml",
         "title: Attack of 4 April\nmarking: {tier: restricted, releasable_to: [DE]}\ndate: 2017-04-04\nplace: Khan Shaykhun\n\
          country: SY\nagent: sarin\nattributions: [{by: OPCW-UN JIM, to: Syrian Arab Republic}]\n\
          sources: [{description: A witness nobody may know}]\n",
     );
-    let incident = field.ok("FR", Role::Operator, &["incident", "add", "-f", &incident]).await;
+    let incident = setup.ok("FR", Role::Operator, &["incident", "add", "-f", &incident]).await;
     let incident = incident["id"].as_str().unwrap().to_owned();
 
     // The material is hashed locally and is not sent.
-    let material = field.file("tape.wav", "the sound of two officers");
-    let description = field.file(
+    let material = setup.file("tape.wav", "the sound of two officers");
+    let description = setup.file(
         "tape.yaml",
         &format!(
             "title: Intercepted call\nmarking: {{tier: secret, caveats: [orcon], releasable_to: [DE]}}\nmaterial: audio\n\
@@ -44,12 +44,12 @@ async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source()
              custody: [{{from: Station 9, to: The quiet service, at: 2017-04-05T10:00:00Z, hash_checked: true}}]\n"
         ),
     );
-    let added = field.ok("FR", Role::Operator, &["evidence", "add", &material, "-f", &description]).await;
+    let added = setup.ok("FR", Role::Operator, &["evidence", "add", &material, "-f", &description]).await;
     let evidence = added["id"].as_str().unwrap().to_owned();
     let digest = hex(&comity_core::sha256(b"the sound of two officers"));
     assert_eq!(added["document"]["sha256"], digest.as_str());
     assert_eq!(added["document"]["bytes"], 25);
-    field
+    setup
         .ok(
             "FR",
             Role::Operator,
@@ -66,43 +66,43 @@ async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source()
             ],
         )
         .await;
-    let other = field.file("other.wav", "other material");
-    field
+    let other = setup.file("other.wav", "other material");
+    setup
         .refused(Exit::VerificationFailed, "FR", Role::Operator, &["evidence", "check", &evidence, &other], &[&digest])
         .await;
     let rewritten = std::fs::read_to_string(&description).unwrap().replace("Station 9", "Station 8");
-    let rewritten = field.file("rewritten.yaml", &rewritten);
-    field
+    let rewritten = setup.file("rewritten.yaml", &rewritten);
+    setup
         .refused(Exit::Conflict, "FR", Role::Operator, &["evidence", "edit", &evidence, "-f", &rewritten], &["custody"])
         .await;
 
-    field.approved("FR", Role::Operator, &["proposal", "share", &shown, "--with", "DE"]).await;
-    field.approved("FR", Role::Operator, &["incident", "share", &incident, "--with", "DE"]).await;
-    field.approved("FR", Role::Operator, &["evidence", "share", &evidence, "--with", "DE"]).await;
-    let de = field.context("DE", Role::Operator);
+    setup.approved("FR", Role::Operator, &["proposal", "share", &shown, "--with", "DE"]).await;
+    setup.approved("FR", Role::Operator, &["incident", "share", &incident, "--with", "DE"]).await;
+    setup.approved("FR", Role::Operator, &["evidence", "share", &evidence, "--with", "DE"]).await;
+    let de = setup.context("DE", Role::Operator);
     let links = |record: &Value| {
         let links = view(record, "links").map(|v| v["links"].as_array().unwrap().clone()).unwrap_or_default();
         links.iter().map(|link| link.as_str().unwrap().to_owned()).collect::<std::collections::BTreeSet<_>>()
     };
     let two = std::collections::BTreeSet::from([shown.clone(), incident.clone()]);
     let seen =
-        field.desk.until("the reference", &de, &["evidence", "show", &evidence], |e| links(e) == two).await.unwrap();
+        setup.runner.until("the reference", &de, &["evidence", "show", &evidence], |e| links(e) == two).await.unwrap();
     let text = seen.to_string();
     for secret in [digest.as_str(), "quiet service", "vault/7", "Station 9", "The court", &hidden] {
         assert!(!text.contains(secret), "{secret} in {text}");
     }
     assert!(text.contains("Two officers speak"), "{text}");
-    let attack = field.ok("DE", Role::Operator, &["incident", "show", &incident]).await.to_string();
+    let attack = setup.ok("DE", Role::Operator, &["incident", "show", &incident]).await.to_string();
     assert!(attack.contains("OPCW-UN JIM") && !attack.contains("witness"), "{attack}");
 
     // A record is named as soon as the partner may discover it, without a new version. It is not named any more once it
     // is taken back.
-    field.approved("FR", Role::Operator, &["proposal", "share", &hidden, "--with", "DE"]).await;
+    setup.approved("FR", Role::Operator, &["proposal", "share", &hidden, "--with", "DE"]).await;
     let mut three = two.clone();
     three.insert(hidden.clone());
-    field.desk.until("the third link", &de, &["evidence", "show", &evidence], |e| links(e) == three).await.unwrap();
-    field.ok("FR", Role::Operator, &["proposal", "withdraw", &hidden, "--yes"]).await;
-    field.desk.until("two links", &de, &["evidence", "show", &evidence], |e| links(e) == two).await.unwrap();
+    setup.runner.until("the third link", &de, &["evidence", "show", &evidence], |e| links(e) == three).await.unwrap();
+    setup.ok("FR", Role::Operator, &["proposal", "withdraw", &hidden, "--yes"]).await;
+    setup.runner.until("two links", &de, &["evidence", "show", &evidence], |e| links(e) == two).await.unwrap();
 
     // A receiver cannot pass it on in any way, and cannot find out that Canada does not have it.
     for arguments in [
@@ -112,10 +112,10 @@ async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source()
         &["evidence", "custody", &evidence, "--from", "a", "--to", "b"],
         &["recall", "start", &evidence, "--reason", "r", "--yes"],
     ] {
-        let answer = field.run("DE", Role::Operator, arguments).await;
+        let answer = setup.run("DE", Role::Operator, arguments).await;
         assert_ne!(answer.exit, Exit::Ok, "{arguments:?}: {}", answer.out);
     }
-    let nothing = field.ok("CA", Role::Operator, &["evidence", "list"]).await;
+    let nothing = setup.ok("CA", Role::Operator, &["evidence", "list"]).await;
     assert_eq!(nothing["records"].as_array().map(Vec::len), Some(0));
 }
 
@@ -125,12 +125,12 @@ fn hex(bytes: &[u8]) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_opinion_goes_to_the_proposals_originator_alone() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     for (of, party) in [("FR", "DE"), ("FR", "CA"), ("DE", "FR"), ("DE", "CA")] {
-        policy(&field, of, party, READS).await;
+        policy(&setup, of, party, READS).await;
     }
-    let proposal = field.draft("FR", &["DE", "CA"]).await;
-    field
+    let proposal = setup.draft("FR", &["DE", "CA"]).await;
+    setup
         .refused(
             Exit::Usage,
             "FR",
@@ -139,102 +139,102 @@ async fn an_opinion_goes_to_the_proposals_originator_alone() {
             &["co-sponsor"],
         )
         .await;
-    field
+    setup
         .refused(Exit::Error, "FR", Role::Operator, &["opinion", "give", &proposal, "--stance", "support"], &["own"])
         .await;
-    field
+    setup
         .refused(Exit::NotFound, "DE", Role::Operator, &["opinion", "give", &proposal, "--stance", "support"], &[])
         .await;
-    field.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE,CA"]).await;
-    let de = field.context("DE", Role::Operator);
-    field.desk.until("the proposal", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
+    setup.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE,CA"]).await;
+    let de = setup.context("DE", Role::Operator);
+    setup.runner.until("the proposal", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
     let give = ["opinion", "give", &proposal, "--stance", "question", "-m", "On what does it rest?"];
-    field.approved("DE", Role::Operator, &give).await;
-    let fr = field.context("FR", Role::Operator);
+    setup.approved("DE", Role::Operator, &give).await;
+    let fr = setup.context("FR", Role::Operator);
     let one = |l: &Value| l["records"].as_array().is_some_and(|r| r.len() == 1);
-    let listed = field.desk.until("the opinion", &fr, &["opinion", "list", "--on", &proposal], one).await.unwrap();
+    let listed = setup.runner.until("the opinion", &fr, &["opinion", "list", "--on", &proposal], one).await.unwrap();
     let opinion = listed["records"][0]["id"].as_str().unwrap().to_owned();
-    let shown = field.ok("FR", Role::Operator, &["opinion", "show", &opinion]).await;
+    let shown = setup.ok("FR", Role::Operator, &["opinion", "show", &opinion]).await;
     assert_eq!(shown["originator"], "DE");
     assert!(shown.to_string().contains("On what does it rest?") && shown["banner"].as_str().unwrap().contains("FR"));
     // It cannot be shown to anybody else, whatever the policy.
-    field.refused(Exit::NotFound, "CA", Role::Operator, &["opinion", "show", &opinion], &[]).await;
-    let listed = field.ok("CA", Role::Operator, &["opinion", "list"]).await;
+    setup.refused(Exit::NotFound, "CA", Role::Operator, &["opinion", "show", &opinion], &[]).await;
+    let listed = setup.ok("CA", Role::Operator, &["opinion", "list"]).await;
     assert_eq!(listed["records"].as_array().map(Vec::len), Some(0));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_members_own_people_see_what_they_are_cleared_for() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    policy(&field, "FR", "DE", READS).await;
-    let secret = field.draft("FR", &["DE"]).await;
-    field.approved("FR", Role::Operator, &["proposal", "share", &secret, "--with", "DE"]).await;
-    let de = field.context("DE", Role::Operator);
-    field.desk.until("the proposal", &de, &["proposal", "show", &secret], |_| true).await.unwrap();
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    policy(&setup, "FR", "DE", READS).await;
+    let secret = setup.draft("FR", &["DE"]).await;
+    setup.approved("FR", Role::Operator, &["proposal", "share", &secret, "--with", "DE"]).await;
+    let de = setup.context("DE", Role::Operator);
+    setup.runner.until("the proposal", &de, &["proposal", "show", &secret], |_| true).await.unwrap();
     let people = "default: {tier: official}\npeople:\n  desk-2: {tier: secret, compartments: [TIGER]}\n";
     for member in ["FR", "DE"] {
-        let file = field.file("people.yaml", people);
-        field.approved(member, Role::Policy, &["policy", "people", "--apply", &file]).await;
+        let file = setup.file("people.yaml", people);
+        setup.approved(member, Role::Policy, &["policy", "people", "--apply", &file]).await;
         // A denied record gets the same answer as a missing one, for own records and received ones.
-        let hidden = field.refused(Exit::NotFound, member, Role::Operator, &["proposal", "show", &secret], &[]).await;
+        let hidden = setup.refused(Exit::NotFound, member, Role::Operator, &["proposal", "show", &secret], &[]).await;
         let absent = "FR-P-0000000000000000";
-        let missing = field.refused(Exit::NotFound, member, Role::Operator, &["proposal", "show", absent], &[]).await;
+        let missing = setup.refused(Exit::NotFound, member, Role::Operator, &["proposal", "show", absent], &[]).await;
         assert_eq!(hidden.replace(&secret, "ID"), missing.replace(absent, "ID"));
-        let listed = field.ok(member, Role::Operator, &["proposal", "list"]).await;
+        let listed = setup.ok(member, Role::Operator, &["proposal", "list"]).await;
         assert_eq!(listed["records"].as_array().map(Vec::len), Some(0));
         // The approver is cleared.
-        field.ok(member, Role::Approver, &["proposal", "show", &secret]).await;
+        setup.ok(member, Role::Approver, &["proposal", "show", &secret]).await;
     }
-    let shown = field.read("FR", Role::Policy, &["policy", "people"]).await;
+    let shown = setup.read("FR", Role::Policy, &["policy", "people"]).await;
     assert!(shown.contains("desk-2") && shown.contains("TIGER"), "{shown}");
     // Nobody drafts above their clearance, or in a compartment that they are not in.
     for marking in ["{tier: restricted}", "{tier: official, compartments: [TIGER]}"] {
         let draft = format!(
             "title: x\nmarking: {marking}\nstatement_of_case: y\nsubject: {{kind: person, names: [{{full: A, kind: primary}}]}}\n"
         );
-        let draft = field.file("above.yaml", &draft);
-        field.refused(Exit::Error, "FR", Role::Operator, &["proposal", "draft", "-f", &draft], &["clearance"]).await;
+        let draft = setup.file("above.yaml", &draft);
+        setup.refused(Exit::Error, "FR", Role::Operator, &["proposal", "draft", "-f", &draft], &["clearance"]).await;
     }
     // An approval is hidden from people who are not cleared for its record.
-    let history = field.ok("FR", Role::Auditor, &["policy", "history", "--party", "FR"]).await;
+    let history = setup.ok("FR", Role::Auditor, &["policy", "history", "--party", "FR"]).await;
     assert_eq!(history["policies"].as_array().map(Vec::len), Some(1));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_policy_is_tried_before_it_is_applied() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    policy(&field, "FR", "DE", READS).await;
-    let proposal = field.draft("FR", &["DE"]).await;
-    let not_shared = field.ok("FR", Role::Policy, &["policy", "explain", &proposal, "--party", "DE"]).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    policy(&setup, "FR", "DE", READS).await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    let not_shared = setup.ok("FR", Role::Policy, &["policy", "explain", &proposal, "--party", "DE"]).await;
     assert!(not_shared["missing"].to_string().contains("share"), "{not_shared}");
-    field.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    let text = field.read("FR", Role::Policy, &["policy", "explain", &proposal, "--party", "DE"]).await;
+    setup.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    let text = setup.read("FR", Role::Policy, &["policy", "explain", &proposal, "--party", "DE"]).await;
     for word in ["not-releasable", "passes", "read_sources", "reads", "What is missing"] {
         assert!(text.contains(word), "{word} in\n{text}");
     }
     assert!(!text.contains("quiet title"), "an officer reads no bodies:\n{text}");
 
-    let narrow = field.file(
+    let narrow = setup.file(
         "narrow.cedar",
         r#"@id("only-public") permit (principal, action, resource) when { resource.tier == 0 };"#,
     );
-    let simulated = field.ok("FR", Role::Policy, &["policy", "simulate", "--party", "DE", &narrow]).await;
+    let simulated = setup.ok("FR", Role::Policy, &["policy", "simulate", "--party", "DE", &narrow]).await;
     assert_eq!((&simulated["considered"], &simulated["lost"], &simulated["gained"]), (&1.into(), &1.into(), &0.into()));
     assert_eq!(simulated["changes"][0]["before"], "read");
     assert_eq!(simulated["changes"][0]["after"], "nothing");
-    field.ok("DE", Role::Operator, &["proposal", "list"]).await;
+    setup.ok("DE", Role::Operator, &["proposal", "list"]).await;
 
     let cases = "cases:\n  - {name: reads, party: DE, record: {kind: proposal, tier: confidential}, expect: read}\n";
-    let cases = field.file("cases.yaml", cases);
-    field.ok("FR", Role::Policy, &["policy", "test", &cases]).await;
+    let cases = setup.file("cases.yaml", cases);
+    setup.ok("FR", Role::Policy, &["policy", "test", &cases]).await;
     let with = ["policy", "test", &cases, "--party", "DE", "--with", &narrow];
-    field.refused(Exit::VerificationFailed, "FR", Role::Policy, &with, &["1 of 1 case failed"]).await;
-    let everything = field.file("all.cedar", r#"permit (principal, action, resource) when { resource.tier >= 0 };"#);
-    let checked = field.ok("FR", Role::Policy, &["policy", "check", "--party", "DE", &everything]).await;
+    setup.refused(Exit::VerificationFailed, "FR", Role::Policy, &with, &["1 of 1 case failed"]).await;
+    let everything = setup.file("all.cedar", r#"permit (principal, action, resource) when { resource.tier >= 0 };"#);
+    let checked = setup.ok("FR", Role::Policy, &["policy", "check", "--party", "DE", &everything]).await;
     assert!(checked["warnings"].to_string().contains("permits every"), "{checked}");
-    policy(&field, "FR", "DE", "").await;
-    let history = field.ok("FR", Role::Policy, &["policy", "history", "--party", "DE"]).await;
+    policy(&setup, "FR", "DE", "").await;
+    let history = setup.ok("FR", Role::Policy, &["policy", "history", "--party", "DE"]).await;
     assert_eq!(history["policies"].as_array().map(Vec::len), Some(2));
-    let first = field.ok("FR", Role::Policy, &["policy", "show", "--party", "DE", "--number", "1"]).await;
+    let first = setup.ok("FR", Role::Policy, &["policy", "show", "--party", "DE", "--number", "1"]).await;
     assert_eq!(first["text"], READS);
 }

@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_core::{MemberId, RecordId, RecordKind, Role, Tier};
 use comity_proto::v1;
 use comity_proto::v1::recall_service_client::RecallServiceClient;
 use comity_proto::v1::release_service_client::ReleaseServiceClient;
 use comity_tests::federation::{certificate, dial};
+use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
-use comity_tests::stock::incident;
 use serde_json::{Value, json};
 use tokio::task::JoinSet;
 use tonic::{Code, Status};
@@ -59,8 +59,8 @@ fn words() -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_invalid_record_is_refused_with_its_field_and_not_stored() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let staff = Staff::of(&field.federation, member("FR")).unwrap();
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let staff = Staff::of(&setup.federation, member("FR")).unwrap();
     let bent = |change: fn(&mut Value)| {
         let mut words = words();
         change(&mut words);
@@ -122,13 +122,13 @@ async fn an_invalid_record_is_refused_with_its_field_and_not_stored() {
     }
     assert_eq!(listed(&staff).await.len(), 1);
     assert_eq!(staff.get(drafted.id.parse().unwrap()).await.unwrap(), drafted);
-    field.ok("FR", Role::Auditor, &["audit", "verify"]).await;
+    setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn thousands_of_small_records_are_listed_in_bounded_pages_each_once() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let staff = Staff::of(&field.federation, member("FR")).unwrap();
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let staff = Staff::of(&setup.federation, member("FR")).unwrap();
     let document = words().to_string();
     let mut drafting = JoinSet::new();
     for _ in 0..20 {
@@ -165,9 +165,9 @@ async fn thousands_of_small_records_are_listed_in_bounded_pages_each_once() {
 }
 
 /// DE shares one record with FR, and does not share another.
-async fn with_foreign(field: &Field) -> (Staff, RecordId, RecordId) {
+async fn with_foreign(setup: &Setup) -> (Staff, RecordId, RecordId) {
     let (fr, de) = (member("FR"), member("DE"));
-    let (here, there) = (Staff::of(&field.federation, fr).unwrap(), Staff::of(&field.federation, de).unwrap());
+    let (here, there) = (Staff::of(&setup.federation, fr).unwrap(), Staff::of(&setup.federation, de).unwrap());
     there.apply_policy(fr, READS).await.unwrap();
     let words = incident(Tier::Restricted, &[fr], "Of DE.");
     let mut ids = Vec::new();
@@ -176,16 +176,16 @@ async fn with_foreign(field: &Field) -> (Staff, RecordId, RecordId) {
         ids.push(drafted.id.parse::<RecordId>().unwrap());
     }
     there.share(&ids[..1], fr).await.unwrap();
-    let context = field.context("FR", Role::Operator);
+    let context = setup.context("FR", Role::Operator);
     let id = ids[0].to_string();
-    field.desk.until("the copy", &context, &["incident", "show", &id], |_| true).await.unwrap();
+    setup.runner.until("the copy", &context, &["incident", "show", &id], |_| true).await.unwrap();
     (here, ids[0], ids[1])
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_batch_is_shared_whole_or_not_at_all() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let (staff, copy, hidden) = with_foreign(&field).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let (staff, copy, hidden) = with_foreign(&setup).await;
     staff.apply_policy(member("DE"), READS).await.unwrap();
     let before = waiting(&staff).await;
     let mut own = Vec::new();
@@ -242,12 +242,12 @@ fn visible_parts(answer: &Result<(), Status>, id: RecordId) -> (Code, String, St
 
 #[tokio::test(flavor = "multi_thread")]
 async fn another_members_record_id_is_refused_by_every_call_and_reveals_nothing() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let (staff, copy, hidden) = with_foreign(&field).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let (staff, copy, hidden) = with_foreign(&setup).await;
     let before = waiting(&staff).await;
-    let seat = field.federation.seat("FR").unwrap();
-    let desk = certificate(&field.federation, "FR", Role::Operator, "desk-1");
-    let channel = dial(&field.federation, &seat.operator, seat.member, &desk).await.unwrap();
+    let seat = setup.federation.seat("FR").unwrap();
+    let runner = certificate(&setup.federation, "FR", Role::Operator, "desk-1");
+    let channel = dial(&setup.federation, &seat.operator, seat.member, &runner).await.unwrap();
     let (releases, recalls) = (ReleaseServiceClient::new(channel.clone()), RecallServiceClient::new(channel));
     let etag = "00".repeat(16);
     let reading = ["GetRecord", "ExplainRelease"];
@@ -358,7 +358,7 @@ async fn another_members_record_id_is_refused_by_every_call_and_reveals_nothing(
     }
     // Two calls about the copy were valid. Only these wait for approval.
     assert_eq!(waiting(&staff).await, before + 2);
-    let there = Staff::of(&field.federation, member("DE")).unwrap();
+    let there = Staff::of(&setup.federation, member("DE")).unwrap();
     for id in [copy, hidden] {
         assert_eq!(there.get(id).await.unwrap().title, "An invented incident");
     }

@@ -6,26 +6,26 @@ use std::time::Duration;
 use comity_core::Role::Admin;
 
 use crate::restored::until_warned;
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_was_replaced_says_so_and_does_not_start_again() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let seat = field.federation.seat("FR").unwrap().clone();
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let seat = setup.federation.seat("FR").unwrap().clone();
     let (own, recovery) = (seat.folder.display().to_string(), seat.folder.join("signing-recovery.key"));
-    let (recovery, anew) = (recovery.display().to_string(), field.file_at("anew/fr").display().to_string());
+    let (recovery, anew) = (recovery.display().to_string(), setup.file_at("anew/fr").display().to_string());
     let (invite, name) =
-        (field.file_at("invite.json").display().to_string(), field.federation.genesis.federation().to_string());
-    field.ok("DE", Admin, &["member", "invite", "-O", &invite]).await;
+        (setup.file_at("invite.json").display().to_string(), setup.federation.genesis.federation().to_string());
+    setup.ok("DE", Admin, &["member", "invite", "-O", &invite]).await;
     let replace = ["member", "replace-node", &invite, "--member", "FR", "--federation", &name];
     let by = ["--endpoint", &seat.peer, "--recovery-key", &recovery, "--keys", &own, "--dir", &anew];
-    field.ok("FR", Admin, &[replace.as_slice(), &by].concat()).await;
-    field.ok("DE", Admin, &["member", "hand-in", &format!("{anew}/replace-node.json")]).await;
+    setup.ok("FR", Admin, &[replace.as_slice(), &by].concat()).await;
+    setup.ok("DE", Admin, &["member", "hand-in", &format!("{anew}/replace-node.json")]).await;
 
-    until_warned(&field, "FR", "NODE_REPLACED", true).await;
-    let number = field.seat_of("FR");
-    field.federation.stop(number, Duration::from_secs(20)).await;
-    field.federation.spawn(number).unwrap();
-    let said = field.federation.wait_serving(number, PATIENCE).await.unwrap_err().to_string();
+    until_warned(&setup, "FR", "NODE_REPLACED", true).await;
+    let number = setup.seat_of("FR");
+    setup.federation.stop(number, Duration::from_secs(20)).await;
+    setup.federation.spawn(number).unwrap();
+    let said = setup.federation.wait_serving(number, PATIENCE).await.unwrap_err().to_string();
     assert!(said.contains("node 2 of FR has taken the place of this one, node 1"), "{said}");
 }

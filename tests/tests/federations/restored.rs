@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use crate::support::next_node::next_node;
-use crate::support::{Field, Joined, PATIENCE};
+use crate::support::{Joined, PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::{MemberId, RecordId, Role, Tier};
 use comity_proto::v1;
+use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
-use comity_tests::stock::incident;
 use serde_json::Value;
 
 pub(crate) const FR: usize = 0;
@@ -32,12 +32,12 @@ pub(crate) fn member(code: &str) -> MemberId {
     code.parse().unwrap()
 }
 
-pub(crate) async fn start() -> (Field, Staff) {
-    let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
-    field.federation.start(PATIENCE).await.unwrap();
-    let staff = Staff::of(&field.federation, member("FR")).unwrap();
+pub(crate) async fn start() -> (Setup, Staff) {
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
+    setup.federation.start(PATIENCE).await.unwrap();
+    let staff = Staff::of(&setup.federation, member("FR")).unwrap();
     staff.apply_policy(member("DE"), READS).await.unwrap();
-    (field, staff)
+    (setup, staff)
 }
 
 async fn drafted(staff: &Staff, count: usize) -> Vec<RecordId> {
@@ -63,10 +63,10 @@ pub(crate) fn names(ids: &[&[RecordId]]) -> Ids {
 }
 
 /// Waits until DE's people see exactly these incidents.
-pub(crate) async fn until_held(field: &Field, expected: &Ids) {
+pub(crate) async fn until_held(setup: &Setup, expected: &Ids) {
     let begin = Instant::now();
     loop {
-        let answer = field.run("DE", Role::Operator, &["incident", "list", "-o", "json"]).await;
+        let answer = setup.run("DE", Role::Operator, &["incident", "list", "-o", "json"]).await;
         let listed: Value = serde_json::from_str(&answer.out).unwrap_or_default();
         let records = listed["records"].as_array().cloned().unwrap_or_default();
         let held: Ids = records.iter().map(|r| r["id"].as_str().unwrap().to_owned()).collect();
@@ -80,8 +80,8 @@ pub(crate) async fn until_held(field: &Field, expected: &Ids) {
     }
 }
 
-pub(crate) fn data(field: &Field, seat: usize) -> PathBuf {
-    field.federation.seats[seat].folder.join("data")
+pub(crate) fn data(setup: &Setup, seat: usize) -> PathBuf {
+    setup.federation.seats[seat].folder.join("data")
 }
 
 pub(crate) fn copy(from: &Path, to: &Path, names: &[&str]) {
@@ -95,51 +95,51 @@ pub(crate) fn copy(from: &Path, to: &Path, names: &[&str]) {
 }
 
 /// Copies a member's national store, while its node is stopped.
-pub(crate) async fn copied(field: &mut Field, seat: usize, name: &str) -> PathBuf {
-    field.federation.stop(seat, STOP).await;
-    let folder = field.file_at(name);
-    copy(&data(field, seat), &folder, &DATABASE);
-    field.federation.spawn(seat).unwrap();
-    field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+pub(crate) async fn copied(setup: &mut Setup, seat: usize, name: &str) -> PathBuf {
+    setup.federation.stop(seat, STOP).await;
+    let folder = setup.file_at(name);
+    copy(&data(setup, seat), &folder, &DATABASE);
+    setup.federation.spawn(seat).unwrap();
+    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     folder
 }
 
 /// Replaces the national stores of members with copies, all at once, and declares what their access logs lost. If a
 /// folder does not exist, the member is left without a store.
-pub(crate) async fn put_back(field: &mut Field, copies: &[(usize, &PathBuf)]) {
-    let name = |field: &Field, seat: usize| field.federation.seats[seat].member.to_string();
+pub(crate) async fn put_back(setup: &mut Setup, copies: &[(usize, &PathBuf)]) {
+    let name = |setup: &Setup, seat: usize| setup.federation.seats[seat].member.to_string();
     for (seat, folder) in copies {
-        field.federation.stop(*seat, STOP).await;
-        copy(folder, &data(field, *seat), &DATABASE);
+        setup.federation.stop(*seat, STOP).await;
+        copy(folder, &data(setup, *seat), &DATABASE);
         // The policies that are approved in the store are written again at the start.
-        fs::remove_dir_all(field.federation.seats[*seat].folder.join("policies")).ok();
+        fs::remove_dir_all(setup.federation.seats[*seat].folder.join("policies")).ok();
     }
     for (seat, _) in copies {
-        field.federation.spawn(*seat).unwrap();
+        setup.federation.spawn(*seat).unwrap();
     }
     for (seat, _) in copies {
-        declare(field, &name(field, *seat)).await;
+        declare(setup, &name(setup, *seat)).await;
     }
     for (seat, _) in copies {
-        field.federation.wait_serving(*seat, PATIENCE).await.unwrap();
+        setup.federation.wait_serving(*seat, PATIENCE).await.unwrap();
     }
 }
 
 /// Two people declare what a member's access log lost. Repeats until its node serves, because another member may have
 /// seen more of the log.
-async fn declare(field: &Field, name: &str) {
+async fn declare(setup: &Setup, name: &str) {
     let restore = ["node", "restore", "--declare-loss", "--reason", "the disk failed", "--yes", "-o", "json"];
     let begin = Instant::now();
     loop {
-        let status = field.run(name, Role::Admin, &["node", "status", "-o", "json"]).await;
+        let status = setup.run(name, Role::Admin, &["node", "status", "-o", "json"]).await;
         let status: Value = serde_json::from_str(&status.out).unwrap_or_default();
         if status["standing"] == "serving" {
             return;
         }
-        let asked = field.run(name, Role::Admin, &restore).await;
+        let asked = setup.run(name, Role::Admin, &restore).await;
         if asked.exit == Exit::Ok {
             let asked: Value = serde_json::from_str(&asked.out).unwrap();
-            let done = field.ok(name, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+            let done = setup.ok(name, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
             assert!(done["outcome"].as_str().unwrap().contains("comity recall lost"), "{done}");
         }
         assert!(begin.elapsed() < PATIENCE, "{name} serves nothing: {status}\n{}", asked.err);
@@ -148,12 +148,12 @@ async fn declare(field: &Field, name: &str) {
 }
 
 /// Waits until a warning with this reason is present, or absent.
-pub(crate) async fn until_warned(field: &Field, member: &str, reason: &str, is_there: bool) {
+pub(crate) async fn until_warned(setup: &Setup, member: &str, reason: &str, is_there: bool) {
     let warned = |status: &Value| {
         status["warnings"].as_array().is_some_and(|all| all.iter().any(|w| w["reason"] == reason)) == is_there
     };
-    let admin = field.context(member, Role::Admin);
-    field.desk.until("the warning", &admin, &["node", "status"], warned).await.unwrap();
+    let admin = setup.context(member, Role::Admin);
+    setup.runner.until("the warning", &admin, &["node", "status"], warned).await.unwrap();
 }
 
 /// The ids that a member's `recall lost` shows.
@@ -168,31 +168,31 @@ async fn approved(joined: &Joined, arguments: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_recovery_a_partner_holds_what_is_allowed_and_lost_records_are_recalled() {
-    let (mut field, staff) = start().await;
+    let (mut setup, staff) = start().await;
     let kept = shared(&staff, 3).await;
     let draft = drafted(&staff, 1).await;
-    until_held(&field, &names(&[&kept])).await;
-    let older = copied(&mut field, FR, "older").await;
+    until_held(&setup, &names(&[&kept])).await;
+    let older = copied(&mut setup, FR, "older").await;
 
     // Everything after the copy is lost with the folder: four releases and a withdrawal.
     staff.share(&draft, member("DE")).await.unwrap();
     let gone = shared(&staff, 3).await;
     staff.withdraw(kept[0]).await.unwrap();
-    until_held(&field, &names(&[&kept[1..], &draft, &gone])).await;
-    let size = field.log_size("FR").await;
-    field.witnessed("FR", size).await;
-    let joined = next_node(&mut field, "FR", &older).await;
+    until_held(&setup, &names(&[&kept[1..], &draft, &gone])).await;
+    let size = setup.log_size("FR").await;
+    setup.witnessed("FR", size).await;
+    let joined = next_node(&mut setup, "FR", &older).await;
 
     // The first releases and withdrawals of the next node.
     joined.until(&["incident", "list"], |listed| listed["records"].as_array().is_some_and(|all| !all.is_empty())).await;
     joined.ok(Role::Operator, &["incident", "withdraw", &kept[1].to_string(), "--yes"]).await;
     let text = incident(Tier::Restricted, &[member("DE")], "Seen since.");
-    let path = field.file("since.json", &text);
+    let path = setup.file("since.json", &text);
     let new = joined.ok(Role::Operator, &["incident", "add", "-f", &path]).await;
     let new: RecordId = new["id"].as_str().unwrap().parse().unwrap();
     approved(&joined, &["incident", "share", &new.to_string(), "--with", "DE"]).await;
     // What was withdrawn after the copy was made stays withdrawn, until somebody decides on it again.
-    until_held(&field, &names(&[&[kept[2], new], &gone])).await;
+    until_held(&setup, &names(&[&[kept[2], new], &gone])).await;
     let withheld = |listed: &Value| {
         let shares = listed["withheld"].as_array().unwrap();
         shares.iter().map(|share| (share["record"].as_str().unwrap().to_owned(), share["parties"].clone())).collect()
@@ -204,24 +204,24 @@ async fn after_a_recovery_a_partner_holds_what_is_allowed_and_lost_records_are_r
     assert!(status["warnings"].to_string().contains("SHARES_WITHHELD"), "{status}");
     approved(&joined, &["incident", "share", &kept[0].to_string(), "--with", "DE"]).await;
     let allowed = [kept[0], kept[2], new];
-    until_held(&field, &names(&[&allowed, &gone])).await;
+    until_held(&setup, &names(&[&allowed, &gone])).await;
     assert!(withheld(&joined.ok(Role::Operator, &["recall", "lost"]).await).is_empty());
 
     // Both sides report what differs from the policy.
     let listed = joined.until(&["recall", "lost"], |listed| lost(listed) == names(&[&gone])).await;
     assert!(listed["records"].as_array().unwrap().iter().all(|lost| lost["parties"] == serde_json::json!(["DE"])));
-    until_warned(&field, "DE", "PARTNER_LOST_RECORDS", true).await;
+    until_warned(&setup, "DE", "PARTNER_LOST_RECORDS", true).await;
     let status = joined.ok(Role::Admin, &["node", "status"]).await;
     assert!(status["warnings"].to_string().contains("RECORDS_LOST"), "{status}");
 
     // One by one, then all at once.
     approved(&joined, &["recall", "start", &gone[0].to_string(), "--reason", "A source is at risk.", "--yes"]).await;
-    until_held(&field, &names(&[&allowed, &gone[1..]])).await;
+    until_held(&setup, &names(&[&allowed, &gone[1..]])).await;
     approved(&joined, &["recall", "start", "--lost", "--reason", "The store was lost.", "--yes"]).await;
-    until_held(&field, &names(&[&allowed])).await;
+    until_held(&setup, &names(&[&allowed])).await;
     let answered = |s: &Value| s["parties"][0]["standing"] == "destroyed";
     joined.until(&["recall", "status", &gone[2].to_string()], answered).await;
-    until_warned(&field, "DE", "PARTNER_LOST_RECORDS", false).await;
+    until_warned(&setup, "DE", "PARTNER_LOST_RECORDS", false).await;
     let again = joined.run(Role::Operator, &["recall", "start", "--lost", "--reason", "x", "--yes"]).await;
     assert!(again.exit == Exit::Conflict && again.err.contains("NOTHING_TO_RECALL"), "{}", again.err);
 }
@@ -229,40 +229,40 @@ async fn after_a_recovery_a_partner_holds_what_is_allowed_and_lost_records_are_r
 /// Two histories of one exchange give the same numbers to different records.
 #[tokio::test(flavor = "multi_thread")]
 async fn whichever_sides_store_is_put_back_a_partner_holds_what_is_allowed() {
-    let (mut field, staff) = start().await;
+    let (mut setup, staff) = start().await;
     let first = shared(&staff, 3).await;
-    until_held(&field, &names(&[&first])).await;
-    let older = [copied(&mut field, FR, "fr-older").await, copied(&mut field, DE, "de-older").await];
+    until_held(&setup, &names(&[&first])).await;
+    let older = [copied(&mut setup, FR, "fr-older").await, copied(&mut setup, DE, "de-older").await];
     let gone = shared(&staff, 3).await;
-    until_held(&field, &names(&[&first, &gone])).await;
-    let newer = copied(&mut field, DE, "de-newer").await;
+    until_held(&setup, &names(&[&first, &gone])).await;
+    let newer = copied(&mut setup, DE, "de-newer").await;
 
     // First one store is restored. Then both are restored to the same moment, and work continues from there.
-    put_back(&mut field, &[(DE, &older[1])]).await;
-    until_held(&field, &names(&[&first, &gone])).await;
-    put_back(&mut field, &[(FR, &older[0]), (DE, &older[1])]).await;
+    put_back(&mut setup, &[(DE, &older[1])]).await;
+    until_held(&setup, &names(&[&first, &gone])).await;
+    put_back(&mut setup, &[(FR, &older[0]), (DE, &older[1])]).await;
     let second = shared(&staff, 4).await;
-    until_held(&field, &names(&[&first, &second])).await;
+    until_held(&setup, &names(&[&first, &second])).await;
 
     // DE gets its store from the other history, whose numbers now belong to other records.
-    put_back(&mut field, &[(DE, &newer)]).await;
-    until_held(&field, &names(&[&first, &second, &gone])).await;
-    let operator = field.context("FR", Role::Operator);
+    put_back(&mut setup, &[(DE, &newer)]).await;
+    until_held(&setup, &names(&[&first, &second, &gone])).await;
+    let operator = setup.context("FR", Role::Operator);
     let all = |listed: &Value| lost(listed) == names(&[&gone]);
-    field.desk.until("what is lost", &operator, &["recall", "lost"], all).await.unwrap();
-    field.approved("FR", Role::Operator, &["recall", "start", "--lost", "--reason", "Lost.", "--yes"]).await;
-    until_held(&field, &names(&[&first, &second])).await;
+    setup.runner.until("what is lost", &operator, &["recall", "lost"], all).await.unwrap();
+    setup.approved("FR", Role::Operator, &["recall", "start", "--lost", "--reason", "Lost.", "--yes"]).await;
+    until_held(&setup, &names(&[&first, &second])).await;
 
     // FR's store is restored again, and DE's is gone. Nobody has the records of FR's lost numbers any more.
-    put_back(&mut field, &[(FR, &older[0])]).await;
+    put_back(&mut setup, &[(FR, &older[0])]).await;
     staff.withdraw(first[0]).await.unwrap();
-    until_held(&field, &names(&[&first[1..], &second])).await;
+    until_held(&setup, &names(&[&first[1..], &second])).await;
     // DE gets again only what it has proved to hold. FR cannot know whether the rest was taken back after the copy was
     // made.
-    until_warned(&field, "FR", "HOLDINGS_UNKNOWN", false).await;
-    put_back(&mut field, &[(DE, &PathBuf::from("/nonexistent"))]).await;
+    until_warned(&setup, "FR", "HOLDINGS_UNKNOWN", false).await;
+    put_back(&mut setup, &[(DE, &PathBuf::from("/nonexistent"))]).await;
     let last = shared(&staff, 1).await;
-    until_held(&field, &names(&[&first[1..], &last])).await;
+    until_held(&setup, &names(&[&first[1..], &last])).await;
 }
 
 fn shows_text(shown: &Value) -> bool {
@@ -270,33 +270,33 @@ fn shows_text(shown: &Value) -> bool {
 }
 
 /// Whether DE's people can read an incident, rather than only see that it exists.
-async fn reads(field: &Field, id: RecordId) -> bool {
-    shows_text(&field.ok("DE", Role::Operator, &["incident", "show", &id.to_string()]).await)
+async fn reads(setup: &Setup, id: RecordId) -> bool {
+    shows_text(&setup.ok("DE", Role::Operator, &["incident", "show", &id.to_string()]).await)
 }
 
-async fn until_read(field: &Field, id: RecordId, is_read: bool) {
-    let operator = field.context("DE", Role::Operator);
+async fn until_read(setup: &Setup, id: RecordId, is_read: bool) {
+    let operator = setup.context("DE", Role::Operator);
     let as_wanted = |shown: &Value| shows_text(shown) == is_read;
-    field.desk.until("what DE reads", &operator, &["incident", "show", &id.to_string()], as_wanted).await.unwrap();
+    setup.runner.until("what DE reads", &operator, &["incident", "show", &id.to_string()], as_wanted).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restore_does_not_undo_a_narrowed_policy() {
-    let (mut field, staff) = start().await;
+    let (mut setup, staff) = start().await;
     let first = shared(&staff, 1).await;
-    until_read(&field, first[0], true).await;
-    let older = copied(&mut field, FR, "older").await;
+    until_read(&setup, first[0], true).await;
+    let older = copied(&mut setup, FR, "older").await;
     staff.apply_policy(member("DE"), DISCOVERS).await.unwrap();
-    until_read(&field, first[0], false).await;
+    until_read(&setup, first[0], false).await;
 
-    put_back(&mut field, &[(FR, &older)]).await;
-    let operator = field.context("FR", Role::Operator);
+    put_back(&mut setup, &[(FR, &older)]).await;
+    let operator = setup.context("FR", Role::Operator);
     let withheld = |listed: &Value| listed["withheld"][0]["record"] == first[0].to_string().as_str();
-    field.desk.until("what is withheld", &operator, &["recall", "lost"], withheld).await.unwrap();
+    setup.runner.until("what is withheld", &operator, &["recall", "lost"], withheld).await.unwrap();
     // When a later record has arrived, all earlier changes have been sent.
     let later = shared(&staff, 1).await;
-    until_read(&field, later[0], true).await;
-    assert!(!reads(&field, first[0]).await, "the copy's policy counts again");
+    until_read(&setup, later[0], true).await;
+    assert!(!reads(&setup, first[0]).await, "the copy's policy counts again");
     staff.share(&first, member("DE")).await.unwrap();
-    until_read(&field, first[0], true).await;
+    until_read(&setup, first[0], true).await;
 }

@@ -8,7 +8,7 @@ use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
 use crate::support::renewal::renew;
-use crate::support::{Field, PATIENCE, flat, program};
+use crate::support::{PATIENCE, Setup, flat, program};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{self, Admin, Operator, Policy};
 use comity_core::{Timestamp, sha256};
@@ -25,13 +25,13 @@ const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 const BRISK: &str = "\n[exchange]\nbackoff_max_ms = 500\nreceipt_timeout_ms = 1000\n";
 const DAY: Duration = Duration::from_secs(86_400);
 
-fn folder(field: &Field, member: &str) -> PathBuf {
-    field.federation.seat(member).unwrap().folder.clone()
+fn folder(setup: &Setup, member: &str) -> PathBuf {
+    setup.federation.seat(member).unwrap().folder.clone()
 }
 
 /// Issues a certificate for a member's node that ends after `ends_after`, and writes it into a folder.
-fn issue(field: &Field, member: &str, into: &Path, ends_after: Duration) {
-    let authority = Authority::load(&folder(field, member)).unwrap();
+fn issue(setup: &Setup, member: &str, into: &Path, ends_after: Duration) {
+    let authority = Authority::load(&folder(setup, member)).unwrap();
     let begin = jiff::Timestamp::now() - jiff::SignedDuration::from_hours(1);
     let valid = Duration::from_secs(3_600) + ends_after;
     authority.issue(Role::Node, "node-1", Timestamp::from_jiff(begin), valid).unwrap().save(into, true).unwrap();
@@ -43,31 +43,31 @@ fn hash_of(folder: &Path) -> [u8; 32] {
 }
 
 /// The certificate that a member's node shows to its people.
-async fn shown(field: &Field, member: &str) -> [u8; 32] {
-    let path = certificate(&field.federation, member, Admin, "ops-1");
+async fn shown(setup: &Setup, member: &str) -> [u8; 32] {
+    let path = certificate(&setup.federation, member, Admin, "ops-1");
     let own = Credentials::load(&path.with_extension("pem"), &path.with_extension("key")).unwrap();
-    let seat = field.federation.seat(member).unwrap();
-    let trust = trust_of(&field.federation).unwrap();
+    let seat = setup.federation.seat(member).unwrap();
+    let trust = trust_of(&setup.federation).unwrap();
     let limits = ConnectorLimits::default();
     let connector = MemberConnector::new(&own, trust, Expectation::node_of(seat.member), limits).unwrap();
     let stream = connector.connect(&seat.operator).await.unwrap();
     sha256(&stream.get_ref().1.peer_certificates().unwrap()[0])
 }
 
-async fn until_shown(field: &Field, member: &str, wanted: [u8; 32]) {
+async fn until_shown(setup: &Setup, member: &str, wanted: [u8; 32]) {
     let begin = Instant::now();
-    while shown(field, member).await != wanted {
-        assert!(begin.elapsed() < PATIENCE, "{member} shows another certificate: {}", log(field, member));
+    while shown(setup, member).await != wanted {
+        assert!(begin.elapsed() < PATIENCE, "{member} shows another certificate: {}", log(setup, member));
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
 }
 
-fn log(field: &Field, member: &str) -> String {
-    fs::read_to_string(field.federation.seat(member).unwrap().log()).unwrap()
+fn log(setup: &Setup, member: &str) -> String {
+    fs::read_to_string(setup.federation.seat(member).unwrap().log()).unwrap()
 }
 
 /// Waits until a member's administrators are warned of this, in these words.
-async fn warned(field: &Field, member: &str, reason: &'static str, words: &[&str]) {
+async fn warned(setup: &Setup, member: &str, reason: &'static str, words: &[&str]) {
     let said = |status: &Value| {
         let warnings = status["warnings"].as_array().cloned().unwrap_or_default();
         let of_it = |it: &Value| {
@@ -75,61 +75,61 @@ async fn warned(field: &Field, member: &str, reason: &'static str, words: &[&str
         };
         warnings.iter().any(of_it)
     };
-    let context = field.context(member, Admin);
-    field.desk.until(reason, &context, &["node", "status"], said).await.unwrap();
+    let context = setup.context(member, Admin);
+    setup.runner.until(reason, &context, &["node", "status"], said).await.unwrap();
 }
 
-async fn not_warned(field: &Field, member: &str) {
+async fn not_warned(setup: &Setup, member: &str) {
     let none = |status: &Value| status["warnings"].as_array().is_some_and(Vec::is_empty);
-    field.desk.until("no warning", &field.context(member, Admin), &["node", "status"], none).await.unwrap();
+    setup.runner.until("no warning", &setup.context(member, Admin), &["node", "status"], none).await.unwrap();
 }
 
-async fn health(field: &Field, member: &str, part: &str) -> Option<bool> {
-    let address = format!("http://{}", field.federation.seat(member).unwrap().health);
+async fn health(setup: &Setup, member: &str, part: &str) -> Option<bool> {
+    let address = format!("http://{}", setup.federation.seat(member).unwrap().health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.ok()?;
     let answer = HealthClient::new(channel).check(HealthCheckRequest { service: part.to_owned() }).await.ok()?;
     Some(answer.into_inner().status() == ServingStatus::Serving)
 }
 
-async fn until_health(field: &Field, member: &str, part: &str, wanted: bool) {
+async fn until_health(setup: &Setup, member: &str, part: &str, wanted: bool) {
     let begin = Instant::now();
-    while health(field, member, part).await != Some(wanted) {
+    while health(setup, member, part).await != Some(wanted) {
         assert!(begin.elapsed() < PATIENCE, "{member} `{part}` is not {wanted}");
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
 }
 
-fn send_sighup(field: &Field, member: &str) {
-    let process = field.federation.process_id(field.seat_of(member)).unwrap();
+fn send_sighup(setup: &Setup, member: &str) {
+    let process = setup.federation.process_id(setup.seat_of(member)).unwrap();
     assert!(Command::new("kill").args(["-HUP", &process.to_string()]).status().unwrap().success());
 }
 
 /// Asks a member's node on its own machine.
-fn run_local_status(field: &Field, member: &str, more: &[&str]) -> Output {
+fn run_local_status(setup: &Setup, member: &str, more: &[&str]) -> Output {
     let mut command = Command::new(program());
-    command.args([NODE_PROCESS, "status", "--config"]).arg(field.federation.seat(member).unwrap().config());
+    command.args([NODE_PROCESS, "status", "--config"]).arg(setup.federation.seat(member).unwrap().config());
     command.args(more).output().unwrap()
 }
 
-fn local_status_text(field: &Field, member: &str) -> String {
-    let output = run_local_status(field, member, &[]);
+fn local_status_text(setup: &Setup, member: &str) -> String {
+    let output = run_local_status(setup, member, &[]);
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
     String::from_utf8(output.stdout).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let (fr, process) = (folder(&field, "FR"), field.federation.process_id(0));
-    assert_eq!(shown(&field, "FR").await, hash_of(&fr));
-    not_warned(&field, "FR").await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let (fr, process) = (folder(&setup, "FR"), setup.federation.process_id(0));
+    assert_eq!(shown(&setup, "FR").await, hash_of(&fr));
+    not_warned(&setup, "FR").await;
 
     // A certificate that ends soon is loaded, and the administrators of both sides are warned.
-    issue(&field, "FR", &fr, 5 * DAY);
+    issue(&setup, "FR", &fr, 5 * DAY);
     let second = hash_of(&fr);
-    until_shown(&field, "FR", second).await;
-    warned(&field, "FR", "CERTIFICATE_ENDS", &["this node's certificate ends in 4 days", "comity pki issue"]).await;
-    warned(&field, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node ends in 4 days"]).await;
+    until_shown(&setup, "FR", second).await;
+    warned(&setup, "FR", "CERTIFICATE_ENDS", &["this node's certificate ends in 4 days", "comity pki issue"]).await;
+    warned(&setup, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node ends in 4 days"]).await;
     for (member, part, healthy) in [
         ("FR", "certificates-14-days", false),
         ("FR", "certificates-7-days", false),
@@ -137,10 +137,10 @@ async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported
         ("DE", "partners-certificates", false),
         ("DE", "certificates-14-days", true),
     ] {
-        until_health(&field, member, part, healthy).await;
+        until_health(&setup, member, part, healthy).await;
     }
     let begin = Instant::now();
-    while !log(&field, "FR").contains("this node's certificate ends in 4 days") {
+    while !log(&setup, "FR").contains("this node's certificate ends in 4 days") {
         assert!(begin.elapsed() < PATIENCE, "its log does not say so");
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
@@ -148,50 +148,50 @@ async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported
     // The certificate and key of another node.
     for ending in ["pem", "key"] {
         let name = format!("node-node-1.{ending}");
-        fs::copy(folder(&field, "DE").join(&name), fr.join(&name)).unwrap();
+        fs::copy(folder(&setup, "DE").join(&name), fr.join(&name)).unwrap();
     }
-    warned(&field, "FR", "FILE_REFUSED", &["fr/node-node-1.pem", "de.comity.example/node/node-1", "stays so"]).await;
-    assert_eq!(shown(&field, "FR").await, second);
+    warned(&setup, "FR", "FILE_REFUSED", &["fr/node-node-1.pem", "de.comity.example/node/node-1", "stays so"]).await;
+    assert_eq!(shown(&setup, "FR").await, second);
 
     // Only one of the two files is copied, and later the other.
-    let next = field.file_at("next");
-    issue(&field, "FR", &next, 30 * DAY);
+    let next = setup.file_at("next");
+    issue(&setup, "FR", &next, 30 * DAY);
     fs::copy(next.join("node-node-1.pem"), fr.join("node-node-1.pem")).unwrap();
-    warned(&field, "FR", "FILE_REFUSED", &["fr/node-node-1.key", "is not the key of the certificate"]).await;
-    assert_eq!(shown(&field, "FR").await, second);
+    warned(&setup, "FR", "FILE_REFUSED", &["fr/node-node-1.key", "is not the key of the certificate"]).await;
+    assert_eq!(shown(&setup, "FR").await, second);
     fs::copy(next.join("node-node-1.key"), fr.join("node-node-1.key")).unwrap();
-    until_shown(&field, "FR", hash_of(&next)).await;
+    until_shown(&setup, "FR", hash_of(&next)).await;
     for member in MEMBERS {
-        not_warned(&field, member).await;
+        not_warned(&setup, member).await;
     }
 
     // On SIGHUP the node reads all files again, and keeps running.
-    send_sighup(&field, "FR");
+    send_sighup(&setup, "FR");
     let begin = Instant::now();
-    while !log(&field, "FR").contains("read again: as before") {
-        assert!(begin.elapsed() < PATIENCE, "{}", log(&field, "FR"));
+    while !log(&setup, "FR").contains("read again: as before") {
+        assert!(begin.elapsed() < PATIENCE, "{}", log(&setup, "FR"));
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-    field.draft("FR", &[]).await;
-    assert_eq!(field.federation.process_id(0), process);
+    setup.draft("FR", &[]).await;
+    assert_eq!(setup.federation.process_id(0), process);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_certificate_has_ended_answers_only_locally_until_it_is_renewed() {
-    let mut field = Field::laid_out(&MEMBERS, "quorum(2/3)");
+    let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
     // A connection lasts until the certificate that it began with ends, or until its maximum age.
-    for seat in &field.federation.seats {
+    for seat in &setup.federation.seats {
         let config = fs::read_to_string(seat.config()).unwrap();
         fs::write(seat.config(), config.replace("[peer]\n", "[peer]\nconnection_age_max_s = 5\n")).unwrap();
     }
-    field.federation.start(PATIENCE).await.unwrap();
-    let (fr, process) = (folder(&field, "FR"), field.federation.process_id(0));
-    issue(&field, "FR", &fr, Duration::from_secs(15));
-    send_sighup(&field, "FR");
-    until_shown(&field, "FR", hash_of(&fr)).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    let (fr, process) = (folder(&setup, "FR"), setup.federation.process_id(0));
+    issue(&setup, "FR", &fr, Duration::from_secs(15));
+    send_sighup(&setup, "FR");
+    until_shown(&setup, "FR", hash_of(&fr)).await;
     let begin = Instant::now();
     let refused = loop {
-        let answer = field.run("FR", Admin, &["node", "status"]).await;
+        let answer = setup.run("FR", Admin, &["node", "status"]).await;
         if answer.exit == Exit::NotAuthenticated {
             break answer.err;
         }
@@ -199,14 +199,14 @@ async fn a_node_whose_certificate_has_ended_answers_only_locally_until_it_is_ren
         tokio::time::sleep(Duration::from_millis(200)).await;
     };
     assert!(flat(&refused).contains("comity-node status --config FILE"), "{refused}");
-    until_health(&field, "FR", "", false).await;
-    let told = local_status_text(&field, "FR");
+    until_health(&setup, "FR", "", false).await;
+    let told = local_status_text(&setup, "FR");
     assert!(told.contains("node of FR") && told.contains("this node's certificate ended at"), "{told}");
     // The others do not accept it any more, and say why.
-    warned(&field, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node ended at"]).await;
+    warned(&setup, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node ended at"]).await;
     let begin = Instant::now();
     loop {
-        let told: Value = serde_json::from_slice(&run_local_status(&field, "FR", &["--json"]).stdout).unwrap();
+        let told: Value = serde_json::from_slice(&run_local_status(&setup, "FR", &["--json"]).stdout).unwrap();
         let unreachable = told["unreachable"].as_array().unwrap();
         if unreachable.len() == 2 && unreachable.iter().all(|it| it["message"].to_string().contains("expired")) {
             break;
@@ -215,11 +215,11 @@ async fn a_node_whose_certificate_has_ended_answers_only_locally_until_it_is_ren
         tokio::time::sleep(Duration::from_millis(500)).await;
     }
 
-    issue(&field, "FR", &fr, 30 * DAY);
-    until_health(&field, "FR", "", true).await;
-    not_warned(&field, "FR").await;
-    field.draft("FR", &[]).await;
-    assert_eq!(field.federation.process_id(0), process);
+    issue(&setup, "FR", &fr, 30 * DAY);
+    until_health(&setup, "FR", "", true).await;
+    not_warned(&setup, "FR").await;
+    setup.draft("FR", &[]).await;
+    assert_eq!(setup.federation.process_id(0), process);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -228,99 +228,99 @@ async fn a_node_whose_disk_is_full_answers_on_its_own_machine() {
         eprintln!("skipped: there is no strace");
         return;
     }
-    let mut field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    field.draft("FR", &[]).await;
-    assert!(local_status_text(&field, "FR").contains("can be written"));
-    let log = folder(&field, "FR").join("data").join("national.db-wal");
-    let full = Injected::into(field.federation.process_id(0).unwrap(), &log, "pwrite64:error=ENOSPC").await;
+    let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    setup.draft("FR", &[]).await;
+    assert!(local_status_text(&setup, "FR").contains("can be written"));
+    let log = folder(&setup, "FR").join("data").join("national.db-wal");
+    let full = Injected::into(setup.federation.process_id(0).unwrap(), &log, "pwrite64:error=ENOSPC").await;
     let begin = Instant::now();
-    while field.run("FR", Admin, &["node", "status"]).await.exit == Exit::Ok {
+    while setup.run("FR", Admin, &["node", "status"]).await.exit == Exit::Ok {
         assert!(begin.elapsed() < PATIENCE, "its disk is full, and it answers");
     }
-    let told = local_status_text(&field, "FR");
+    let told = local_status_text(&setup, "FR");
     assert!(told.contains("CANNOT BE WRITTEN") && told.contains("the disk is full"), "{told}");
     drop(full);
-    until_health(&field, "FR", "", true).await;
+    until_health(&setup, "FR", "", true).await;
     // The caller is recorded like callers of the health port, at the latest when the node stops.
-    field.federation.stop(0, Duration::from_secs(20)).await;
-    let gone = run_local_status(&field, "FR", &[]);
+    setup.federation.stop(0, Duration::from_secs(20)).await;
+    let gone = run_local_status(&setup, "FR", &[]);
     let said = String::from_utf8_lossy(&gone.stderr);
     assert!(!gone.status.success() && said.contains("no node is running on"), "{said}");
-    field.federation.start(PATIENCE).await.unwrap();
-    let records = field.ok("FR", Role::Auditor, &["audit", "log", "--action", "comity-node status"]).await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    let records = setup.ok("FR", Role::Auditor, &["audit", "log", "--action", "comity-node status"]).await;
     assert!(records.to_string().contains("of this machine"), "{records}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_policy_that_was_changed_by_hand_is_reported_and_the_approved_one_stays() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let text = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 4 };"#;
-    let file = field.file("de.cedar", text);
-    field.approved("FR", Policy, &["policy", "apply", "--party", "DE", &file]).await;
-    let in_force = folder(&field, "FR").join("policies").join("DE.cedar");
+    let file = setup.file("de.cedar", text);
+    setup.approved("FR", Policy, &["policy", "apply", "--party", "DE", &file]).await;
+    let in_force = folder(&setup, "FR").join("policies").join("DE.cedar");
     assert_eq!(fs::read_to_string(&in_force).unwrap(), text);
     fs::write(&in_force, text.replace("4", "1")).unwrap();
-    warned(&field, "FR", "FILE_REFUSED", &["policies/DE.cedar", "is not the policy that was approved"]).await;
-    let proposal = field.draft("FR", &["DE"]).await;
-    field.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
-    let de = field.context("DE", Operator);
-    field.desk.until("the proposal", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
+    warned(&setup, "FR", "FILE_REFUSED", &["policies/DE.cedar", "is not the policy that was approved"]).await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    let de = setup.context("DE", Operator);
+    setup.runner.until("the proposal", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
     fs::remove_file(&in_force).unwrap();
-    not_warned(&field, "FR").await;
+    not_warned(&setup, "FR").await;
     assert_eq!(fs::read_to_string(&in_force).unwrap(), text);
 }
 
 /// A recipient has no log. It learns whom to trust from the list that it was given.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recipient_loads_a_newer_roster_while_it_runs() {
-    let mut field = Field::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
-    field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    let older = field.export("FR", "older.json", &["--commands"]).await;
-    let seat = field.seat_of("OPCW");
-    field.federation.stop(seat, Duration::from_secs(20)).await;
-    let (config, list) = (field.federation.seats[seat].config(), folder(&field, "OPCW").join("list.json"));
+    let mut setup = Setup::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
+    setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    let older = setup.export("FR", "older.json", &["--commands"]).await;
+    let seat = setup.seat_of("OPCW");
+    setup.federation.stop(seat, Duration::from_secs(20)).await;
+    let (config, list) = (setup.federation.seats[seat].config(), folder(&setup, "OPCW").join("list.json"));
     fs::copy(&older, &list).unwrap();
     let text = fs::read_to_string(&config).unwrap();
     fs::write(&config, format!("bootstrap = \"list.json\"\n{text}{BRISK}")).unwrap();
-    field.federation.start(PATIENCE).await.unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
     let commands = |status: &Value| status["commands"].as_u64().unwrap();
-    let first = commands(&field.ok("OPCW", Admin, &["node", "status"]).await);
+    let first = commands(&setup.ok("OPCW", Admin, &["node", "status"]).await);
     assert!(first > 0);
 
-    let policy = field.file("opcw.cedar", crate::restored::READS);
-    field.approved("FR", Policy, &["policy", "apply", "--party", "OPCW", &policy]).await;
-    let proposal = field.draft("FR", &["OPCW"]).await;
-    field.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "OPCW"]).await;
-    let (reader, list_all) = (field.context("OPCW", Operator), ["proposal", "list"]);
+    let policy = setup.file("opcw.cedar", crate::restored::READS);
+    setup.approved("FR", Policy, &["policy", "apply", "--party", "OPCW", &policy]).await;
+    let proposal = setup.draft("FR", &["OPCW"]).await;
+    setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "OPCW"]).await;
+    let (reader, list_all) = (setup.context("OPCW", Operator), ["proposal", "list"]);
     let holds = |listed: &Value| listed.to_string().contains(&proposal);
-    field.desk.until("the proposal", &reader, &list_all, holds).await.unwrap();
+    setup.runner.until("the proposal", &reader, &list_all, holds).await.unwrap();
 
     // With its old roster it does not learn of a withdrawal, and both sides say so.
-    let of_fr = field.federation.seat("FR").unwrap().config();
+    let of_fr = setup.federation.seat("FR").unwrap().config();
     fs::write(&of_fr, fs::read_to_string(&of_fr).unwrap() + BRISK).unwrap();
-    renew(&mut field, "FR").await;
-    field.ok("FR", Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
-    warned(&field, "FR", "CHANGES_NOT_CONFIRMED", &["changes wait for OPCW", "comity member invite"]).await;
-    warned(&field, "OPCW", "CHANGES_NOT_FETCHED", &["FR's changes", "comity member join"]).await;
-    let newer = field.export("FR", "newer.json", &["--commands"]).await;
+    renew(&mut setup, "FR").await;
+    setup.ok("FR", Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
+    warned(&setup, "FR", "CHANGES_NOT_CONFIRMED", &["changes wait for OPCW", "comity member invite"]).await;
+    warned(&setup, "OPCW", "CHANGES_NOT_FETCHED", &["FR's changes", "comity member join"]).await;
+    let newer = setup.export("FR", "newer.json", &["--commands"]).await;
     // Without DE it serves only once it trusts FR again.
-    let de = field.seat_of("DE");
+    let de = setup.seat_of("DE");
     for stopped in [de, seat] {
-        field.federation.stop(stopped, Duration::from_secs(20)).await;
+        setup.federation.stop(stopped, Duration::from_secs(20)).await;
     }
-    field.federation.spawn(seat).unwrap();
-    let opcw = field.context("OPCW", Admin);
-    field.desk.until("waiting", &opcw, &["node", "status"], |status| status["standing"] == "waiting").await.unwrap();
+    setup.federation.spawn(seat).unwrap();
+    let opcw = setup.context("OPCW", Admin);
+    setup.runner.until("waiting", &opcw, &["node", "status"], |status| status["standing"] == "waiting").await.unwrap();
     fs::copy(&newer, &list).unwrap();
-    field.desk.until("a newer roster", &opcw, &["node", "status"], |status| commands(status) > first).await.unwrap();
-    field.desk.until("the withdrawal", &reader, &list_all, |listed| !holds(listed)).await.unwrap();
-    field.federation.spawn(de).unwrap();
+    setup.runner.until("a newer roster", &opcw, &["node", "status"], |status| commands(status) > first).await.unwrap();
+    setup.runner.until("the withdrawal", &reader, &list_all, |listed| !holds(listed)).await.unwrap();
+    setup.federation.spawn(de).unwrap();
     for member in ["FR", "OPCW"] {
-        not_warned(&field, member).await;
+        not_warned(&setup, member).await;
     }
     fs::copy(&older, &list).unwrap();
-    warned(&field, "OPCW", "FILE_REFUSED", &["opcw/list.json", "ask a member for a newer one"]).await;
+    warned(&setup, "OPCW", "FILE_REFUSED", &["opcw/list.json", "ask a member for a newer one"]).await;
     fs::write(&list, "half a li").unwrap();
-    warned(&field, "OPCW", "FILE_REFUSED", &["opcw/list.json", "bootstrap"]).await;
-    assert!(commands(&field.ok("OPCW", Admin, &["node", "status"]).await) > first);
+    warned(&setup, "OPCW", "FILE_REFUSED", &["opcw/list.json", "bootstrap"]).await;
+    assert!(commands(&setup.ok("OPCW", Admin, &["node", "status"]).await) > first);
 }

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, program};
+use crate::support::{Setup, program};
 use comity_core::Role::Operator;
 
 const VOTERS: [&str; 2] = ["FR", "DE"];
@@ -56,15 +56,15 @@ async fn until(what: &str, holds: impl Fn() -> bool) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_site_is_kept_up_to_date_while_it_is_served() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let ada = field.listed("FR", &VOTERS, "DOE, Ada").await;
-    field.agreed("CA").await;
-    let dir = field.file_at("public");
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let ada = setup.listed("FR", &VOTERS, "DOE, Ada").await;
+    setup.agreed("CA").await;
+    let dir = setup.file_at("public");
     let shown = dir.display().to_string();
     // Both commands begin inside the folder, which each publication replaces.
     fs::create_dir(&dir).unwrap();
     let inside = |arguments: &[&str]| {
-        let mut command = field.process("CA", Operator, arguments);
+        let mut command = setup.process("CA", Operator, arguments);
         command.current_dir(&dir);
         command
     };
@@ -86,14 +86,14 @@ async fn a_site_is_kept_up_to_date_while_it_is_served() {
         assert!(get(&address, path).starts_with("http/1.1 404"), "{path}");
     }
 
-    let rita = field.listed("DE", &VOTERS, "ROE, Rita").await;
+    let rita = setup.listed("DE", &VOTERS, "ROE, Rita").await;
     until("the next entry was not published", || get(&address, &page(&rita)).contains("ROE, Rita")).await;
-    let genesis = field.file_at("genesis.json").display().to_string();
-    let proved = field.ok("DE", Operator, &["list", "verify", &shown, "--genesis", &genesis]).await;
+    let genesis = setup.file_at("genesis.json").display().to_string();
+    let proved = setup.ok("DE", Operator, &["list", "verify", &shown, "--genesis", &genesis]).await;
     assert!(proved["pages"].as_u64().unwrap() > 40, "{proved}");
 
     // A symbolic link in the folder could point anywhere, so it is not followed.
-    std::os::unix::fs::symlink(field.file_at("genesis.json"), dir.join("en/genesis.json")).unwrap();
+    std::os::unix::fs::symlink(setup.file_at("genesis.json"), dir.join("en/genesis.json")).unwrap();
     assert!(get(&address, "/en/genesis.json").starts_with("http/1.1 404"));
 }
 
@@ -139,24 +139,24 @@ impl StallingProxy {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn updates_continue_despite_a_stalled_connection_or_a_node_that_is_behind() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.listed("FR", &VOTERS, "DOE, Ada").await;
-    field.agreed("CA").await;
-    let dir = field.file_at("public");
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.listed("FR", &VOTERS, "DOE, Ada").await;
+    setup.agreed("CA").await;
+    let dir = setup.file_at("public");
     let shown = dir.display().to_string();
-    field.ok("CA", Operator, &["list", "publish", &shown]).await;
+    setup.ok("CA", Operator, &["list", "publish", &shown]).await;
 
     // The folder is ahead of the node, as after a restored backup.
     let index = fs::read_to_string(dir.join("index.json")).unwrap();
     fs::write(dir.join("index.json"), index.replacen("\"size\": 1,", "\"size\": 999,", 1)).unwrap();
-    let node = field.federation.seat("CA").unwrap().operator.clone();
+    let node = setup.federation.seat("CA").unwrap().operator.clone();
     let way = StallingProxy::to(node.clone()).await;
-    let contexts = fs::read_to_string(field.federation.contexts()).unwrap().replace(&node, &way.address);
-    let contexts = field.file("contexts-of-another-way.toml", &contexts);
-    let said = field.file_at("said");
+    let contexts = fs::read_to_string(setup.federation.contexts()).unwrap().replace(&node, &way.address);
+    let contexts = setup.file("contexts-of-another-way.toml", &contexts);
+    let said = setup.file_at("said");
     let publishing = Command::new(program())
-        .args(["--config", &contexts, "--context", &field.context("CA", Operator), "--state"])
-        .arg(field.file_at("state"))
+        .args(["--config", &contexts, "--context", &setup.context("CA", Operator), "--state"])
+        .arg(setup.file_at("state"))
         .args(["list", "publish", &shown, "--watch"])
         .stdout(Stdio::null())
         .stderr(File::create(&said).unwrap())
@@ -167,12 +167,12 @@ async fn updates_continue_despite_a_stalled_connection_or_a_node_that_is_behind(
     })
     .await;
     fs::write(dir.join("index.json"), index).unwrap();
-    let rita = field.listed("DE", &VOTERS, "ROE, Rita").await;
+    let rita = setup.listed("DE", &VOTERS, "ROE, Rita").await;
     let page = |id: &str| dir.join(format!("en/entry/{id}.html"));
     until("it did not go on once the node had caught up", || page(&rita).exists()).await;
 
     tokio::time::sleep(Duration::from_secs(2)).await;
     way.stall();
-    let paul = field.listed("FR", &VOTERS, "POE, Paul").await;
+    let paul = setup.listed("FR", &VOTERS, "POE, Paul").await;
     until("a dead line was not noticed", || page(&paul).exists()).await;
 }

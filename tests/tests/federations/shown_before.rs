@@ -1,7 +1,7 @@
 //! People decide on exactly what they are shown. They see changes beside the old text, and are warned of partners that
 //! would see nothing and of votes that do not count. Also tests ids that were copied inexactly.
 
-use crate::support::{Field, flat};
+use crate::support::{Setup, flat};
 use comity_cli::Exit;
 use comity_core::Role::{Approver, Auditor, Operator, Policy};
 use comity_proto::v1;
@@ -14,43 +14,43 @@ fn id(value: &Value) -> &str {
     value["id"].as_str().unwrap()
 }
 
-async fn amend(field: &Field, entry: &str, case: &str) -> Value {
-    let proposal = field.draft_of("FR", "DOE, Ada", case).await;
-    field.ok("FR", Operator, &["proposal", "table", &proposal, "--amends", entry]).await
+async fn amend(setup: &Setup, entry: &str, case: &str) -> Value {
+    let proposal = setup.draft_of("FR", "DOE, Ada", case).await;
+    setup.ok("FR", Operator, &["proposal", "table", &proposal, "--amends", entry]).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_amendment_is_approved_as_it_was_shown_or_not_at_all() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let entry = field.listed("FR", &VOTERS, "DOE, Ada").await;
-    let first = amend(&field, &entry, "She ran the laboratory.").await;
-    let second = amend(&field, &entry, "She paid for the laboratory.").await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let entry = setup.listed("FR", &VOTERS, "DOE, Ada").await;
+    let first = amend(&setup, &entry, "She ran the laboratory.").await;
+    let second = amend(&setup, &entry, "She paid for the laboratory.").await;
 
-    let shown = field.ok("FR", Approver, &["approve", "show", id(&second)]).await;
+    let shown = setup.ok("FR", Approver, &["approve", "show", id(&second)]).await;
     let change = &shown["details"]["change"];
     assert_eq!(change["before"]["statement_of_case"], "The case for publication.");
     assert_eq!(change["after"]["statement_of_case"], "She paid for the laboratory.");
     assert_eq!(shown["details"]["parties"], serde_json::json!(["CA", "DE"]));
-    let page = flat(&field.read("FR", Approver, &["approve", "show", id(&second)]).await);
+    let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&second)]).await);
     assert!(page.contains("old The case for publication. new She paid for the laboratory."), "{page}");
 
     // Another amendment replaces the text that this one was compared with.
-    let done = field.ok("FR", Approver, &["approve", "yes", id(&first)]).await;
+    let done = setup.ok("FR", Approver, &["approve", "yes", id(&first)]).await;
     let ballot = done["outcome"].as_str().unwrap().rsplit(' ').next().unwrap().to_owned();
     for voter in VOTERS {
-        field.vote(voter, &ballot).await;
+        setup.vote(voter, &ballot).await;
     }
-    field.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await;
+    setup.ballot("FR", &ballot, |ballot| ballot["state"] == "adopted").await;
     let yes = ["approve", "yes", id(&second)];
-    field.refused(Exit::Conflict, "FR", Approver, &yes, &["changed since you looked", "comity approve show"]).await;
-    let shown = field.ok("FR", Approver, &["approve", "show", id(&second)]).await;
+    setup.refused(Exit::Conflict, "FR", Approver, &yes, &["changed since you looked", "comity approve show"]).await;
+    let shown = setup.ok("FR", Approver, &["approve", "show", id(&second)]).await;
     assert_eq!(shown["state"], "pending");
     assert_eq!(shown["details"]["change"]["before"]["statement_of_case"], "She ran the laboratory.");
-    assert_eq!(field.ok("FR", Approver, &yes).await["state"], "done");
+    assert_eq!(setup.ok("FR", Approver, &yes).await["state"], "done");
 
     // Everybody who was given the public part is listed as having seen it.
     let proposal = shown["resource"].as_str().unwrap();
-    let saw = field.ok("FR", Auditor, &["audit", "who-saw", proposal]).await;
+    let saw = setup.ok("FR", Auditor, &["audit", "who-saw", proposal]).await;
     let mut parties: Vec<&str> =
         saw["sent"].as_array().unwrap().iter().map(|row| row["party"].as_str().unwrap()).collect();
     parties.sort_unstable();
@@ -59,73 +59,73 @@ async fn an_amendment_is_approved_as_it_was_shown_or_not_at_all() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn actions_without_effect_are_shown_as_such() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(1/2)").await;
-    let proposal = field.draft("FR", &["DE"]).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(1/2)").await;
+    let proposal = setup.draft("FR", &["DE"]).await;
 
     // No policy lets Germany see anything. The warning is shown before the request, to the approver, and afterwards.
     let share = ["proposal", "share", &proposal, "--with", "DE"];
-    let asked = field.run("FR", Operator, &[&share[..], &["-o", "json"]].concat()).await;
+    let asked = setup.run("FR", Operator, &[&share[..], &["-o", "json"]].concat()).await;
     assert!(asked.err.contains(&format!("DE would see nothing of {proposal}")), "{}", asked.err);
     let asked: Value = serde_json::from_str(&asked.out).unwrap();
-    let page = flat(&field.read("FR", Approver, &["approve", "show", id(&asked)]).await);
+    let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&asked)]).await);
     assert!(page.contains(&format!("DE NOTHING of {proposal}")), "{page}");
-    let done = field.ok("FR", Approver, &["approve", "yes", id(&asked)]).await;
+    let done = setup.ok("FR", Approver, &["approve", "yes", id(&asked)]).await;
     assert!(done["outcome"].as_str().unwrap().contains("DE sees nothing"), "{done}");
     // The approver of a policy is told which of the already shared records it reveals.
     let reads = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource);"#;
-    let policy = field.file("DE.cedar", reads);
-    let asked = field.ok("FR", Policy, &["policy", "apply", "--party", "DE", &policy]).await;
-    let page = flat(&field.read("FR", Approver, &["approve", "show", id(&asked)]).await);
+    let policy = setup.file("DE.cedar", reads);
+    let asked = setup.ok("FR", Policy, &["policy", "apply", "--party", "DE", &policy]).await;
+    let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&asked)]).await);
     assert!(page.contains(&format!("DE {proposal} without its sources")), "{page}");
-    field.ok("FR", Approver, &["approve", "no", id(&asked), "--reason", "Not yet."]).await;
+    setup.ok("FR", Approver, &["approve", "no", id(&asked), "--reason", "Not yet."]).await;
 
     // The author has changed the text since. Nobody can approve it, and the approval says so.
-    let edited = field.draft_of("FR", "POE, Pia", "The first case.").await;
-    let asked = field.ok("FR", Operator, &["proposal", "table", &edited]).await;
-    field.complete("FR", &edited).await;
-    let page = flat(&field.read("FR", Approver, &["approve", "show", id(&asked)]).await);
+    let edited = setup.draft_of("FR", "POE, Pia", "The first case.").await;
+    let asked = setup.ok("FR", Operator, &["proposal", "table", &edited]).await;
+    setup.complete("FR", &edited).await;
+    let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&asked)]).await);
     assert!(page.contains("Cannot be approved any more"), "{page}");
-    field.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", id(&asked)], &["asked for anew"]).await;
+    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", id(&asked)], &["asked for anew"]).await;
 
     // A vote that waited for its second person until the others had decided.
-    let tabled = field.draft_of("FR", "ROE, Rita", "The case for publication.").await;
-    let twin = field.draft_of("FR", "Rita Roe", "Another case.").await;
-    let waiting = field.ok("FR", Operator, &["proposal", "table", &twin]).await;
+    let tabled = setup.draft_of("FR", "ROE, Rita", "The case for publication.").await;
+    let twin = setup.draft_of("FR", "Rita Roe", "Another case.").await;
+    let waiting = setup.ok("FR", Operator, &["proposal", "table", &twin]).await;
     // A proposal can be tabled again after its ballot was rejected.
-    let rejected = field.table("FR", &tabled).await;
+    let rejected = setup.table("FR", &tabled).await;
     for voter in VOTERS {
-        field.ballot(voter, &rejected, |_| true).await;
-        field.approved(voter, Operator, &["ballot", "vote", &rejected, "no"]).await;
+        setup.ballot(voter, &rejected, |_| true).await;
+        setup.approved(voter, Operator, &["ballot", "vote", &rejected, "no"]).await;
     }
-    field.ballot("FR", &rejected, |ballot| ballot["state"] == "rejected").await;
-    let ballot = field.table("FR", &tabled).await;
-    field.ballot("CA", &ballot, |_| true).await;
-    let late = field.ok("CA", Operator, &["ballot", "vote", &ballot, "no"]).await;
+    setup.ballot("FR", &rejected, |ballot| ballot["state"] == "rejected").await;
+    let ballot = setup.table("FR", &tabled).await;
+    setup.ballot("CA", &ballot, |_| true).await;
+    let late = setup.ok("CA", Operator, &["ballot", "vote", &ballot, "no"]).await;
     for voter in VOTERS {
-        field.vote(voter, &ballot).await;
+        setup.vote(voter, &ballot).await;
     }
-    field.ballot("CA", &ballot, |ballot| ballot["state"] == "adopted").await;
-    field
+    setup.ballot("CA", &ballot, |ballot| ballot["state"] == "adopted").await;
+    setup
         .refused(Exit::Conflict, "CA", Approver, &["approve", "yes", id(&late)], &["too late", "closed: adopted"])
         .await;
-    let shown = field.ok("CA", Approver, &["approve", "show", id(&late)]).await;
+    let shown = setup.ok("CA", Approver, &["approve", "show", id(&late)]).await;
     assert!(shown["outcome"].as_str().unwrap().starts_with("the vote came too late and does not count"), "{shown}");
 
-    let saw = field.ok("CA", Auditor, &["audit", "who-saw", &tabled]).await;
+    let saw = setup.ok("CA", Auditor, &["audit", "who-saw", &tabled]).await;
     assert!(saw["people"].to_string().contains("ApprovalService/GetApproval"), "{saw}");
 
     // The subject was listed while another proposal about it waited. That one is withdrawn, and never reaches the members.
-    let page = flat(&field.read("FR", Approver, &["approve", "show", id(&waiting)]).await);
+    let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&waiting)]).await);
     assert!(page.contains("on a ballot already") && page.contains("(ROE, Rita)"), "{page}");
-    field.ok("FR", Operator, &["proposal", "withdraw", &twin, "--yes"]).await;
-    let page = flat(&field.read("FR", Approver, &["approve", "show", id(&waiting)]).await);
+    setup.ok("FR", Operator, &["proposal", "withdraw", &twin, "--yes"]).await;
+    let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&waiting)]).await);
     assert!(page.contains("Cannot be approved any more"), "{page}");
-    field.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", id(&waiting)], &["is withdrawn"]).await;
-    let ballots = field.ok("FR", Operator, &["ballot", "list", "--name", "rita roe"]).await["ballots"].to_string();
+    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", id(&waiting)], &["is withdrawn"]).await;
+    let ballots = setup.ok("FR", Operator, &["ballot", "list", "--name", "rita roe"]).await["ballots"].to_string();
     assert!(ballots.contains(&ballot) && !ballots.contains("Rita Roe"), "{ballots}");
 
     // A call whose answer was lost is repeated. Only one approval is created.
-    let mut records = Staff::of(&field.federation, "FR".parse().unwrap()).unwrap().records();
+    let mut records = Staff::of(&setup.federation, "FR".parse().unwrap()).unwrap().records();
     let mut shared = async |request_id: &str, with: &str| {
         let records_of = vec![v1::RecordVersion { id: proposal.clone(), etag: String::new() }];
         let request_id = request_id.to_owned();
@@ -146,11 +146,11 @@ async fn actions_without_effect_are_shown_as_such() {
     let small = format!(" {}\u{a0}", proposal.to_lowercase());
     let begun = &proposal[..proposal.len() - 8];
     for typed in [small.as_str(), begun, &begun.to_lowercase()] {
-        assert_eq!(id(&field.ok("FR", Operator, &["proposal", "show", typed]).await), proposal);
+        assert_eq!(id(&setup.ok("FR", Operator, &["proposal", "show", typed]).await), proposal);
     }
-    field.refused(Exit::NotFound, "FR", Operator, &["proposal", "show", "fr-p-0000"], &["comity proposal list"]).await;
+    setup.refused(Exit::NotFound, "FR", Operator, &["proposal", "show", "fr-p-0000"], &["comity proposal list"]).await;
     let looked =
-        field.ok("FR", Auditor, &["audit", "log", "--record", &small, "--action", "RecordService/CreateRecord"]).await;
+        setup.ok("FR", Auditor, &["audit", "log", "--record", &small, "--action", "RecordService/CreateRecord"]).await;
     assert_eq!(looked["records"].as_array().map(Vec::len), Some(1), "{looked}");
-    field.refused(Exit::Usage, "FR", Auditor, &["audit", "log", "--record", begun], &["whole ids"]).await;
+    setup.refused(Exit::Usage, "FR", Auditor, &["audit", "log", "--record", begun], &["whole ids"]).await;
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_core::Role::Operator;
 use comity_core::designation::Designation;
 use comity_import::{Format, Progress};
@@ -37,11 +37,11 @@ async fn ofacs_changes_from_2019_to_2021_are_reported() {
         eprintln!("SKIPPED: {before} is not there, so no official list was read");
         return;
     }
-    let field = Field::start(&["FR", "DE"], "quorum(2/2)").await;
+    let setup = Setup::start(&["FR", "DE"], "quorum(2/2)").await;
     for list in [&before, &after] {
-        field.ok("FR", Operator, &["import", "ofac-csv", list]).await;
+        setup.ok("FR", Operator, &["import", "ofac-csv", list]).await;
     }
-    let diff = field.ok("FR", Operator, &["import", "diff", "us-ofac-sdn"]).await;
+    let diff = setup.ok("FR", Operator, &["import", "diff", "us-ofac-sdn"]).await;
     let told = |what: &str| -> BTreeSet<String> {
         diff[what].as_array().unwrap().iter().map(|record| record["record"].as_str().unwrap().to_owned()).collect()
     };

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use crate::support::{Field, PATIENCE, flat, program};
+use crate::support::{PATIENCE, Setup, flat, program};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{self, Admin, Approver, Auditor, Operator, Policy};
 
@@ -28,7 +28,7 @@ fn next(said: &str) -> Vec<String> {
 }
 
 /// Runs the suggested command unchanged, as the person with that role. It must succeed. Returns its output.
-fn follow(field: &Field, role: Role, said: &str, config: Option<&Path>) -> String {
+fn follow(setup: &Setup, role: Role, said: &str, config: Option<&Path>) -> String {
     let words = next(said);
     let mut command = Command::new(program());
     if words[0] == "comity-node" {
@@ -36,24 +36,24 @@ fn follow(field: &Field, role: Role, said: &str, config: Option<&Path>) -> Strin
     }
     let config = config.map(|path| path.display().to_string());
     command.args(words[1..].iter().map(|word| if word == "FILE" { config.as_ref().unwrap() } else { word }));
-    command.env("COMITY_CONFIG", field.federation.contexts()).env("COMITY_CONTEXT", field.context("FR", role));
-    let output = command.env("COMITY_STATE", field.file_at("state")).output().unwrap();
+    command.env("COMITY_CONFIG", setup.federation.contexts()).env("COMITY_CONTEXT", setup.context("FR", role));
+    let output = command.env("COMITY_STATE", setup.file_at("state")).output().unwrap();
     let printed = format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
     assert!(output.status.success(), "{words:?} after\n{said}\nended with {:?}:\n{printed}", output.status.code());
     flat(&printed)
 }
 
-async fn refused(field: &Field, member: &str, role: Role, arguments: &[&str]) -> String {
-    let answer = field.run(member, role, arguments).await;
+async fn refused(setup: &Setup, member: &str, role: Role, arguments: &[&str]) -> String {
+    let answer = setup.run(member, role, arguments).await;
     assert_ne!(answer.exit, Exit::Ok, "{arguments:?}: {}", answer.out);
     answer.err
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_suggested_next_command_works_after_each_refusal() {
-    let mut field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let own = field.draft("FR", &["DE"]).await;
-    let ballot = field.table("FR", &own).await;
+    let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let own = setup.draft("FR", &["DE"]).await;
+    let ballot = setup.table("FR", &own).await;
     let nothing = "FR-P-0000000000000000";
     let cases: [(Role, &[&str]); 27] = [
         (Operator, &["evidence", "show", &own]),
@@ -85,37 +85,37 @@ async fn the_suggested_next_command_works_after_each_refusal() {
         (Admin, &["member", "show", "ZA"]),
     ];
     for (role, arguments) in cases {
-        let said = refused(&field, "FR", role, arguments).await;
-        follow(&field, role, &said, None);
+        let said = refused(&setup, "FR", role, arguments).await;
+        follow(&setup, role, &said, None);
     }
 
     // Too few members' nodes reach one another.
     for member in ["DE", "CA"] {
-        let seat = field.seat_of(member);
-        field.federation.kill(seat);
+        let seat = setup.seat_of(member);
+        setup.federation.kill(seat);
     }
     let begin = Instant::now();
     let said = loop {
-        let answer = field.run("FR", Operator, &["ballot", "list"]).await;
+        let answer = setup.run("FR", Operator, &["ballot", "list"]).await;
         if answer.exit == Exit::NoQuorum {
             break answer.err;
         }
         assert!(begin.elapsed() < PATIENCE, "{}", answer.err);
         tokio::time::sleep(Duration::from_millis(100)).await;
     };
-    follow(&field, Operator, &said, None);
+    follow(&setup, Operator, &said, None);
 
     // The access log cannot be written, so every call is refused, even `node status`.
-    let seat = field.federation.seat("FR").unwrap().folder.clone();
+    let seat = setup.federation.seat("FR").unwrap().folder.clone();
     let store = seat.join("data").join("national.db");
     let aside = store.with_extension("aside");
     std::fs::rename(&store, &aside).unwrap();
     for (role, arguments) in
         [(Operator, &["proposal", "list"][..]), (Admin, &["node", "status"]), (Auditor, &["audit", "log"])]
     {
-        let said = refused(&field, "FR", role, arguments).await;
+        let said = refused(&setup, "FR", role, arguments).await;
         assert!(said.contains("ACCESS_LOG_UNAVAILABLE"), "{said}");
-        let found = follow(&field, role, &said, Some(&seat.join("node.toml")));
+        let found = follow(&setup, role, &said, Some(&seat.join("node.toml")));
         assert!(found.contains("nobody is answered"), "{found}");
     }
     std::fs::rename(&aside, &store).unwrap();
@@ -123,14 +123,14 @@ async fn the_suggested_next_command_works_after_each_refusal() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_expelled_members_node_is_not_told_to_get_a_certificate() {
-    let field = Field::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
-    let expel = field.moved("FR", &["member", "expel", "AU", "--statement", "A breach.", "--yes"]).await;
+    let setup = Setup::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
+    let expel = setup.moved("FR", &["member", "expel", "AU", "--statement", "A breach.", "--yes"]).await;
     for voter in ["FR", "DE"] {
-        field.vote(voter, &expel).await;
+        setup.vote(voter, &expel).await;
     }
     let begin = Instant::now();
     let status = loop {
-        let answer = field.run("AU", Admin, &["node", "status"]).await;
+        let answer = setup.run("AU", Admin, &["node", "status"]).await;
         let said = flat(&format!("{}{}", answer.out, answer.err));
         if said.contains("takes part no more") {
             break said;
@@ -144,13 +144,13 @@ async fn an_expelled_members_node_is_not_told_to_get_a_certificate() {
 /// Errors name a key by its id, so the commands that show keys must show the ids.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_id_of_a_key_is_found_where_keys_are_shown() {
-    let field = Field::start(&MEMBERS, "quorum(2/3)").await;
-    let key = field.file_at("desk-1.signing.key").display().to_string();
-    let made = field.ok("FR", Operator, &["pki", "person", "--name", "desk-1", "-O", &key]).await;
-    field.approved("FR", Admin, &["member", "enroll", "desk-1", "--role", "operator", "--key", &key]).await;
-    let shown = field.read("FR", Operator, &["member", "show", "FR"]).await;
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let key = setup.file_at("desk-1.signing.key").display().to_string();
+    let made = setup.ok("FR", Operator, &["pki", "person", "--name", "desk-1", "-O", &key]).await;
+    setup.approved("FR", Admin, &["member", "enroll", "desk-1", "--role", "operator", "--key", &key]).await;
+    let shown = setup.read("FR", Operator, &["member", "show", "FR"]).await;
     assert!(shown.contains(made["keyid"].as_str().unwrap()), "{shown}");
-    let own = field.federation.genesis.member("FR".parse().unwrap()).unwrap();
+    let own = setup.federation.genesis.member("FR".parse().unwrap()).unwrap();
     let of_node = comity_core::KeyId::of(&own.node_key.0).to_string();
     assert!(shown.contains(&of_node), "{shown}");
 }

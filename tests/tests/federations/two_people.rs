@@ -1,6 +1,6 @@
 //! Sharing, approval by a second person, and what a partner without permission can find out.
 
-use crate::support::Field;
+use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role;
 
@@ -13,22 +13,22 @@ const FORBID: &str =
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_is_released_only_if_two_people_and_the_policy_allow_it() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let proposal = field.draft("FR", &["DE"]).await;
-    let de = field.context("DE", Role::Operator);
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    let de = setup.context("DE", Role::Operator);
 
     // Shared, but there is no policy for DE, so nothing is sent.
-    field.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    setup.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
     tokio::time::sleep(std::time::Duration::from_millis(1_500)).await;
-    let hidden = field.refused(Exit::NotFound, "DE", Role::Operator, &["proposal", "show", &proposal], &[]).await;
+    let hidden = setup.refused(Exit::NotFound, "DE", Role::Operator, &["proposal", "show", &proposal], &[]).await;
     let absent =
-        field.refused(Exit::NotFound, "DE", Role::Operator, &["proposal", "show", "FR-P-0000000000000000"], &[]).await;
+        setup.refused(Exit::NotFound, "DE", Role::Operator, &["proposal", "show", "FR-P-0000000000000000"], &[]).await;
     assert_eq!(hidden.replace(&proposal, "ID"), absent.replace("FR-P-0000000000000000", "ID"));
 
     // discover: DE sees only that it exists.
-    let policy = field.file("DE.cedar", DISCOVER);
-    field.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
-    let seen = field.desk.until("the discover view", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
+    let policy = setup.file("DE.cedar", DISCOVER);
+    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
+    let seen = setup.runner.until("the discover view", &de, &["proposal", "show", &proposal], |_| true).await.unwrap();
     let text = seen.to_string();
     assert!(text.contains("confidential"), "{text}");
     for secret in ["quiet title", "Ada", "What we think", "nobody may know"] {
@@ -36,39 +36,39 @@ async fn a_record_is_released_only_if_two_people_and_the_policy_allow_it() {
     }
 
     // read: the body, and no sources.
-    let policy = field.file("DE.cedar", PERMIT);
-    field.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
+    let policy = setup.file("DE.cedar", PERMIT);
+    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
     let read = |p: &serde_json::Value| p.to_string().contains("What we think");
-    let seen = field.desk.until("the read view", &de, &["proposal", "show", &proposal], read).await.unwrap();
+    let seen = setup.runner.until("the read view", &de, &["proposal", "show", &proposal], read).await.unwrap();
     assert!(!seen.to_string().contains("nobody may know"), "{seen}");
 
     // One person edits it. The share was for the old version, so DE loses the record until two people share the new
     // one.
-    let edited = field.file(
+    let edited = setup.file(
         "edited.json",
-        &std::fs::read_to_string(field.federation.folder.join("draft.json"))
+        &std::fs::read_to_string(setup.federation.folder.join("draft.json"))
             .unwrap()
             .replace("What we think.", "What one person thinks."),
     );
-    field.ok("FR", Role::Operator, &["proposal", "edit", &proposal, "-f", &edited]).await;
-    until_hidden(&field, "DE", &proposal).await;
-    field.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    setup.ok("FR", Role::Operator, &["proposal", "edit", &proposal, "-f", &edited]).await;
+    until_hidden(&setup, "DE", &proposal).await;
+    setup.approved("FR", Role::Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
     let read = |p: &serde_json::Value| p.to_string().contains("What one person thinks");
-    field.desk.until("the new version", &de, &["proposal", "show", &proposal], read).await.unwrap();
+    setup.runner.until("the new version", &de, &["proposal", "show", &proposal], read).await.unwrap();
 
     // An invalid policy changes nothing, and the error says where it is wrong.
     let bad =
-        field.file("bad.cedar", r#"permit (principal == Party::"DE", action, resource) when { resource.tear <= 3 };"#);
-    field.refused(Exit::Error, "FR", Role::Policy, &["policy", "apply", "--party", "DE", &bad], &["tear"]).await;
-    field.ok("DE", Role::Operator, &["proposal", "show", &proposal]).await;
+        setup.file("bad.cedar", r#"permit (principal == Party::"DE", action, resource) when { resource.tear <= 3 };"#);
+    setup.refused(Exit::Error, "FR", Role::Policy, &["policy", "apply", "--party", "DE", &bad], &["tear"]).await;
+    setup.ok("DE", Role::Operator, &["proposal", "show", &proposal]).await;
 
     // Narrowed: what DE holds is taken back.
-    let policy = field.file("DE.cedar", FORBID);
-    field.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
-    until_hidden(&field, "DE", &proposal).await;
+    let policy = setup.file("DE.cedar", FORBID);
+    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
+    until_hidden(&setup, "DE", &proposal).await;
     // Canada never learnt of it.
     assert_eq!(
-        field.ok("CA", Role::Operator, &["proposal", "list"]).await["records"].as_array().map(Vec::len),
+        setup.ok("CA", Role::Operator, &["proposal", "list"]).await["records"].as_array().map(Vec::len),
         Some(0)
     );
     // No byte of it is on Canada's disk, and no source on Germany's.
@@ -76,7 +76,7 @@ async fn a_record_is_released_only_if_two_people_and_the_policy_allow_it() {
         ("CA", ["quiet title", "DOE, Ada", "What we think", "nobody may know"].as_slice()),
         ("DE", &["nobody may know"]),
     ] {
-        let data = field.federation.seat(member).unwrap().folder.join("data");
+        let data = setup.federation.seat(member).unwrap().folder.join("data");
         for file in std::fs::read_dir(data).unwrap() {
             let path = file.unwrap().path();
             let bytes = std::fs::read(&path).unwrap();
@@ -85,12 +85,12 @@ async fn a_record_is_released_only_if_two_people_and_the_policy_allow_it() {
         }
     }
     // FR's log has each release, with the policy that allowed it.
-    let log = field
+    let log = setup
         .ok("FR", Role::Auditor, &["audit", "log", "--resource", &proposal, "--action", "PeerService/Exchange page"])
         .await;
     let log = log.to_string();
     // It also has each refusal, with the reason.
-    let denied = field.ok("FR", Role::Auditor, &["audit", "log", "--resource", &proposal, "--outcome", "denied"]).await;
+    let denied = setup.ok("FR", Role::Auditor, &["audit", "log", "--resource", &proposal, "--outcome", "denied"]).await;
     for word in ["default-deny", "de-never", "NOT_RELEASED"] {
         assert!(denied.to_string().contains(word), "{word} in {denied}");
     }
@@ -100,10 +100,10 @@ async fn a_record_is_released_only_if_two_people_and_the_policy_allow_it() {
 }
 
 /// Waits until a member's people no longer see a proposal.
-async fn until_hidden(field: &Field, member: &str, proposal: &str) {
+async fn until_hidden(setup: &Setup, member: &str, proposal: &str) {
     let begin = std::time::Instant::now();
     loop {
-        let answer = field.run(member, Role::Operator, &["proposal", "show", proposal]).await;
+        let answer = setup.run(member, Role::Operator, &["proposal", "show", proposal]).await;
         if answer.exit == Exit::NotFound {
             return;
         }
@@ -114,44 +114,44 @@ async fn until_hidden(field: &Field, member: &str, proposal: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nobody_approves_their_own_request() {
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let proposal = field.draft("FR", &["DE"]).await;
-    let asked = field.ok("FR", Role::Operator, &["proposal", "table", &proposal]).await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    let asked = setup.ok("FR", Role::Operator, &["proposal", "table", &proposal]).await;
     let id = asked["id"].as_str().unwrap();
     // An operator may not approve. The same person may not approve with an approver's role either.
-    field.refused(Exit::RoleMayNot, "FR", Role::Operator, &["approve", "yes", id], &["approver"]).await;
-    let same = field.federation.seat("FR").unwrap().context(Role::Approver, "desk-1");
-    let answer = field.desk.run(&same, &["approve", "yes", id]).await;
+    setup.refused(Exit::RoleMayNot, "FR", Role::Operator, &["approve", "yes", id], &["approver"]).await;
+    let same = setup.federation.seat("FR").unwrap().context(Role::Approver, "desk-1");
+    let answer = setup.runner.run(&same, &["approve", "yes", id]).await;
     assert_eq!(answer.exit, Exit::RoleMayNot, "{}", answer.err);
     assert!(answer.err.contains("same person"), "{}", answer.err);
     // Another member's approver cannot even connect.
-    let foreign = field.federation.folder.join("contexts.toml");
+    let foreign = setup.federation.folder.join("contexts.toml");
     let text = std::fs::read_to_string(&foreign).unwrap();
-    let fr = &field.federation.seat("FR").unwrap().operator;
+    let fr = &setup.federation.seat("FR").unwrap().operator;
     let extra = format!(
         "\n[context.intruder]\nendpoint = \"{fr}\"\ncertificate = \"de/approver-desk-2.pem\"\nkey = \"de/approver-desk-2.key\"\ngenesis = \"genesis.json\"\n"
     );
     std::fs::write(&foreign, text + &extra).unwrap();
-    let answer = field.desk.run("intruder", &["approve", "yes", id]).await;
+    let answer = setup.runner.run("intruder", &["approve", "yes", id]).await;
     assert_eq!(answer.exit, Exit::NotAuthenticated, "{}", answer.err);
     // Nothing has happened so far. Another person can approve it, but only once.
-    assert_eq!(field.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await["ballot"], "");
-    field.ok("FR", Role::Approver, &["approve", "yes", id]).await;
-    field.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", id], &["already"]).await;
+    assert_eq!(setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await["ballot"], "");
+    setup.ok("FR", Role::Approver, &["approve", "yes", id]).await;
+    setup.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", id], &["already"]).await;
     // A second vote is only accepted as a correction. A closed ballot accepts no vote.
-    let shown = field.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
+    let shown = setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
     let ballot = shown["ballot"].as_str().unwrap();
-    field.vote("FR", ballot).await;
-    field.refused(Exit::Conflict, "FR", Role::Operator, &["ballot", "vote", ballot, "no"], &["--correct"]).await;
-    field.vote("DE", ballot).await;
-    field
+    setup.vote("FR", ballot).await;
+    setup.refused(Exit::Conflict, "FR", Role::Operator, &["ballot", "vote", ballot, "no"], &["--correct"]).await;
+    setup.vote("DE", ballot).await;
+    setup
         .refused(Exit::Conflict, "FR", Role::Operator, &["ballot", "vote", ballot, "no", "--correct"], &["closed"])
         .await;
     // A draft that is refused by its approver stays a draft.
-    let other = field.draft("FR", &[]).await;
-    let asked = field.ok("FR", Role::Operator, &["proposal", "table", &other]).await;
+    let other = setup.draft("FR", &[]).await;
+    let asked = setup.ok("FR", Role::Operator, &["proposal", "table", &other]).await;
     let id = asked["id"].as_str().unwrap();
-    field.ok("FR", Role::Approver, &["approve", "no", id, "--reason", "Not yet."]).await;
-    field.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", id], &["refused"]).await;
-    assert_eq!(field.ok("FR", Role::Operator, &["proposal", "show", &other]).await["ballot"], "");
+    setup.ok("FR", Role::Approver, &["approve", "no", id, "--reason", "Not yet."]).await;
+    setup.refused(Exit::Conflict, "FR", Role::Approver, &["approve", "yes", id], &["refused"]).await;
+    assert_eq!(setup.ok("FR", Role::Operator, &["proposal", "show", &other]).await["ballot"], "");
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 use comity_cli::NODE_PROCESS;
 use comity_core::Role::{self, Admin};
 use comity_core::Timestamp;
@@ -22,11 +22,11 @@ fn checked(config: &Path) -> Option<String> {
 }
 
 /// Checks that both `config check` and the start refuse the configuration, with all of these words.
-async fn refused(field: &mut Field, what: &str, words: &[&str]) {
-    let config = field.federation.seats[FR].config();
+async fn refused(setup: &mut Setup, what: &str, words: &[&str]) {
+    let config = setup.federation.seats[FR].config();
     let by_check = checked(&config).unwrap_or_else(|| panic!("{what}: `config check` passes"));
-    field.federation.spawn(FR).unwrap();
-    let by_start = field.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
+    setup.federation.spawn(FR).unwrap();
+    let by_start = setup.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
     for word in words {
         assert!(by_check.contains(word), "{what}: `{word}` in {by_check}");
         assert!(by_start.contains(word), "{what}: `{word}` in {by_start}");
@@ -35,13 +35,13 @@ async fn refused(field: &mut Field, what: &str, words: &[&str]) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    field.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    field.federation.stop(FR, Duration::from_secs(20)).await;
-    let config = field.federation.seats[FR].config();
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
+    setup.federation.stop(FR, Duration::from_secs(20)).await;
+    let config = setup.federation.seats[FR].config();
     let right = fs::read_to_string(&config).unwrap();
     assert_eq!(checked(&config), None);
-    let stranger = field.federation.seats[FR].folder.join("stranger.key");
+    let stranger = setup.federation.seats[FR].folder.join("stranger.key");
     SigningKeyFile::generate().unwrap().save(&stranger, false).unwrap();
     let exchanged = right
         .replace("node = \"signing-node.key\"", "node = \"signing-decision.key\"")
@@ -60,32 +60,32 @@ async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
         ),
     ] {
         fs::write(&config, text).unwrap();
-        refused(&mut field, what, &words).await;
+        refused(&mut setup, what, &words).await;
     }
     // A certificate with this node's name, from another federation's authority.
     let (now, domain) = (Timestamp::from_jiff(jiff::Timestamp::now()), "fr.comity.example".parse().unwrap());
     let other = Authority::create("FR".parse().unwrap(), &domain, now, 30).unwrap();
-    let elsewhere = field.federation.seats[FR].folder.join("other");
+    let elsewhere = setup.federation.seats[FR].folder.join("other");
     fs::create_dir(&elsewhere).unwrap();
     other.issue(Role::Node, "node-1", now, Duration::from_secs(86_400)).unwrap().save(&elsewhere, false).unwrap();
     fs::write(&config, right.replace("\"node-node-1.", "\"other/node-node-1.")).unwrap();
-    refused(&mut field, "another authority", &["tls.certificate", "fr/other/node-node-1.pem", "no authority"]).await;
+    refused(&mut setup, "another authority", &["tls.certificate", "fr/other/node-node-1.pem", "no authority"]).await;
     fs::write(&config, &right).unwrap();
-    field.federation.start(PATIENCE).await.unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
 
     // The members agree on other keys. The node says that its own are not valid any more, and does not start with them
     // again.
-    let dir = field.federation.seats[FR].folder.display().to_string();
-    field.approved("FR", Admin, &["member", "rotate-keys", "--decision", "--dir", &dir]).await;
+    let dir = setup.federation.seats[FR].folder.display().to_string();
+    setup.approved("FR", Admin, &["member", "rotate-keys", "--decision", "--dir", &dir]).await;
     let replaced = |status: &serde_json::Value| status["warnings"].to_string().contains("KEYS_REPLACED");
-    let admin = field.context("FR", Admin);
-    field.desk.until("a word on the former key", &admin, &["node", "status"], replaced).await.unwrap();
-    field.federation.stop(FR, Duration::from_secs(20)).await;
-    refused(&mut field, "a former key", &["keys.decision", "fr/signing-decision.key"]).await;
+    let admin = setup.context("FR", Admin);
+    setup.runner.until("a word on the former key", &admin, &["node", "status"], replaced).await.unwrap();
+    setup.federation.stop(FR, Duration::from_secs(20)).await;
+    refused(&mut setup, "a former key", &["keys.decision", "fr/signing-decision.key"]).await;
     let files = fs::read_dir(&dir).unwrap().map(|file| file.unwrap().file_name().into_string().unwrap());
     let fresh = files.into_iter().find(|name| name.starts_with("signing-decision-")).unwrap();
     fs::write(&config, right.replace("signing-decision.key", &fresh)).unwrap();
     assert_eq!(checked(&config), None);
-    field.federation.start(PATIENCE).await.unwrap();
-    field.listed("FR", &["FR", "DE"], "ROE, Rita").await;
+    setup.federation.start(PATIENCE).await.unwrap();
+    setup.listed("FR", &["FR", "DE"], "ROE, Rita").await;
 }

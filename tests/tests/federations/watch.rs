@@ -3,43 +3,43 @@
 use std::process::Stdio;
 use std::time::Duration;
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 use comity_core::Role::Operator;
-use comity_tests::door::leader;
+use comity_tests::connection::leader;
 use serde_json::Value;
 
 const VOTERS: [&str; 2] = ["FR", "DE"];
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_watch_shows_every_leaf_once_despite_restarts() {
-    let mut field = Field::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
-    field.listed("FR", &VOTERS, "DOE, Ada").await;
+    let mut setup = Setup::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
+    setup.listed("FR", &VOTERS, "DOE, Ada").await;
     let watch = ["list", "watch", "--agreed", "--limit", "6", "--patience-s", "60", "-o", "json"];
-    let mut watch = field.process("CA", Operator, &watch);
+    let mut watch = setup.process("CA", Operator, &watch);
     let watch = watch.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     tokio::time::sleep(Duration::from_millis(500)).await;
-    field.listed("DE", &VOTERS, "ROE, Rita").await;
+    setup.listed("DE", &VOTERS, "ROE, Rita").await;
 
     // The watched node is stopped during the watch, and restarted later.
-    let ca = field.seat_of("CA");
-    field.federation.kill(ca);
-    field.listed("FR", &VOTERS, "POE, Paul").await;
-    field.federation.spawn(ca).unwrap();
-    field.federation.wait_serving(ca, PATIENCE).await.unwrap();
-    field.listed("DE", &VOTERS, "COE, Carl").await;
+    let ca = setup.seat_of("CA");
+    setup.federation.kill(ca);
+    setup.listed("FR", &VOTERS, "POE, Paul").await;
+    setup.federation.spawn(ca).unwrap();
+    setup.federation.wait_serving(ca, PATIENCE).await.unwrap();
+    setup.listed("DE", &VOTERS, "COE, Carl").await;
 
     // The leader is killed, too, unless it is one of the voters, which are needed for the ballot.
-    let led = leader(&field.federation).await.unwrap();
+    let led = leader(&setup.federation).await.unwrap();
     if !VOTERS.contains(&led.as_str()) {
-        let seat = field.seat_of(led.as_str());
-        field.federation.kill(seat);
-        field.listed("FR", &VOTERS, "NOE, Nora").await;
-        field.federation.spawn(seat).unwrap();
-        field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        let seat = setup.seat_of(led.as_str());
+        setup.federation.kill(seat);
+        setup.listed("FR", &VOTERS, "NOE, Nora").await;
+        setup.federation.spawn(seat).unwrap();
+        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     } else {
-        field.listed("FR", &VOTERS, "NOE, Nora").await;
+        setup.listed("FR", &VOTERS, "NOE, Nora").await;
     }
-    field.listed("DE", &VOTERS, "LOE, Lars").await;
+    setup.listed("DE", &VOTERS, "LOE, Lars").await;
 
     let told = tokio::task::spawn_blocking(|| watch.wait_with_output()).await.unwrap().unwrap();
     let (out, err) = (String::from_utf8(told.stdout).unwrap(), String::from_utf8(told.stderr).unwrap());
@@ -50,7 +50,7 @@ async fn a_watch_shows_every_leaf_once_despite_restarts() {
     assert!(err.contains("connecting again from leaf "), "{err}");
     assert!(leaves.iter().all(|leaf| leaf["agreed"] == true));
     // Watch from a given leaf on, with output for people.
-    let rest = field.read("DE", Operator, &["list", "watch", "--from", "4", "--limit", "2"]).await;
+    let rest = setup.read("DE", Operator, &["list", "watch", "--from", "4", "--limit", "2"]).await;
     assert_eq!(rest.lines().count(), 2, "{rest}");
     assert!(rest.contains("CW-") && rest.contains("NOE, Nora") && rest.contains("LOE, Lars"), "{rest}");
 }

@@ -4,31 +4,31 @@
 use std::fs;
 
 use comity_core::{RecordId, Role, Tier};
+use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
-use comity_tests::stock::incident;
 use serde_json::Value;
 
 use crate::audit_witnesses::cosigned_of;
 use crate::restored::{DE, FR, STOP, copied, data, member, names, put_back, shared, start, until_held, until_warned};
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 
 /// Waits until CA has cosigned all of FR's access log.
-async fn until_seen(field: &Field) {
-    let size = field.log_size("FR").await;
-    let auditor = field.context("CA", Role::Auditor);
+async fn until_seen(setup: &Setup) {
+    let size = setup.log_size("FR").await;
+    let auditor = setup.context("CA", Role::Auditor);
     let all = |witnesses: &Value| cosigned_of(witnesses, "FR") >= size;
-    field.desk.until("CA's cosignature", &auditor, &["audit", "witnesses"], all).await.unwrap();
+    setup.runner.until("CA's cosignature", &auditor, &["audit", "witnesses"], all).await.unwrap();
 }
 
 /// Waits until exactly these are listed as withheld from DE.
-async fn until_withheld(field: &Field, expected: &[RecordId]) {
-    let operator = field.context("FR", Role::Operator);
+async fn until_withheld(setup: &Setup, expected: &[RecordId]) {
+    let operator = setup.context("FR", Role::Operator);
     let listed = |listed: &Value| {
         let shares = listed["withheld"].as_array().unwrap().iter();
         let records = shares.map(|share| share["record"].as_str().unwrap().to_owned());
         records.collect::<std::collections::BTreeSet<_>>() == names(&[expected])
     };
-    field.desk.until("what is withheld", &operator, &["recall", "lost"], listed).await.unwrap();
+    setup.runner.until("what is withheld", &operator, &["recall", "lost"], listed).await.unwrap();
 }
 
 async fn correct(staff: &Staff, id: RecordId, text: &str) {
@@ -36,93 +36,93 @@ async fn correct(staff: &Staff, id: RecordId, text: &str) {
     staff.revise(&found, &incident(Tier::Restricted, &[member("DE")], text)).await.unwrap();
 }
 
-async fn back(field: &mut Field) {
-    field.federation.spawn(DE).unwrap();
-    field.federation.wait_serving(DE, PATIENCE).await.unwrap();
+async fn back(setup: &mut Setup) {
+    setup.federation.spawn(DE).unwrap();
+    setup.federation.wait_serving(DE, PATIENCE).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_retraction_shortly_before_the_loss_is_repeated_after_it() {
-    let (mut field, staff) = start().await;
+    let (mut setup, staff) = start().await;
     let all = shared(&staff, 4).await;
-    until_held(&field, &names(&[&all])).await;
-    let older = copied(&mut field, FR, "older").await;
-    field.federation.stop(DE, STOP).await;
+    until_held(&setup, &names(&[&all])).await;
+    let older = copied(&mut setup, FR, "older").await;
+    setup.federation.stop(DE, STOP).await;
     staff.withdraw(all[0]).await.unwrap();
     let recalled = all[1].to_string();
     let recall = ["recall", "start", &recalled, "--reason", "A source is at risk.", "--yes"];
-    field.approved("FR", Role::Operator, &recall).await;
+    setup.approved("FR", Role::Operator, &recall).await;
     correct(&staff, all[2], "Without the name of the source.").await;
-    until_seen(&field).await;
+    until_seen(&setup).await;
 
-    put_back(&mut field, &[(FR, &older)]).await;
-    back(&mut field).await;
-    until_held(&field, &names(&[&all[3..]])).await;
+    put_back(&mut setup, &[(FR, &older)]).await;
+    back(&mut setup).await;
+    until_held(&setup, &names(&[&all[3..]])).await;
     // They wait for somebody's decision, also after a restart.
-    until_withheld(&field, &all[..3]).await;
+    until_withheld(&setup, &all[..3]).await;
     staff.withdraw(all[0]).await.unwrap();
     staff.share(&all[2..3], member("DE")).await.unwrap();
-    field.federation.stop(FR, STOP).await;
-    field.federation.spawn(FR).unwrap();
-    field.federation.wait_serving(FR, PATIENCE).await.unwrap();
-    until_held(&field, &names(&[&all[2..]])).await;
-    until_withheld(&field, &all[1..2]).await;
+    setup.federation.stop(FR, STOP).await;
+    setup.federation.spawn(FR).unwrap();
+    setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
+    until_held(&setup, &names(&[&all[2..]])).await;
+    until_withheld(&setup, &all[1..2]).await;
 }
 
 /// The list of what was taken back is lost with the folder, so nobody can know what was on it.
 #[tokio::test(flavor = "multi_thread")]
 async fn both_sides_warn_if_the_list_of_retractions_is_lost() {
-    let (mut field, staff) = start().await;
+    let (mut setup, staff) = start().await;
     let all = shared(&staff, 2).await;
-    until_held(&field, &names(&[&all])).await;
-    until_warned(&field, "FR", "STORE_RESTORED", false).await;
-    let older = copied(&mut field, FR, "older").await;
-    field.federation.stop(DE, STOP).await;
+    until_held(&setup, &names(&[&all])).await;
+    until_warned(&setup, "FR", "STORE_RESTORED", false).await;
+    let older = copied(&mut setup, FR, "older").await;
+    setup.federation.stop(DE, STOP).await;
     staff.withdraw(all[0]).await.unwrap();
-    until_seen(&field).await;
+    until_seen(&setup).await;
 
-    field.federation.stop(FR, STOP).await;
-    fs::remove_file(data(&field, FR).join("erasures")).unwrap();
-    put_back(&mut field, &[(FR, &older)]).await;
-    back(&mut field).await;
-    until_warned(&field, "FR", "STORE_RESTORED", true).await;
-    until_warned(&field, "DE", "PARTNER_RESTORED", true).await;
-    let status = field.ok("DE", Role::Admin, &["node", "status"]).await;
+    setup.federation.stop(FR, STOP).await;
+    fs::remove_file(data(&setup, FR).join("erasures")).unwrap();
+    put_back(&mut setup, &[(FR, &older)]).await;
+    back(&mut setup).await;
+    until_warned(&setup, "FR", "STORE_RESTORED", true).await;
+    until_warned(&setup, "DE", "PARTNER_RESTORED", true).await;
+    let status = setup.ok("DE", Role::Admin, &["node", "status"]).await;
     assert!(status["warnings"].to_string().contains("may have been withdrawn"), "{status}");
-    until_held(&field, &names(&[&all])).await;
+    until_held(&setup, &names(&[&all])).await;
     staff.withdraw(all[0]).await.unwrap();
-    until_held(&field, &names(&[&all[1..]])).await;
+    until_held(&setup, &names(&[&all[1..]])).await;
 }
 
 /// The copy has the text of a record from before its correction.
 #[tokio::test(flavor = "multi_thread")]
 async fn an_old_text_from_the_copy_does_not_replace_the_newer_one() {
-    let (mut field, staff) = start().await;
+    let (mut setup, staff) = start().await;
     let first = shared(&staff, 1).await;
-    until_held(&field, &names(&[&first])).await;
-    let older = copied(&mut field, FR, "older").await;
+    until_held(&setup, &names(&[&first])).await;
+    let older = copied(&mut setup, FR, "older").await;
     correct(&staff, first[0], "Without the name of the source.").await;
     staff.share(&first, member("DE")).await.unwrap();
-    let (operator, id) = (field.context("DE", Role::Operator), first[0].to_string());
+    let (operator, id) = (setup.context("DE", Role::Operator), first[0].to_string());
     let is_corrected = |shown: &Value| shown.to_string().contains("Without the name of the source.");
-    field.desk.until("the correction", &operator, &["incident", "show", &id], is_corrected).await.unwrap();
-    until_seen(&field).await;
+    setup.runner.until("the correction", &operator, &["incident", "show", &id], is_corrected).await.unwrap();
+    until_seen(&setup).await;
 
     // With and without the list of what was taken back.
     for is_there in [true, false] {
-        field.federation.stop(FR, STOP).await;
+        setup.federation.stop(FR, STOP).await;
         if !is_there {
-            fs::remove_file(data(&field, FR).join("erasures")).unwrap();
+            fs::remove_file(data(&setup, FR).join("erasures")).unwrap();
         }
-        put_back(&mut field, &[(FR, &older)]).await;
-        until_withheld(&field, &first).await;
+        put_back(&mut setup, &[(FR, &older)]).await;
+        until_withheld(&setup, &first).await;
         let later = shared(&staff, 1).await;
-        field
-            .desk
+        setup
+            .runner
             .until("a later one", &operator, &["incident", "show", &later[0].to_string()], |_| true)
             .await
             .unwrap();
-        let shown = field.ok("DE", Role::Operator, &["incident", "show", &id]).await;
+        let shown = setup.ok("DE", Role::Operator, &["incident", "show", &id]).await;
         assert!(is_corrected(&shown), "{shown}");
     }
 }

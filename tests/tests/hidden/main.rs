@@ -16,55 +16,55 @@ use comity_core::Role;
 use comity_core::recall::{Answer, AnswerStatement, sign_answer};
 use comity_core::{RecordId, Timestamp};
 use stores::{Ids, fill_store};
-use support::{Field, PATIENCE};
+use support::{PATIENCE, Setup};
 use wire::{Exchange, Peer, Reply};
 
 /// Changes that the partner must not notice, approved by two people while its stream is open.
-async fn hidden_changes(field: &Field, ids: &Ids) {
-    let all = field.file("all.cedar", "permit (principal, action, resource);");
-    field.approved("FR", Role::Policy, &["policy", "apply", "--party", "CA", &all]).await;
+async fn hidden_changes(setup: &Setup, ids: &Ids) {
+    let all = setup.file("all.cedar", "permit (principal, action, resource);");
+    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "CA", &all]).await;
     for _ in 0..3 {
-        let drafted = field.draft("FR", &["CA"]).await;
-        field.approved("FR", Role::Operator, &["proposal", "share", &drafted, "--with", "CA"]).await;
+        let drafted = setup.draft("FR", &["CA"]).await;
+        setup.approved("FR", Role::Operator, &["proposal", "share", &drafted, "--with", "CA"]).await;
         // Releasable to the partner, but above the tier that the policy permits.
-        let denied = field.file(
+        let denied = setup.file(
             "denied.yaml",
             "title: Denied\nmarking: {tier: secret, releasable_to: [DE]}\ndate: 2017-04-04\nplace: Nowhere\n",
         );
-        let denied = field.ok("FR", Role::Operator, &["incident", "add", "-f", &denied]).await;
+        let denied = setup.ok("FR", Role::Operator, &["incident", "add", "-f", &denied]).await;
         let denied = denied["id"].as_str().unwrap().to_owned();
-        field.approved("FR", Role::Operator, &["incident", "share", &denied, "--with", "DE"]).await;
-        field.ok("FR", Role::Operator, &["incident", "withdraw", &denied, "--yes"]).await;
+        setup.approved("FR", Role::Operator, &["incident", "share", &denied, "--with", "DE"]).await;
+        setup.ok("FR", Role::Operator, &["incident", "withdraw", &denied, "--yes"]).await;
     }
     for id in ids.recalled_elsewhere.iter().take(2) {
-        recall(field, id).await;
+        recall(setup, id).await;
     }
 }
 
-async fn recall(field: &Field, id: &RecordId) {
+async fn recall(setup: &Setup, id: &RecordId) {
     let start = ["recall", "start", &id.to_string(), "--reason", "A source is at risk.", "--yes"];
-    field.approved("FR", Role::Operator, &start).await;
+    setup.approved("FR", Role::Operator, &start).await;
 }
 
 /// France's node runs alone, so no witness confirms its access log and an administrator must start it.
-async fn start_alone(field: &Field) {
+async fn start_alone(setup: &Setup) {
     let start = ["node", "start-unconfirmed", "--reason", "it runs alone in this test", "--yes"];
     let begin = std::time::Instant::now();
-    while field.run("FR", Role::Admin, &start).await.exit != Exit::Ok {
+    while setup.run("FR", Role::Admin, &start).await.exit != Exit::Ok {
         assert!(begin.elapsed() < PATIENCE, "the node of France does not start");
         tokio::time::sleep(std::time::Duration::from_millis(50)).await;
     }
 }
 
 /// Makes every request that Germany's node can make, and returns all replies of France's node.
-async fn collect_replies(field: &mut Field, with_hidden: bool) -> Vec<Reply> {
-    let ids = fill_store(&field.federation, with_hidden).await;
-    field.federation.spawn(0).unwrap();
-    start_alone(field).await;
-    let de = Peer::of(field, "DE").await;
+async fn collect_replies(setup: &mut Setup, with_hidden: bool) -> Vec<Reply> {
+    let ids = fill_store(&setup.federation, with_hidden).await;
+    setup.federation.spawn(0).unwrap();
+    start_alone(setup).await;
+    let de = Peer::of(setup, "DE").await;
     if with_hidden {
         // Canada fetches its records, so that they can be recalled from it.
-        let mut ca = Peer::of(field, "CA").await.open(&[]).await.unwrap();
+        let mut ca = Peer::of(setup, "CA").await.open(&[]).await.unwrap();
         assert!(ca.all().await.iter().any(|reply| reply.is_page()), "Canada is given something");
     }
     let mut replies = Vec::new();
@@ -74,18 +74,18 @@ async fn collect_replies(field: &mut Field, with_hidden: bool) -> Vec<Reply> {
     replies.extend(stream.all().await);
     let middle = stream.cursors[0].clone();
     if with_hidden {
-        hidden_changes(field, &ids).await;
+        hidden_changes(setup, &ids).await;
     }
-    visible_change(field, &ids.later, &mut stream, &mut replies).await;
+    visible_change(setup, &ids.later, &mut stream, &mut replies).await;
     // A recall from Germany, between recalls from Canada.
-    recall(field, &ids.recalled).await;
+    recall(setup, &ids.recalled).await;
     replies.extend(stream.until(|reply| reply.announces_recalls()).await);
     if with_hidden {
         for id in ids.recalled_elsewhere.iter().skip(2) {
-            recall(field, id).await;
+            recall(setup, id).await;
         }
     }
-    visible_change(field, &ids.last, &mut stream, &mut replies).await;
+    visible_change(setup, &ids.last, &mut stream, &mut replies).await;
 
     // Resumed from the middle; a page that was sent before is made again.
     drop(stream);
@@ -93,12 +93,12 @@ async fn collect_replies(field: &mut Field, with_hidden: bool) -> Vec<Reply> {
     replies.extend(stream.all().await);
     replies.extend(refusals(&de, &mut stream, &middle).await);
     replies.extend(recalls(&de, if with_hidden { ids.recalled_elsewhere[0] } else { ids.absent }).await);
-    field.federation.stop(0, std::time::Duration::from_secs(20)).await;
+    setup.federation.stop(0, std::time::Duration::from_secs(20)).await;
     replies
 }
 
-async fn visible_change(field: &Field, id: &RecordId, stream: &mut Exchange, replies: &mut Vec<Reply>) {
-    field.approved("FR", Role::Operator, &["incident", "share", &id.to_string(), "--with", "DE"]).await;
+async fn visible_change(setup: &Setup, id: &RecordId, stream: &mut Exchange, replies: &mut Vec<Reply>) {
+    setup.approved("FR", Role::Operator, &["incident", "share", &id.to_string(), "--with", "DE"]).await;
     replies.extend(stream.until(Reply::is_page).await);
     replies.extend(stream.all().await);
 }
@@ -148,13 +148,13 @@ async fn recalls(de: &Peer, other: RecordId) -> Vec<Reply> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_hidden_changes_nothing_that_a_partner_hears() {
-    let mut field = Field::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let without_hidden = collect_replies(&mut field, false).await;
+    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+    let without_hidden = collect_replies(&mut setup, false).await;
     for gone in ["data", "policies", "store.key"] {
-        let path = field.federation.seats[0].folder.join(gone);
+        let path = setup.federation.seats[0].folder.join(gone);
         if path.is_dir() { std::fs::remove_dir_all(path).unwrap() } else { std::fs::remove_file(path).unwrap() }
     }
-    let with_hidden = collect_replies(&mut field, true).await;
+    let with_hidden = collect_replies(&mut setup, true).await;
     let sizes = |replies: &[Reply]| replies.iter().map(Reply::size).collect::<Vec<_>>();
     assert_eq!(sizes(&without_hidden), sizes(&with_hidden), "what kind of messages, and how long, in what order");
     for (n, (without_hidden, with_hidden)) in without_hidden.iter().zip(&with_hidden).enumerate() {

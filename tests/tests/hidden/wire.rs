@@ -21,7 +21,7 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Channel;
 use tonic::{Status, Streaming};
 
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 
 /// How long the test waits for messages that must not come.
 const SILENCE: Duration = Duration::from_millis(400);
@@ -130,8 +130,8 @@ pub struct Peer {
 
 impl Peer {
     /// Waits until France's node listens.
-    pub async fn of(field: &Field, member: &str) -> Self {
-        let federation = &field.federation;
+    pub async fn of(setup: &Setup, member: &str) -> Self {
+        let federation = &setup.federation;
         let seat = federation.seat(FR).unwrap();
         let path = certificate(federation, member, Role::Node, "node-1");
         let channel = dial_lazily(federation, &seat.peer, seat.member, &path).unwrap();

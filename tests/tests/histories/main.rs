@@ -7,23 +7,23 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one test")]
 
-mod desk;
 mod model;
 #[path = "../support/mod.rs"]
 mod support;
+mod voter;
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use comity_demo::net::Net;
 use comity_tests::commands::Authors;
-use comity_tests::door::{Answer, Door};
+use comity_tests::connection::{Answer, NodeConnection};
 use comity_tests::freeze::Frozen;
 use comity_tests::seed::{Dice, Seed};
-use desk::Desk;
 use model::{Ballot, History};
-use support::{Field, PATIENCE, distance_percent};
+use support::{PATIENCE, Setup, distance_percent};
 use tokio::task::JoinSet;
+use voter::Voter;
 
 /// The default for `COMITY_BALLOTS`.
 const BALLOTS: usize = 120;
@@ -51,15 +51,15 @@ async fn answers_in_ottawa_paris_and_tokyo_are_linearizable() {
 async fn assert_linearizable(ballots: usize, distance_percent: u32) {
     let ballots = std::env::var("COMITY_BALLOTS").map_or(ballots, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
-    let mut field = Field::laid_out(&MEMBERS, "quorum(2/3)");
-    let net = Net::lay(&field.federation).await.unwrap();
+    let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
+    let net = Net::lay(&setup.federation).await.unwrap();
     net.stand_in_cities(distance_percent);
-    field.federation.start(PATIENCE).await.unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
 
     let office = Arc::new(Office {
-        authors: Authors::of(&field.federation).unwrap(),
-        doors: Door::to_all(&field.federation).unwrap(),
-        desks: field.federation.seats.iter().map(|seat| Desk::of(&field.federation, seat)).collect(),
+        authors: Authors::of(&setup.federation).unwrap(),
+        connections: NodeConnection::to_all(&setup.federation).unwrap(),
+        voters: setup.federation.seats.iter().map(|seat| Voter::of(&setup.federation, seat)).collect(),
     });
     let mut streams = JoinSet::new();
     for stream in 0..STREAMS {
@@ -72,7 +72,7 @@ async fn assert_linearizable(ballots: usize, distance_percent: u32) {
         tokio::select! {
             Some(done) = streams.join_next() => known += done.unwrap(),
             () = tokio::time::sleep(Duration::from_millis(200 + dice.below(800) as u64)) => {
-                cause_fault(&mut field, &net, &mut dice).await;
+                cause_fault(&mut setup, &net, &mut dice).await;
             }
         }
     }
@@ -81,7 +81,7 @@ async fn assert_linearizable(ballots: usize, distance_percent: u32) {
 }
 
 /// Causes one fault, and ends it.
-async fn cause_fault(field: &mut Field, net: &Net, dice: &mut Dice) {
+async fn cause_fault(setup: &mut Setup, net: &Net, dice: &mut Dice) {
     let seat = dice.below(MEMBERS.len());
     let length = Duration::from_millis(500 + dice.below(2_000) as u64);
     match dice.below(3) {
@@ -91,14 +91,14 @@ async fn cause_fault(field: &mut Field, net: &Net, dice: &mut Dice) {
             net.mend();
         }
         1 => {
-            let frozen = Frozen::process(field.federation.process_id(seat).unwrap()).unwrap();
+            let frozen = Frozen::process(setup.federation.process_id(seat).unwrap()).unwrap();
             tokio::time::sleep(length).await;
             drop(frozen);
         }
         _ => {
-            field.federation.kill(seat);
-            field.federation.spawn(seat).unwrap();
-            field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+            setup.federation.kill(seat);
+            setup.federation.spawn(seat).unwrap();
+            setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
         }
     }
 }
@@ -106,8 +106,8 @@ async fn cause_fault(field: &mut Field, net: &Net, dice: &mut Dice) {
 /// The people of all members.
 struct Office {
     authors: Authors,
-    doors: Vec<Door>,
-    desks: Vec<Desk>,
+    connections: Vec<NodeConnection>,
+    voters: Vec<Voter>,
 }
 
 impl Office {
@@ -127,8 +127,8 @@ impl Office {
     async fn table(&self, dice: &mut Dice) -> String {
         let table = self.authors.table(dice.below(MEMBERS.len()), dice).unwrap();
         loop {
-            let door = &self.doors[dice.below(self.doors.len())];
-            if let Ok(Answer::Committed) = door.hand_in(&table, Duration::from_secs(4)).await {
+            let connection = &self.connections[dice.below(self.connections.len())];
+            if let Ok(Answer::Committed) = connection.hand_in(&table, Duration::from_secs(4)).await {
                 return table.ballot.to_string();
             }
             tokio::time::sleep(Duration::from_millis(20)).await;
@@ -139,21 +139,21 @@ impl Office {
     async fn decide(&self, ballot: &str, dice: &mut Dice) -> Arc<History> {
         let history = Arc::new(History::default());
         let mut people = JoinSet::new();
-        for desk in &self.desks {
-            let (mut desk, ballot, history) = (desk.clone(), ballot.to_owned(), Arc::clone(&history));
+        for voter in &self.voters {
+            let (mut voter, ballot, history) = (voter.clone(), ballot.to_owned(), Arc::clone(&history));
             let (pause, yes) = (dice.below(100), !dice.once_in(4));
             people.spawn(async move {
                 tokio::time::sleep(Duration::from_millis(pause as u64)).await;
-                desk.vote(&ballot, yes, &history).await;
+                voter.vote(&ballot, yes, &history).await;
             });
         }
         for _ in 0..READERS {
             let (ballot, history, mut dice) = (ballot.to_owned(), Arc::clone(&history), Dice::new(dice.number()));
-            let desks = self.desks.clone();
+            let voters = self.voters.clone();
             people.spawn(async move {
                 for _ in 0..LOOKS {
                     tokio::time::sleep(Duration::from_millis(dice.below(60) as u64)).await;
-                    desks[dice.below(desks.len())].clone().look(&ballot, &history).await;
+                    voters[dice.below(voters.len())].clone().look(&ballot, &history).await;
                 }
             });
         }

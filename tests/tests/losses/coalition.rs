@@ -7,13 +7,13 @@ use std::time::{Duration, Instant};
 
 use comity_cli::Exit;
 use comity_core::{MemberId, Role, Tier};
+use comity_tests::initial_data::incident;
 use comity_tests::seed::Dice;
-use comity_tests::stock::incident;
 use jiff::Timestamp;
 use serde_json::Value;
 
 use crate::support::renewal::renew;
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 
 const STOP: Duration = Duration::from_secs(20);
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\n[exchange]\nbackoff_max_ms = 500\n";
@@ -41,7 +41,7 @@ pub(crate) struct Copied {
 }
 
 pub(crate) struct Coalition {
-    pub(crate) field: Field,
+    pub(crate) setup: Setup,
     own: Vec<Own>,
     copies: Vec<Vec<Copied>>,
     taken: usize,
@@ -84,10 +84,10 @@ fn listed(answer: &Value, name: &str) -> Ids {
 
 impl Coalition {
     pub(crate) async fn start() -> Self {
-        let mut field = Field::laid_out_with(&MEMBERS, "quorum(2/3)", SETTINGS);
-        field.federation.start(PATIENCE).await.unwrap();
+        let mut setup = Setup::laid_out_with(&MEMBERS, "quorum(2/3)", SETTINGS);
+        setup.federation.start(PATIENCE).await.unwrap();
         let coalition = Self {
-            field,
+            setup,
             own: vec![Own::new(); MEMBERS.len()],
             copies: vec![Vec::new(); MEMBERS.len()],
             taken: 0,
@@ -104,9 +104,9 @@ impl Coalition {
 
     /// Each partner may read what is shared with it.
     async fn apply_policies(&self, seat: usize) {
-        let file = self.field.file("reads.cedar", READS);
+        let file = self.setup.file("reads.cedar", READS);
         for partner in MEMBERS.iter().filter(|partner| **partner != MEMBERS[seat]) {
-            self.field.approved(MEMBERS[seat], Role::Policy, &["policy", "apply", "--party", partner, &file]).await;
+            self.setup.approved(MEMBERS[seat], Role::Policy, &["policy", "apply", "--party", partner, &file]).await;
         }
     }
 
@@ -120,7 +120,7 @@ impl Coalition {
         if dice.once_in(2) {
             let at = dice.below(self.own[seat].len());
             let id = self.own[seat].keys().nth(at).unwrap().clone();
-            self.field.ok(member, Role::Operator, &["incident", "withdraw", &id, "--yes"]).await;
+            self.setup.ok(member, Role::Operator, &["incident", "withdraw", &id, "--yes"]).await;
             self.own[seat].remove(&id);
         }
     }
@@ -136,33 +136,33 @@ impl Coalition {
         let member = MEMBERS[seat];
         let parties = MEMBERS.iter().filter(|party| **party != member).map(|party| party.parse().unwrap());
         let parties: Vec<MemberId> = parties.collect();
-        let file = self.field.file("incident.json", &incident(Tier::Restricted, &parties, "What was seen."));
-        let added = self.field.ok(member, Role::Operator, &["incident", "add", "-f", &file]).await;
+        let file = self.setup.file("incident.json", &incident(Tier::Restricted, &parties, "What was seen."));
+        let added = self.setup.ok(member, Role::Operator, &["incident", "add", "-f", &file]).await;
         let id = added["id"].as_str().unwrap().to_owned();
-        self.field.approved(member, Role::Operator, &["incident", "share", &id, "--with", partner]).await;
+        self.setup.approved(member, Role::Operator, &["incident", "share", &id, "--with", partner]).await;
         self.own[seat].insert(id, Ids::from([partner.to_owned()]));
     }
 
     /// Keeps a copy of a member's data folder.
     pub(crate) async fn back_up(&mut self, seat: usize) {
-        self.field.federation.stop(seat, STOP).await;
+        self.setup.federation.stop(seat, STOP).await;
         self.taken += 1;
-        let folder = self.field.file_at(&format!("copy-{}", self.taken));
+        let folder = self.setup.file_at(&format!("copy-{}", self.taken));
         copy_all(&self.data(seat), &folder);
         let (own, at, node) = (self.own[seat].clone(), Timestamp::now(), self.replaced[seat]);
         self.copies[seat].push(Copied { folder, own, at, node, renewed: self.renewed[seat] });
-        self.field.federation.spawn(seat).unwrap();
-        self.field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        self.setup.federation.spawn(seat).unwrap();
+        self.setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
 
     pub(crate) fn data(&self, seat: usize) -> PathBuf {
-        self.field.federation.seats[seat].folder.join("data")
+        self.setup.federation.seats[seat].folder.join("data")
     }
 
     /// Restores the stores of these members at the same time, each from one of its copies.
     pub(crate) async fn put_back(&mut self, seats: &[usize], dice: &mut Dice) {
         for seat in seats {
-            self.field.federation.stop(*seat, STOP).await;
+            self.setup.federation.stop(*seat, STOP).await;
             let copied = self.some_copy(*seat, dice);
             self.restore(*seat, &copied);
         }
@@ -181,7 +181,7 @@ impl Coalition {
 
     /// Deletes a member's store.
     pub(crate) async fn delete(&mut self, seat: usize) {
-        self.field.federation.stop(seat, STOP).await;
+        self.setup.federation.stop(seat, STOP).await;
         self.restore(seat, &self.no_copy());
         self.go_on(&[seat]).await;
     }
@@ -190,7 +190,7 @@ impl Coalition {
     pub(crate) fn restore(&mut self, seat: usize, copied: &Copied) {
         copy(&copied.folder, &self.data(seat));
         // The policies that are approved in the store are written again at the start.
-        let _ = fs::remove_dir_all(self.field.federation.seats[seat].folder.join("policies"));
+        let _ = fs::remove_dir_all(self.setup.federation.seats[seat].folder.join("policies"));
         self.own[seat] = copied.own.clone();
         self.gaps[seat].push((copied.at, Timestamp::now()));
     }
@@ -198,14 +198,14 @@ impl Coalition {
     /// Starts nodes. They serve once their people have declared the loss.
     pub(crate) async fn go_on(&mut self, seats: &[usize]) {
         for seat in seats {
-            self.field.federation.spawn(*seat).unwrap();
+            self.setup.federation.spawn(*seat).unwrap();
         }
         for seat in seats {
             self.declare(MEMBERS[*seat]).await;
         }
         for seat in seats {
             self.until_serving(*seat).await;
-            let policies = self.field.ok(MEMBERS[*seat], Role::Policy, &["policy", "list"]).await;
+            let policies = self.setup.ok(MEMBERS[*seat], Role::Policy, &["policy", "list"]).await;
             if policies["policies"].as_array().is_none_or(Vec::is_empty) {
                 self.apply_policies(*seat).await;
             }
@@ -215,13 +215,13 @@ impl Coalition {
     /// A member that answers late may have seen more than was declared. Then that is declared, too, after a restart if the node asks for one.
     async fn until_serving(&mut self, seat: usize) {
         let (member, begin) = (MEMBERS[seat], Instant::now());
-        while let Err(error) = self.field.federation.wait_serving(seat, Duration::from_secs(5)).await {
-            let status = self.field.run(member, Role::Admin, &["node", "status"]).await;
+        while let Err(error) = self.setup.federation.wait_serving(seat, Duration::from_secs(5)).await {
+            let status = self.setup.run(member, Role::Admin, &["node", "status"]).await;
             let said = format!("{member}: {error}\n{}{}", status.out, status.err);
             assert!(begin.elapsed() < PATIENCE, "{said}");
-            if self.field.federation.process_id(seat).is_none() {
+            if self.setup.federation.process_id(seat).is_none() {
                 assert!(said.contains("other members cosigned more than is known here"), "{said}");
-                self.field.federation.spawn(seat).unwrap();
+                self.setup.federation.spawn(seat).unwrap();
             }
             self.declare(member).await;
         }
@@ -232,15 +232,15 @@ impl Coalition {
         let restore = ["node", "restore", "--declare-loss", "--reason", "the disk failed", "--yes", "-o", "json"];
         let begin = Instant::now();
         loop {
-            let status = self.field.run(member, Role::Admin, &["node", "status", "-o", "json"]).await;
+            let status = self.setup.run(member, Role::Admin, &["node", "status", "-o", "json"]).await;
             let status: Value = serde_json::from_str(&status.out).unwrap_or_default();
             if status["standing"] == "serving" {
                 return;
             }
-            let asked = self.field.run(member, Role::Admin, &restore).await;
+            let asked = self.setup.run(member, Role::Admin, &restore).await;
             if asked.exit == Exit::Ok {
                 let asked: Value = serde_json::from_str(&asked.out).unwrap();
-                self.field.run(member, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+                self.setup.run(member, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
             }
             assert!(begin.elapsed() < PATIENCE, "{member} serves nothing: {status}\n{}", asked.err);
             tokio::time::sleep(Duration::from_millis(100)).await;
@@ -249,15 +249,15 @@ impl Coalition {
 
     /// A member's authority, node key and address are replaced.
     pub(crate) async fn renew(&mut self, seat: usize) {
-        renew(&mut self.field, MEMBERS[seat]).await;
+        renew(&mut self.setup, MEMBERS[seat]).await;
         self.renewed[seat] += 1;
     }
 
     /// A node is killed and started again.
     pub(crate) async fn kill(&mut self, seat: usize) {
-        self.field.federation.kill(seat);
-        self.field.federation.spawn(seat).unwrap();
-        self.field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        self.setup.federation.kill(seat);
+        self.setup.federation.spawn(seat).unwrap();
+        self.setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
 
     /// Recalls the records that members' stores have lost, until every partner holds exactly what policies and shares
@@ -282,7 +282,7 @@ impl Coalition {
         if lost.is_empty() {
             return;
         }
-        let asked = self.field.run(
+        let asked = self.setup.run(
             member,
             Role::Operator,
             &["recall", "start", "--lost", "--reason", "The store was lost.", "--yes", "-o", "json"],
@@ -290,7 +290,7 @@ impl Coalition {
         let asked = asked.await;
         // They may be recalled already, but not deleted yet.
         let Ok(asked) = serde_json::from_str::<Value>(&asked.out) else { return };
-        self.field.ok(member, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
+        self.setup.ok(member, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
         // What was recalled is not shared again by an older copy.
         self.copies[seat].retain(|copied| copied.own.keys().all(|id| !lost.contains(id)));
     }
@@ -301,7 +301,7 @@ impl Coalition {
         for share in lost["withheld"].as_array().into_iter().flatten() {
             for party in share["parties"].as_array().unwrap() {
                 let (id, party) = (share["record"].as_str().unwrap(), party.as_str().unwrap());
-                self.field.approved(MEMBERS[seat], Role::Operator, &["incident", "share", id, "--with", party]).await;
+                self.setup.approved(MEMBERS[seat], Role::Operator, &["incident", "share", id, "--with", party]).await;
             }
         }
     }
@@ -324,7 +324,7 @@ impl Coalition {
     }
 
     async fn answer(&self, member: &str, arguments: &[&str]) -> Value {
-        let answer = self.field.run(member, Role::Operator, &[arguments, &["-o", "json"]].concat()).await;
+        let answer = self.setup.run(member, Role::Operator, &[arguments, &["-o", "json"]].concat()).await;
         serde_json::from_str(&answer.out).unwrap_or_default()
     }
 }

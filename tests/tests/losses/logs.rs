@@ -16,28 +16,28 @@ const ON_ITS_WAY: Duration = Duration::from_secs(5);
 impl Coalition {
     /// Checks that releases and receipts match, except during a declared loss. Returns how many items match.
     pub(crate) async fn logs_agree(&self, after: &str) -> u64 {
-        let field = &self.field;
+        let setup = &self.setup;
         // A bundle contains only cosigned leaves, and is checked against the agreed keys in its node's list. So wait
         // for both.
         for member in MEMBERS {
-            field.agreed(member).await;
-            let size = field.log_size(member).await;
-            field.witnessed(member, size).await;
+            setup.agreed(member).await;
+            let size = setup.log_size(member).await;
+            setup.witnessed(member, size).await;
         }
         // Members' keys may have changed since the genesis.
-        let list = field.export("FR", "list.json", &[]).await;
+        let list = setup.export("FR", "list.json", &[]).await;
         let mut matched = 0;
         for (member, partner) in [("FR", "DE"), ("DE", "CA"), ("CA", "FR")] {
             let mut bundles = Vec::new();
             for (whose, with) in [(member, partner), (partner, member)] {
-                let bundle = field.file_at(&format!("{whose}-for-{with}.bundle")).display().to_string();
+                let bundle = setup.file_at(&format!("{whose}-for-{with}.bundle")).display().to_string();
                 let export = ["audit", "export", "--for", with, "-O", &bundle, "--force"];
-                let answer = field.run(whose, Auditor, &export).await;
+                let answer = setup.run(whose, Auditor, &export).await;
                 assert_eq!(answer.exit, Exit::Ok, "{after}: {whose} for {with}: {}", answer.err);
                 bundles.push(bundle);
             }
             let reconcile = ["audit", "reconcile", &bundles[0], &bundles[1], "--list", &list, "--accept-uncosigned"];
-            let found = field.ok(member, Auditor, &reconcile).await;
+            let found = setup.ok(member, Auditor, &reconcile).await;
             let is_named =
                 |member: &str| found["restored"].as_array().unwrap().iter().any(|log| log["member"] == member);
             for direction in found["directions"].as_array().unwrap() {

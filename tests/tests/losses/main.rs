@@ -101,9 +101,9 @@ async fn whatever_is_lost_partners_hold_what_is_allowed() {
     }
 
     for seat in 0..MEMBERS.len() {
-        coalition.field.federation.stop(seat, Duration::from_secs(20)).await;
+        coalition.setup.federation.stop(seat, Duration::from_secs(20)).await;
     }
-    coalition.field.federation.start(PATIENCE).await.unwrap();
+    coalition.setup.federation.start(PATIENCE).await.unwrap();
     let matched = coalition.logs_agree("the restart").await;
     for seat in 0..MEMBERS.len() {
         coalition.share_with_each(seat).await;
@@ -122,12 +122,12 @@ async fn a_log_is_cosigned_after_each_loss_that_it_declares() {
     coalition.back_up(0).await;
     for _ in 0..3 {
         coalition.work(0, &mut dice).await;
-        let size = coalition.field.log_size("FR").await;
-        coalition.field.witnessed("FR", size).await;
+        let size = coalition.setup.log_size("FR").await;
+        coalition.setup.witnessed("FR", size).await;
         coalition.put_back(&[0], &mut dice).await;
     }
-    let size = coalition.field.log_size("FR").await;
-    coalition.field.witnessed("FR", size).await;
+    let size = coalition.setup.log_size("FR").await;
+    coalition.setup.witnessed("FR", size).await;
 }
 
 /// A store was lost, and an earlier backup is found later. It has nothing of the history that the others saw last.
@@ -140,10 +140,10 @@ async fn a_log_is_cosigned_where_an_earlier_history_comes_back() {
     coalition.delete(0).await;
     for _ in 0..2 {
         coalition.work(0, &mut dice).await;
-        let size = coalition.field.log_size("FR").await;
-        coalition.field.witnessed("FR", size).await;
+        let size = coalition.setup.log_size("FR").await;
+        coalition.setup.witnessed("FR", size).await;
         coalition.put_back(&[0], &mut dice).await;
     }
-    let size = coalition.field.log_size("FR").await;
-    coalition.field.witnessed("FR", size).await;
+    let size = coalition.setup.log_size("FR").await;
+    coalition.setup.witnessed("FR", size).await;
 }

@@ -25,10 +25,10 @@ fn remove(folder: &Path, begin: &str) {
 impl Coalition {
     /// Deletes the list checkpoints that a member's node signed. It computes them again.
     pub(crate) async fn delete_checkpoints(&mut self, seat: usize) {
-        self.field.federation.stop(seat, STOP).await;
+        self.setup.federation.stop(seat, STOP).await;
         remove(&self.data(seat), "checkpoints.db");
-        self.field.federation.spawn(seat).unwrap();
-        self.field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        self.setup.federation.spawn(seat).unwrap();
+        self.setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
     }
 
     /// Restores the whole data folder from a copy, or without one deletes only `consensus.db`. The node then serves
@@ -36,9 +36,9 @@ impl Coalition {
     pub(crate) async fn replace_node(&mut self, seat: usize, copied: Option<Copied>) {
         let member = MEMBERS[seat];
         // An old file is detected only by what the others have cosigned since.
-        let size = self.field.log_size(member).await;
-        self.field.witnessed(member, size).await;
-        self.field.federation.stop(seat, STOP).await;
+        let size = self.setup.log_size(member).await;
+        self.setup.witnessed(member, size).await;
+        self.setup.federation.stop(seat, STOP).await;
         // A copy of a former node belongs to that node's keys, so it is not even started with the present ones.
         let is_noticed = copied.as_ref().is_none_or(|copied| copied.node == self.replaced[seat]);
         match &copied {
@@ -65,20 +65,20 @@ impl Coalition {
 
     /// Runs a node until it says `put-back`, or that it needs a newer list if it `may_ask`. Returns whether it said `put-back`.
     async fn finds_put_back(&mut self, seat: usize, may_ask: bool) -> bool {
-        self.field.federation.spawn(seat).unwrap();
+        self.setup.federation.spawn(seat).unwrap();
         let is_put_back = |status: &Value| status["standing"] == "put-back";
         let asks = |status: &Value| may_ask && status["warnings"].to_string().contains("comity list export --commands");
-        let admin = self.field.context(MEMBERS[seat], Admin);
+        let admin = self.setup.context(MEMBERS[seat], Admin);
         let is_clear = |status: &Value| is_put_back(status) || asks(status);
-        let said = self.field.desk.until("put-back", &admin, &["node", "status"], is_clear).await.unwrap();
-        self.field.federation.stop(seat, STOP).await;
+        let said = self.setup.runner.until("put-back", &admin, &["node", "status"], is_clear).await.unwrap();
+        self.setup.federation.stop(seat, STOP).await;
         is_put_back(&said)
     }
 
     /// Names another member's list in a node's configuration.
     async fn give_newer_list(&self, seat: usize) {
-        let list = self.field.export(MEMBERS[(seat + 1) % MEMBERS.len()], "newer.json", &["--commands"]).await;
-        let place = &self.field.federation.seats[seat];
+        let list = self.setup.export(MEMBERS[(seat + 1) % MEMBERS.len()], "newer.json", &["--commands"]).await;
+        let place = &self.setup.federation.seats[seat];
         fs::copy(list, place.folder.join("newer.json")).unwrap();
         let former = fs::read_to_string(place.config()).unwrap();
         let kept: Vec<&str> = former.lines().filter(|line| !line.starts_with("bootstrap = ")).collect();
@@ -91,23 +91,23 @@ impl Coalition {
         let (member, other) = (MEMBERS[seat], MEMBERS[(seat + 1) % MEMBERS.len()]);
         self.replaced[seat] += 1;
         let number = self.replaced[seat];
-        let field = &self.field;
-        let place = field.federation.seats[seat].clone();
+        let setup = &self.setup;
+        let place = setup.federation.seats[seat].clone();
         let file = |path: &Path| path.display().to_string();
         let (own, recovery) = (file(&place.folder), file(&place.folder.join("signing-recovery.key")));
-        let anew = field.file_at(&format!("anew-{number}/{}", member.to_lowercase()));
-        let (invite, dir) = (file(&field.file_at("invite.json")), file(&anew));
-        let name = field.federation.genesis.federation().to_string();
+        let anew = setup.file_at(&format!("anew-{number}/{}", member.to_lowercase()));
+        let (invite, dir) = (file(&setup.file_at("invite.json")), file(&anew));
+        let name = setup.federation.genesis.federation().to_string();
         let invited = ["member", "invite", "-O", &invite, "--force"];
         let common = ["--member", member, "--federation", &name[..8], "--endpoint", &place.peer, "--dir", &dir];
 
-        field.ok(other, Admin, &invited).await;
+        setup.ok(other, Admin, &invited).await;
         let replace = ["member", "replace-node", &invite, "--recovery-key", &recovery, "--keys", &own];
-        field.ok(member, Admin, &[replace.as_slice(), &common].concat()).await;
-        field.ok(other, Admin, &["member", "hand-in", &file(&anew.join("replace-node.json"))]).await;
-        field.ok(other, Admin, &invited).await;
+        setup.ok(member, Admin, &[replace.as_slice(), &common].concat()).await;
+        setup.ok(other, Admin, &["member", "hand-in", &file(&anew.join("replace-node.json"))]).await;
+        setup.ok(other, Admin, &invited).await;
         let join = ["member", "join", &invite, "--listen", &place.peer, "--operator-listen", &place.operator];
-        field.ok(member, Admin, &[join.as_slice(), &common].concat()).await;
+        setup.ok(member, Admin, &[join.as_slice(), &common].concat()).await;
 
         let (key, list) = (format!("signing-node-{number}-anew.key"), format!("list-{number}.json"));
         fs::copy(anew.join("signing-node.key"), place.folder.join(&key)).unwrap();
@@ -127,7 +127,7 @@ impl Coalition {
         // Its people's contexts must name the node's new `member.json`, like those that `member join` writes.
         let row = place.folder.join("member.json");
         fs::copy(anew.join("member.json"), &row).unwrap();
-        let (contexts, begins) = (field.federation.contexts(), format!("[context.{}-", member.to_lowercase()));
+        let (contexts, begins) = (setup.federation.contexts(), format!("[context.{}-", member.to_lowercase()));
         let (text, named) = (fs::read_to_string(&contexts).unwrap(), format!("member = \"{}\"", row.display()));
         if !text.contains(&named) {
             let line = |line: &str| match line.starts_with(&begins) {

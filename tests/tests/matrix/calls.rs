@@ -31,7 +31,7 @@ impl Caller<'_> {
     }
 
     fn key_of(&self, member: &str, which: &str) -> SigningKey {
-        let folder = &self.fixture.field.federation.seat(member).unwrap().folder;
+        let folder = &self.fixture.setup.federation.seat(member).unwrap().folder;
         SigningKeyFile::load(&folder.join(format!("signing-{which}.key"))).unwrap().signing_key().clone()
     }
 
@@ -46,7 +46,7 @@ impl Caller<'_> {
     }
 
     fn federation(&self) -> Hex32 {
-        self.fixture.field.federation.genesis.federation()
+        self.fixture.setup.federation.genesis.federation()
     }
 
     fn command_id(&self, salt: u8) -> CommandId {
@@ -486,7 +486,7 @@ impl Caller<'_> {
                 v1::SubmitRequest { sender: self.sender(), command: Some(self.command()) }.encode_to_vec()
             }
             "ConsensusService/InstallSnapshot" => {
-                let genesis = &self.fixture.field.federation.genesis;
+                let genesis = &self.fixture.setup.federation.genesis;
                 let nodes: Vec<_> = genesis.voters().map(|row| (node_id(row.member, 1), row.member)).collect();
                 let voters = v1::RaftVoters { node_ids: nodes.iter().map(|(node, _)| *node).collect() };
                 let named = |(node_id, member): (u64, MemberId)| v1::RaftNode { node_id, member: member.to_string() };

@@ -6,7 +6,7 @@ use comity_api::table::{Listener, RPCS};
 use prost::encoding::{WireType, encode_key, encode_varint};
 use tonic::Code;
 
-use crate::support::Field;
+use crate::support::Setup;
 use crate::wire::{call, channel_to};
 use crate::{ONE_FEDERATION, OWN, PEOPLE};
 
@@ -64,12 +64,12 @@ fn with_invalid_value(field: &Declared) -> Option<Vec<u8>> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_refusal_names_the_requests_own_fields_and_no_limit_is_negative() {
     let _lock = ONE_FEDERATION.lock().await;
-    let field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let requests = requests();
     let mut wrong = Vec::new();
     for rpc in RPCS.iter().filter(|rpc| rpc.listener == Listener::Operator) {
         let (role, name) = PEOPLE.iter().copied().find(|(role, _)| rpc.roles.contains(role)).unwrap();
-        let channel = channel_to(&field.federation, OWN, true, OWN, role, name).await.unwrap();
+        let channel = channel_to(&setup.federation, OWN, true, OWN, role, name).await.unwrap();
         let fields = &requests[rpc.name];
         let each = fields.iter().filter_map(|declared| {
             Some((declared.kind.as_str(), declared.name.as_str(), with_invalid_value(declared)?))

@@ -7,7 +7,7 @@ use comity_demo::federation::Plan;
 use comity_tests::federation::plan_by;
 use serde_json::Value;
 
-use crate::support::Field;
+use crate::support::Setup;
 
 pub const OWN: &str = "FR";
 pub const GRANTED: [&str; 3] = ["DE", "AU", "OPCW"];
@@ -25,7 +25,7 @@ const LIST: &str = r#"<CONSOLIDATED_LIST dateGenerated="2026-01-01T00:00:00Z"><I
 
 /// A federation that has everything that a call can be about.
 pub struct Fixture {
-    pub field: Field,
+    pub setup: Setup,
     pub subject: Subject,
     /// An entry of the list, with a measure of France's.
     pub entry: String,
@@ -88,61 +88,61 @@ impl Fixture {
         rules.set(BallotKind::Amend, "no_objection(period=10,notice=5,presence=2/3)".parse().unwrap());
         let plan = plan_by(&["FR", "DE", "CA", "AU"], rules).unwrap();
         let recipients = ["OPCW", "IIIM"].map(|party| party.parse().unwrap()).to_vec();
-        let field = Field::start_plan(&Plan { recipients, ..plan }).await;
+        let setup = Setup::start_plan(&Plan { recipients, ..plan }).await;
         for other in GRANTED.iter().chain(&NOT_GRANTED) {
-            policy(&field, OWN, other).await;
-            policy(&field, other, OWN).await;
+            policy(&setup, OWN, other).await;
+            policy(&setup, other, OWN).await;
         }
-        let people = field.file("people.yaml", "default: {tier: secret}\n");
+        let people = setup.file("people.yaml", "default: {tier: secret}\n");
         for party in GRANTED.iter().chain(&NOT_GRANTED).chain(&[OWN]) {
-            field.approved(party, Policy, &["policy", "people", "--apply", &people]).await;
+            setup.approved(party, Policy, &["policy", "people", "--apply", &people]).await;
         }
 
-        let list = field.file("list.xml", LIST);
+        let list = setup.file("list.xml", LIST);
         for party in GRANTED.iter().chain(&NOT_GRANTED).chain(&[OWN]) {
-            field.ok(party, Operator, &["import", "un-xml", &list]).await;
+            setup.ok(party, Operator, &["import", "un-xml", &list]).await;
         }
 
-        let record = shared(&field, &GRANTED).await;
-        let recalled = shared(&field, &GRANTED).await;
+        let record = shared(&setup, &GRANTED).await;
+        let recalled = shared(&setup, &GRANTED).await;
         // The other parties also get a French record, so that their streams are not empty.
-        shared(&field, &NOT_GRANTED).await;
+        shared(&setup, &NOT_GRANTED).await;
         let start = ["recall", "start", &recalled, "--reason", "A source is at risk.", "--yes"];
-        field.approved(OWN, Operator, &start).await;
+        setup.approved(OWN, Operator, &start).await;
         let answered = |status: &Value| {
             let parties = status["parties"].as_array().unwrap();
             parties.len() == GRANTED.len() && parties.iter().all(|party| party["standing"] == "destroyed")
         };
-        let fr = field.context(OWN, Operator);
-        let status = field.desk.until("the answers", &fr, &["recall", "status", &recalled], answered).await.unwrap();
+        let fr = setup.context(OWN, Operator);
+        let status = setup.runner.until("the answers", &fr, &["recall", "status", &recalled], answered).await.unwrap();
         let recall = text(&status, "id");
 
-        let entry = field.listed(OWN, &["FR", "DE"], "DOE, Ada").await;
+        let entry = setup.listed(OWN, &["FR", "DE"], "DOE, Ada").await;
         let measure = ["measure", "attach", &entry, "--id", "m1", "--programme", "CW", "--from", "2026-01-01"];
         let measure = [&measure[..], &["--legal-act", "Act 1", "--imposes", "asset_freeze"]].concat();
-        field.approved(OWN, Operator, &measure).await;
-        let tabled = field.draft_of(OWN, "ROE, Rita", "The case for publication.").await;
-        let voted = field.table(OWN, &tabled).await;
-        let text_of = field.draft_of(OWN, "DOE, Ada Maria", "Another case for publication.").await;
-        field.approved(OWN, Operator, &["proposal", "table", &text_of, "--amends", &entry]).await;
-        let shown = field.ok(OWN, Operator, &["proposal", "show", &text_of]).await;
+        setup.approved(OWN, Operator, &measure).await;
+        let tabled = setup.draft_of(OWN, "ROE, Rita", "The case for publication.").await;
+        let voted = setup.table(OWN, &tabled).await;
+        let text_of = setup.draft_of(OWN, "DOE, Ada Maria", "Another case for publication.").await;
+        setup.approved(OWN, Operator, &["proposal", "table", &text_of, "--amends", &entry]).await;
+        let shown = setup.ok(OWN, Operator, &["proposal", "show", &text_of]).await;
         let silent = text(&shown, "ballot");
-        field.ballot("DE", &silent, |_| true).await;
-        field.approved("DE", Operator, &["ballot", "hold", &silent, "--reason", "We look into it."]).await;
-        let suspend = field.moved(OWN, &["member", "suspend", SUSPENDED, "--statement", "A breach."]).await;
+        setup.ballot("DE", &silent, |_| true).await;
+        setup.approved("DE", Operator, &["ballot", "hold", &silent, "--reason", "We look into it."]).await;
+        let suspend = setup.moved(OWN, &["member", "suspend", SUSPENDED, "--statement", "A breach."]).await;
         for voter in ["FR", "DE"] {
-            field.vote(voter, &suspend).await;
+            setup.vote(voter, &suspend).await;
         }
-        field.ballot(OWN, &suspend, |ballot| ballot["state"] == "adopted").await;
-        field.ballot("CA", &suspend, |ballot| ballot["state"] == "adopted").await;
+        setup.ballot(OWN, &suspend, |ballot| ballot["state"] == "adopted").await;
+        setup.ballot("CA", &suspend, |ballot| ballot["state"] == "adopted").await;
 
-        let waits = field.ok(OWN, Operator, &["proposal", "share", &record, "--with", "CA"]).await;
-        let shown = field.ok(OWN, Operator, &["proposal", "show", &record]).await;
+        let waits = setup.ok(OWN, Operator, &["proposal", "share", &record, "--with", "CA"]).await;
+        let shown = setup.ok(OWN, Operator, &["proposal", "show", &record]).await;
         let subject = Subject { etag: text(&shown, "etag"), record, recalled, recall, approval: text(&waits, "id") };
-        let agreed = agreed(&field).await;
-        let gaps = field.ok(OWN, Operator, &["gaps", "--kind", "no_contribution", "--member", "CA"]).await;
+        let agreed = agreed(&setup).await;
+        let gaps = setup.ok(OWN, Operator, &["gaps", "--kind", "no_contribution", "--member", "CA"]).await;
         let gap = text(&gaps["gaps"][0], "id");
-        Self { field, subject, entry, voted, silent, agreed, gap }
+        Self { setup, subject, entry, voted, silent, agreed, gap }
     }
 }
 
@@ -150,24 +150,24 @@ fn text(value: &Value, key: &str) -> String {
     value[key].as_str().unwrap_or_else(|| panic!("no {key} in {value}")).to_owned()
 }
 
-async fn policy(field: &Field, of: &str, party: &str) {
-    let file = field.file(&format!("{of}-{party}.cedar"), READS);
-    field.approved(of, Policy, &["policy", "apply", "--party", party, &file]).await;
+async fn policy(setup: &Setup, of: &str, party: &str) {
+    let file = setup.file(&format!("{of}-{party}.cedar"), READS);
+    setup.approved(of, Policy, &["policy", "apply", "--party", party, &file]).await;
 }
 
 /// Makes a French proposal that is releasable to all, shares it with these parties, and waits until they have it.
-async fn shared(field: &Field, with: &[&str]) -> String {
-    let proposal = field.draft(OWN, &[&GRANTED[..], &NOT_GRANTED].concat()).await;
-    field.approved(OWN, Operator, &["proposal", "share", &proposal, "--with", &with.join(",")]).await;
+async fn shared(setup: &Setup, with: &[&str]) -> String {
+    let proposal = setup.draft(OWN, &[&GRANTED[..], &NOT_GRANTED].concat()).await;
+    setup.approved(OWN, Operator, &["proposal", "share", &proposal, "--with", &with.join(",")]).await;
     for party in with {
-        let operator = field.context(party, Operator);
-        field.desk.until("the record", &operator, &["proposal", "show", &proposal], |_| true).await.unwrap();
+        let operator = setup.context(party, Operator);
+        setup.runner.until("the record", &operator, &["proposal", "show", &proposal], |_| true).await.unwrap();
     }
     proposal
 }
 
-async fn agreed(field: &Field) -> AgreedPosition {
-    let file = field.export(OWN, "agreed.json", &["--commands"]).await;
+async fn agreed(setup: &Setup) -> AgreedPosition {
+    let file = setup.export(OWN, "agreed.json", &["--commands"]).await;
     let export: ListExport = serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap();
     let commands = export.commands.unwrap();
     AgreedPosition {

@@ -28,7 +28,7 @@ use tonic::transport::Channel;
 use calls::Caller;
 use fixture::{Fixture, OWN};
 use recorded::{Journal, NODE};
-use support::Field;
+use support::Setup;
 use table::{Found, Line, RELATIONS, as_found, lines};
 use wire::{Answer, call, channel_to};
 
@@ -87,7 +87,7 @@ fn the_table_names_every_rpc_once() {
 
 /// One relation's connections to the node that it calls, by role.
 async fn channels(fixture: &Fixture, relation: usize) -> BTreeMap<&'static str, Channel> {
-    let (federation, party) = (&fixture.field.federation, PARTIES[relation]);
+    let (federation, party) = (&fixture.setup.federation, PARTIES[relation]);
     let mut channels = BTreeMap::new();
     for (role, name) in PEOPLE {
         channels.insert(role.as_str(), channel_to(federation, party, true, party, role, name).await.unwrap());
@@ -115,7 +115,7 @@ fn find_leak(fixture: &Fixture, method: &str, about: &Answer, absent: &Answer) -
 async fn each_rpc_as_each_role_in_each_relation() {
     let _lock = ONE_FEDERATION.lock().await;
     let mut fixture = Fixture::build().await;
-    recorded::issue_node_certificates(&fixture.field.federation);
+    recorded::issue_node_certificates(&fixture.setup.federation);
     let journal = Journal::begin();
     let lines = lines();
     let (mut found, mut wrong) = (Found::new(), Vec::new());
@@ -183,16 +183,16 @@ async fn each_rpc_as_each_role_in_each_relation() {
 
     // Every call, including refused ones, and every received page is in the access log of the node that was called.
     let callers = [&PEOPLE[..], &[(Node, NODE)]].concat();
-    let missing = journal.compare(&mut fixture.field.federation, &callers).await;
+    let missing = journal.compare(&mut fixture.setup.federation, &callers).await;
     assert!(missing.is_empty(), "{}", missing.join("\n"));
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_port_admits_its_own_callers_and_serves_its_own_methods() {
     let _lock = ONE_FEDERATION.lock().await;
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let connect =
-        async |operator_port, of, role, name| channel_to(&field.federation, OWN, operator_port, of, role, name).await;
+        async |operator_port, of, role, name| channel_to(&setup.federation, OWN, operator_port, of, role, name).await;
     // A node at the operator port, a person at the peer port, another member's person: refused in the handshake, so that the first
     // call fails.
     let people = PEOPLE.map(|(role, name)| (false, OWN, role, name));
@@ -226,8 +226,8 @@ async fn each_port_admits_its_own_callers_and_serves_its_own_methods() {
     }
     // Calls of unknown methods and refused handshakes are recorded, too.
     drop(node);
-    field.federation.shut_down(Duration::from_secs(20)).await;
-    let records = stores::access_records(&field.federation, OWN.parse().unwrap()).await.unwrap();
+    setup.federation.shut_down(Duration::from_secs(20)).await;
+    let records = stores::access_records(&setup.federation, OWN.parse().unwrap()).await.unwrap();
     let unlisted = |listener_of_people: bool, method: &str| {
         let action = format!("unlisted /comity.v1.{method}");
         let asked = records.iter().filter(|r| r.action == action && r.outcome == Outcome::Denied);
@@ -260,13 +260,13 @@ fn field_of(number: u8, bytes: &[u8]) -> Vec<u8> {
 async fn any_field_content_gives_one_bounded_access_record() {
     const FIELDS: u8 = 6;
     let _lock = ONE_FEDERATION.lock().await;
-    let mut field = Field::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let hostile = "x\n1  2026-01-01  FR admin/ops-1\r\u{1b}[2J\u{9b}31m\u{202e}\u{0}";
     let (long, short) = (hostile.repeat(1024 * 1024 / hostile.len()), hostile.repeat(40));
     let mut called = BTreeMap::<&str, u64>::new();
     for rpc in RPCS.iter().filter(|rpc| rpc.listener == Listener::Operator) {
         let (role, name) = PEOPLE.iter().copied().find(|(role, _)| rpc.roles.contains(role)).unwrap();
-        let channel = channel_to(&field.federation, OWN, true, OWN, role, name).await.unwrap();
+        let channel = channel_to(&setup.federation, OWN, true, OWN, role, name).await.unwrap();
         let nested = (1..=FIELDS).flat_map(|outer| (1..=FIELDS).map(move |inner| (outer, inner)));
         // Every fifth pair still covers each outer field.
         let nested = nested.step_by(if comity_core::testing::wants_few_tries() { 5 } else { 1 });
@@ -280,10 +280,10 @@ async fn any_field_content_gives_one_bounded_access_record() {
         }
     }
     // Reads the log with the command line, as a person does.
-    field.read("FR", Auditor, &["audit", "log", "--limit", "3000"]).await;
-    field.federation.shut_down(Duration::from_secs(20)).await;
+    setup.read("FR", Auditor, &["audit", "log", "--limit", "3000"]).await;
+    setup.federation.shut_down(Duration::from_secs(20)).await;
     let mut recorded = BTreeMap::<String, u64>::new();
-    for record in stores::access_records(&field.federation, OWN.parse().unwrap()).await.unwrap() {
+    for record in stores::access_records(&setup.federation, OWN.parse().unwrap()).await.unwrap() {
         let bytes = comity_core::canonical::to_vec(&record);
         assert!(bytes.len() < 4 * 1024 && !bytes.iter().any(u8::is_ascii_control), "{} bytes: {record:?}", bytes.len());
         *recorded.entry(record.action).or_default() += record.count;

@@ -33,28 +33,28 @@ fn id(value: &Value) -> String {
 
 /// Issues a certificate in each role for a member's uncleared person, and gives that person a low clearance.
 async fn add_uncleared_person(fixture: &Fixture, member: &str) {
-    let seat = fixture.field.federation.seat(member).unwrap();
+    let seat = fixture.setup.federation.seat(member).unwrap();
     let (authority, now) = (Authority::load(&seat.folder).unwrap(), Timestamp::from_jiff(jiff::Timestamp::now()));
     for (role, _) in PEOPLE {
         let day = Duration::from_secs(24 * 3600);
         authority.issue(role, UNCLEARED, now, day).unwrap().save(&seat.folder, false).unwrap();
     }
     let people = format!("default: {{tier: secret}}\npeople:\n  {UNCLEARED}: {{tier: official}}\n");
-    let people = fixture.field.file("novices.yaml", &people);
-    fixture.field.approved(member, Policy, &["policy", "people", "--apply", &people]).await;
+    let people = fixture.setup.file("novices.yaml", &people);
+    fixture.setup.approved(member, Policy, &["policy", "people", "--apply", &people]).await;
 }
 
 /// Adds approvals and drafts that are about hidden records. Returns all ids that an uncleared person must not learn.
 async fn add_related(fixture: &Fixture) -> Vec<String> {
-    let (field, Subject { record, recall, recalled, approval, .. }) = (&fixture.field, &fixture.subject);
+    let (setup, Subject { record, recall, recalled, approval, .. }) = (&fixture.setup, &fixture.subject);
     let because = ["--because", "an order of a court"];
     let retain = [&["recall", "retain", record][..], &because].concat();
-    let retained = id(&field.ok(HOLDER, Operator, &retain).await);
+    let retained = id(&setup.ok(HOLDER, Operator, &retain).await);
     let cannot = [&["recall", "cannot-comply", recall][..], &because].concat();
-    let cannot = id(&field.ok(HOLDER, Operator, &cannot).await);
+    let cannot = id(&setup.ok(HOLDER, Operator, &cannot).await);
     let include = [&["gaps", "include", "un-sc:QDi.900"][..], &because].concat();
-    field.ok(OWN, Operator, &include).await;
-    let drafted = field.ok(OWN, Operator, &["gaps", "--apply", "drafts", "--tier", "confidential"]).await;
+    setup.ok(OWN, Operator, &include).await;
+    let drafted = setup.ok(OWN, Operator, &["gaps", "--apply", "drafts", "--tier", "confidential"]).await;
     let drafted =
         drafted["drafts"].as_array().unwrap().iter().map(|draft| draft["proposal"].as_str().unwrap().to_owned());
     let hidden = [record, recall, recalled, approval].map(String::clone);
@@ -70,10 +70,10 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
     let link = serde_json::json!({
         "marking": { "tier": "official" }, "material": "document", "title": "A paper", "links": [fixture.subject.record],
     });
-    let description = fixture.field.file("paper.json", &link.to_string());
+    let description = fixture.setup.file("paper.json", &link.to_string());
     let digest = "ab".repeat(32);
     let paper =
-        id(&fixture.field.ok(OWN, Operator, &["evidence", "add", "--sha256", &digest, "-f", &description]).await);
+        id(&fixture.setup.ok(OWN, Operator, &["evidence", "add", "--sha256", &digest, "-f", &description]).await);
 
     let ids: Vec<&str> = hidden.iter().map(String::as_str).collect();
     let (mut wrong, mut refused_calls) = (Vec::new(), BTreeSet::new());
@@ -81,7 +81,7 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
         add_uncleared_person(&fixture, party).await;
         let member: MemberId = party.parse().unwrap();
         for (role, _) in PEOPLE {
-            let channel = channel_to(&fixture.field.federation, party, true, party, role, UNCLEARED).await.unwrap();
+            let channel = channel_to(&fixture.setup.federation, party, true, party, role, UNCLEARED).await.unwrap();
             for rpc in
                 RPCS.iter().filter(|rpc| rpc.listener == Listener::Operator && !rpc.name.starts_with(AUDIT_SERVICE))
             {
@@ -119,7 +119,7 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
                 let v1::Record { id, etag, document, .. } = v1::Record::decode(shown.body.as_slice()).unwrap();
                 let saved = v1::UpdateRecordRequest { id, etag, document, ..Default::default() }.encode_to_vec();
                 assert_eq!(call(&channel, "RecordService/UpdateRecord", saved).await.outcome(&ids), "ok");
-                let whole = fixture.field.ok(OWN, Operator, &["evidence", "show", &paper]).await;
+                let whole = fixture.setup.ok(OWN, Operator, &["evidence", "show", &paper]).await;
                 assert_eq!(whole["document"]["links"], serde_json::json!([fixture.subject.record]));
             }
             let status = call(&channel, "NodeService/GetNodeStatus", Vec::new()).await;
@@ -136,10 +136,10 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
 /// This includes callers whose role may not call the method at all.
 async fn every_attempt_says_what_was_asked_for(fixture: &mut Fixture, asked: BTreeSet<(&str, &str, Role)>) {
     assert!(asked.iter().any(|(.., role)| *role == Role::Auditor) && asked.len() > 40, "{asked:?}");
-    fixture.field.federation.shut_down(Duration::from_secs(20)).await;
+    fixture.setup.federation.shut_down(Duration::from_secs(20)).await;
     let ids = fixture.subject.ids();
     for party in [OWN, HOLDER] {
-        let records = stores::access_records(&fixture.field.federation, party.parse().unwrap()).await.unwrap();
+        let records = stores::access_records(&fixture.setup.federation, party.parse().unwrap()).await.unwrap();
         for (_, method, role) in asked.iter().filter(|(at, ..)| *at == party) {
             let of = |who: &comity_core::SpiffeId| who.name() == UNCLEARED && who.role() == *role;
             let refused = records.iter().filter(|r| r.outcome != Outcome::Allowed && r.action == *method);

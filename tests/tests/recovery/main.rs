@@ -13,13 +13,13 @@ use std::process::Command;
 use std::time::Duration;
 
 use comity_core::{MemberId, Role, Tier, canonical};
-use comity_demo::desk::Desk;
+use comity_demo::runner::CommandRunner;
 use comity_proto::v1;
+use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
-use comity_tests::stock::incident;
 use page::Shell;
 use serde_json::Value;
-use support::{Field, PATIENCE, program};
+use support::{PATIENCE, Setup, program};
 
 const FR: usize = 0;
 const STOP: Duration = Duration::from_secs(20);
@@ -31,7 +31,7 @@ type Ids = BTreeSet<String>;
 
 /// A federation in which FR has shared records with DE, before its last backup and after it.
 struct Ministry {
-    field: Field,
+    setup: Setup,
     shell: Shell,
     /// In the backup.
     kept: Ids,
@@ -66,63 +66,63 @@ fn copy_folder(from: &Path, to: &Path) {
 
 impl Ministry {
     async fn at_work() -> Self {
-        let mut field = Field::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
-        field.federation.start(PATIENCE).await.unwrap();
-        let staff = Staff::of(&field.federation, member("FR")).unwrap();
+        let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
+        setup.federation.start(PATIENCE).await.unwrap();
+        let staff = Staff::of(&setup.federation, member("FR")).unwrap();
         staff.apply_policy(member("DE"), READS).await.unwrap();
         let kept = shared(&staff, 2).await;
-        let (shell, yesterday) = (Shell::new(&field), field.file_at("yesterday"));
-        field.federation.stop(FR, STOP).await;
-        let seat = field.federation.seats[FR].clone();
+        let (shell, yesterday) = (Shell::new(&setup), setup.file_at("yesterday"));
+        setup.federation.stop(FR, STOP).await;
+        let seat = setup.federation.seats[FR].clone();
         copy_folder(&seat.folder.join("data"), &yesterday);
         for (from, name) in [(yesterday.as_path(), "national.db"), (seat.folder.as_path(), "store.key")] {
             fs::copy(from.join(name), shell.backup.join(name)).unwrap();
         }
-        field.federation.spawn(FR).unwrap();
-        field.federation.wait_serving(FR, PATIENCE).await.unwrap();
+        setup.federation.spawn(FR).unwrap();
+        setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
         let newer = shared(&staff, 2).await;
-        let ministry = Self { field, shell, kept, newer, yesterday };
+        let ministry = Self { setup, shell, kept, newer, yesterday };
         ministry.until_de_holds(&[&ministry.kept, &ministry.newer]).await;
-        let size = ministry.field.log_size("FR").await;
-        ministry.field.witnessed("FR", size).await;
+        let size = ministry.setup.log_size("FR").await;
+        ministry.setup.witnessed("FR", size).await;
         ministry
     }
 
     fn data(&self) -> PathBuf {
-        self.field.federation.seats[FR].folder.join("data")
+        self.setup.federation.seats[FR].folder.join("data")
     }
 
     async fn stop(&mut self) {
-        self.field.federation.stop(FR, STOP).await;
+        self.setup.federation.stop(FR, STOP).await;
     }
 
     /// Starts the node after its loss, and checks that it serves nothing and reports this standing.
     async fn start_and_find(&mut self, standing: &str) {
-        self.field.federation.spawn(FR).unwrap();
-        let admin = self.field.context("FR", Role::Admin);
+        self.setup.federation.spawn(FR).unwrap();
+        let admin = self.setup.context("FR", Role::Admin);
         let stands = |status: &Value| status["standing"] == standing;
-        self.field.desk.until("how the node stands", &admin, &["node", "status"], stands).await.unwrap();
+        self.setup.runner.until("how the node stands", &admin, &["node", "status"], stands).await.unwrap();
     }
 
     async fn type_page(&mut self, page: &str) {
-        self.shell.type_page(&mut self.field, page).await;
+        self.shell.type_page(&mut self.setup, page).await;
     }
 
     /// Runs commands as FR's people, at the node that the members now accept.
-    fn next_desk(&self) -> Desk {
-        Desk::new(&self.field.federation.seats[FR].folder.join("anew/fr"))
+    fn next_desk(&self) -> CommandRunner {
+        CommandRunner::new(&self.setup.federation.seats[FR].folder.join("anew/fr"))
     }
 
     /// Checks that FR's node serves and has `records`, and that partners report `lost`, which can be recalled.
-    async fn has(&self, desk: &Desk, context: &str, records: &Ids, lost: &Ids) {
+    async fn has(&self, runner: &CommandRunner, context: &str, records: &Ids, lost: &Ids) {
         let listed = |listed: &Value, name: &str| {
             let records = listed["records"].as_array().unwrap();
             records.iter().map(|record| record[name].as_str().unwrap().to_owned()).collect::<Ids>()
         };
         let own = |found: &Value| listed(found, "id") == *records;
-        desk.until("FR's own records", context, &["incident", "list"], own).await.unwrap();
+        runner.until("FR's own records", context, &["incident", "list"], own).await.unwrap();
         let beyond = |found: &Value| listed(found, "record") == *lost;
-        desk.until("what partners hold beyond them", context, &["recall", "lost"], beyond).await.unwrap();
+        runner.until("what partners hold beyond them", context, &["recall", "lost"], beyond).await.unwrap();
         self.until_de_holds(&[records, lost]).await;
     }
 
@@ -132,8 +132,8 @@ impl Ministry {
             let records = listed["records"].as_array().unwrap();
             records.iter().map(|record| record["id"].as_str().unwrap().to_owned()).collect::<Ids>() == expected
         };
-        let operator = self.field.context("DE", Role::Operator);
-        self.field.desk.until("what DE holds", &operator, &["incident", "list"], held).await.unwrap();
+        let operator = self.setup.context("DE", Role::Operator);
+        self.setup.runner.until("what DE holds", &operator, &["incident", "list"], held).await.unwrap();
     }
 }
 
@@ -175,7 +175,7 @@ async fn national_db() {
     fr.stop().await;
     fs::remove_file(fr.data().join("national.db")).unwrap();
     fr.type_page("national-db.md").await;
-    fr.has(&fr.field.desk, &fr.field.context("FR", Role::Operator), &fr.kept, &fr.newer).await;
+    fr.has(&fr.setup.runner, &fr.setup.context("FR", Role::Operator), &fr.kept, &fr.newer).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -184,9 +184,9 @@ async fn national_db_without_a_backup() {
     fr.stop().await;
     fs::remove_file(fr.data().join("national.db")).unwrap();
     let put_back = "cp /media/backup/national.db /var/lib/comity/data/";
-    fr.shell.type_page_without(&mut fr.field, "national-db.md", put_back).await;
+    fr.shell.type_page_without(&mut fr.setup, "national-db.md", put_back).await;
     let all: Ids = fr.kept.union(&fr.newer).cloned().collect();
-    fr.has(&fr.field.desk, &fr.field.context("FR", Role::Operator), &Ids::new(), &all).await;
+    fr.has(&fr.setup.runner, &fr.setup.context("FR", Role::Operator), &Ids::new(), &all).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -214,7 +214,7 @@ async fn everything_but_the_keys() {
 async fn everything_is_back_by(page: &str) -> Ministry {
     let mut fr = Ministry::at_work().await;
     fr.stop().await;
-    let folder = fr.field.federation.seats[FR].folder.clone();
+    let folder = fr.setup.federation.seats[FR].folder.clone();
     fs::remove_dir_all(&folder).unwrap();
     fs::create_dir(&folder).unwrap();
     fr.type_page(page).await;
@@ -226,10 +226,10 @@ async fn everything_is_back_by(page: &str) -> Ministry {
 async fn everything() {
     let fr = everything_is_back_by("everything.md").await;
     // No ballot was tabled, and the recovery key is unchanged.
-    let before = fr.field.federation.genesis.member(member("FR")).unwrap().recovery_key.to_string();
-    let shown = fr.field.ok("DE", Role::Operator, &["member", "show", "FR"]).await;
+    let before = fr.setup.federation.genesis.member(member("FR")).unwrap().recovery_key.to_string();
+    let shown = fr.setup.ok("DE", Role::Operator, &["member", "show", "FR"]).await;
     assert_eq!((&shown["incarnation"], shown["recovery_key"].as_str()), (&2.into(), Some(before.as_str())), "{shown}");
-    let ballots = fr.field.ok("DE", Role::Operator, &["ballot", "list"]).await;
+    let ballots = fr.setup.ok("DE", Role::Operator, &["ballot", "list"]).await;
     assert_eq!(ballots["ballots"].as_array().map(Vec::len), Some(0), "{ballots}");
 }
 
@@ -242,10 +242,10 @@ async fn everything_and_the_recovery_key() {
 async fn the_key_of_an_authority() {
     let mut fr = Ministry::at_work().await;
     // The authority's folder, as `comity pki init` left it, without the key.
-    let seat = fr.field.federation.seats[FR].folder.clone();
+    let seat = fr.setup.federation.seats[FR].folder.clone();
     let pki = seat.join("pki/fr");
     fs::create_dir_all(&pki).unwrap();
-    let row = fr.field.federation.genesis.member(member("FR")).unwrap().clone();
+    let row = fr.setup.federation.genesis.member(member("FR")).unwrap().clone();
     fs::write(pki.join("member.json"), canonical::to_vec(&row)).unwrap();
     for name in ["ca.pem", "signing-node.key", "signing-decision.key", "signing-recovery.key"] {
         fs::copy(seat.join(name), pki.join(name)).unwrap();
@@ -254,10 +254,10 @@ async fn the_key_of_an_authority() {
         fs::remove_file(seat.join(name)).unwrap();
     }
     fr.type_page("authority-key.md").await;
-    let shown = fr.field.ok("DE", Role::Operator, &["member", "show", "FR"]).await;
+    let shown = fr.setup.ok("DE", Role::Operator, &["member", "show", "FR"]).await;
     assert_eq!(shown["roots"].as_array().map(Vec::len), Some(1), "{shown}");
     // Certificates of the former authority are not accepted any more.
-    let former = fr.field.run("FR", Role::Operator, &["--stale-ok", "list", "status"]).await;
+    let former = fr.setup.run("FR", Role::Operator, &["--stale-ok", "list", "status"]).await;
     assert_eq!(former.exit, comity_cli::Exit::NotAuthenticated, "{}", former.out);
     fr.until_de_holds(&[&fr.kept, &fr.newer]).await;
 }

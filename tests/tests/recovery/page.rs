@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 use comity_cli::NODE_PROCESS;
 use comity_core::Role;
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 
 const STOP: Duration = Duration::from_secs(20);
 
@@ -80,9 +80,9 @@ impl Drop for Shell {
 }
 
 impl Shell {
-    pub(crate) fn new(field: &Field) -> Self {
+    pub(crate) fn new(setup: &Setup) -> Self {
         let folder = |name: &str| {
-            let path = field.file_at(name);
+            let path = setup.file_at(name);
             fs::create_dir_all(&path).unwrap();
             path
         };
@@ -94,32 +94,32 @@ impl Shell {
             fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
         }
         let (safe, recovery_key) = (folder("safe"), "signing-recovery.key");
-        fs::copy(field.federation.seat("FR").unwrap().folder.join(recovery_key), safe.join(recovery_key)).unwrap();
+        fs::copy(setup.federation.seat("FR").unwrap().folder.join(recovery_key), safe.join(recovery_key)).unwrap();
         let (approval, ballot, nodes) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
         Self { programs, usb: folder("usb"), backup: folder("backup"), safe, approval, ballot, nodes }
     }
 
     /// Types a whole page.
-    pub(crate) async fn type_page(&mut self, field: &mut Field, page: &str) {
+    pub(crate) async fn type_page(&mut self, setup: &mut Setup, page: &str) {
         for typed in commands(page) {
-            self.run(field, page, &typed).await;
+            self.run(setup, page, &typed).await;
         }
     }
 
     /// Types a page except for one command, which the page says to leave out in some cases.
-    pub(crate) async fn type_page_without(&mut self, field: &mut Field, page: &str, left_out: &str) {
+    pub(crate) async fn type_page_without(&mut self, setup: &mut Setup, page: &str, left_out: &str) {
         let (skipped, rest): (Vec<Typed>, Vec<Typed>) =
             commands(page).into_iter().partition(|typed| typed.command == left_out);
         assert_eq!(skipped.len(), 1, "{page} has `{left_out}`");
         for typed in rest {
-            self.run(field, page, &typed).await;
+            self.run(setup, page, &typed).await;
         }
     }
 
     /// The command with this test's real values in place of the page's placeholders.
-    fn with_real_values(&self, field: &Field, typed: &Typed) -> String {
-        let seat = field.federation.seat("FR").unwrap();
-        let name = field.federation.genesis.federation().to_string();
+    fn with_real_values(&self, setup: &Setup, typed: &Typed) -> String {
+        let seat = setup.federation.seat("FR").unwrap();
+        let name = setup.federation.genesis.federation().to_string();
         let last = |ids: &BTreeMap<String, String>| ids.get(&typed.member).cloned().unwrap_or_default();
         let mut command = typed.command.clone();
         for (shown, here) in [
@@ -149,24 +149,24 @@ impl Shell {
         command
     }
 
-    async fn run(&mut self, field: &mut Field, page: &str, typed: &Typed) {
-        let command = self.with_real_values(field, typed);
-        let fr = field.seat_of("FR");
+    async fn run(&mut self, setup: &mut Setup, page: &str, typed: &Typed) {
+        let command = self.with_real_values(setup, typed);
+        let fr = setup.seat_of("FR");
         match command.as_str() {
             // What systemd does with the unit of `deploy`.
-            "systemctl stop comity-node" => return field.federation.stop(fr, STOP).await,
-            "systemctl start comity-node" => return field.federation.spawn(fr).unwrap(),
+            "systemctl stop comity-node" => return setup.federation.stop(fr, STOP).await,
+            "systemctl start comity-node" => return setup.federation.spawn(fr).unwrap(),
             _ => {}
         }
         if command.starts_with("comity-node run") {
-            let log = fs::File::create(field.file_at("by-hand.log")).unwrap();
-            let mut shell = self.shell(field, typed, &format!("exec {command}"));
+            let log = fs::File::create(setup.file_at("by-hand.log")).unwrap();
+            let mut shell = self.shell(setup, typed, &format!("exec {command}"));
             shell.stdin(Stdio::null()).stdout(log.try_clone().unwrap()).stderr(log);
             return self.nodes.push(shell.spawn().unwrap());
         }
         let begin = Instant::now();
         loop {
-            let output = self.shell(field, typed, &command).output().unwrap();
+            let output = self.shell(setup, typed, &command).output().unwrap();
             let said =
                 format!("{}{}", String::from_utf8_lossy(&output.stdout), String::from_utf8_lossy(&output.stderr));
             if output.status.success() {
@@ -174,7 +174,7 @@ impl Shell {
             }
             // The page says to repeat the command. That does not help for other programs, for example if a file is
             // missing.
-            let log = fs::read_to_string(field.file_at("by-hand.log")).unwrap_or_default();
+            let log = fs::read_to_string(setup.file_at("by-hand.log")).unwrap_or_default();
             assert!(
                 command.starts_with("comity ") && begin.elapsed() < PATIENCE,
                 "{page}: `{}`, here `{command}`:\n{said}\n{log}",
@@ -185,19 +185,19 @@ impl Shell {
     }
 
     /// A shell for one person, in the folder of their member's node and with their context selected.
-    fn shell(&self, field: &Field, typed: &Typed, command: &str) -> Command {
-        let seat = field.federation.seat(&typed.member).unwrap();
-        let contexts = field.file_at(&format!("{}-{}.toml", typed.member.to_lowercase(), typed.role));
+    fn shell(&self, setup: &Setup, typed: &Typed, command: &str) -> Command {
+        let seat = setup.federation.seat(&typed.member).unwrap();
+        let contexts = setup.file_at(&format!("{}-{}.toml", typed.member.to_lowercase(), typed.role));
         if !contexts.exists() {
-            let all = fs::read_to_string(field.federation.contexts()).unwrap();
+            let all = fs::read_to_string(setup.federation.contexts()).unwrap();
             let (_, others) = all.split_once('\n').unwrap();
-            let own = field.context(&typed.member, typed.role);
+            let own = setup.context(&typed.member, typed.role);
             fs::write(&contexts, format!("current = \"{own}\"\n{others}")).unwrap();
         }
         let path = format!("{}:{}", self.programs.display(), std::env::var("PATH").unwrap());
         let mut shell = Command::new("sh");
         shell.args(["-c", command]).current_dir(&seat.folder).env("PATH", path);
-        shell.env("COMITY_CONFIG", contexts).env("COMITY_STATE", field.file_at("state")).stdin(Stdio::null());
+        shell.env("COMITY_CONFIG", contexts).env("COMITY_STATE", setup.file_at("state")).stdin(Stdio::null());
         shell
     }
 

@@ -13,7 +13,7 @@ use comity_demo::federation::NodeProgram;
 use comity_tests::federation::plan;
 use serde_json::Value;
 
-use crate::support::{Field, PATIENCE, program};
+use crate::support::{PATIENCE, Setup, program};
 use crate::{Release, has, releases};
 
 /// The programs are too large for the repository.
@@ -31,31 +31,31 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
     for release in releases() {
         let folder = tempfile::tempdir().unwrap();
         let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
-        let mut field = old.federation().await;
+        let mut setup = old.federation().await;
 
-        exchange(&field, "FR", "CA").await;
-        exchange(&field, "AU", "DE").await;
-        old.commands_work_at(&field, "CA").await;
+        exchange(&setup, "FR", "CA").await;
+        exchange(&setup, "AU", "DE").await;
+        old.commands_work_at(&setup, "CA").await;
         for side in [OLD, NEW] {
-            led_by(&mut field, side).await;
-            let subject = format!("Decided while {} leads", leader(&field).await);
-            decide(&field, side[0], &subject).await;
+            led_by(&mut setup, side).await;
+            let subject = format!("Decided while {} leads", leader(&setup).await);
+            decide(&setup, side[0], &subject).await;
         }
         for member in ["DE", "AU"] {
-            restart(&mut field, member).await;
+            restart(&mut setup, member).await;
         }
 
         // FR upgrades: today's node uses the folder of the old one.
-        let seat = field.seat_of("FR");
-        field.federation.set_program(seat, todays());
-        restart(&mut field, "FR").await;
-        decide(&field, "DE", "Decided after an upgrade").await;
-        exchange(&field, "DE", "FR").await;
-        let entries = field.ok("FR", Operator, &["list", "list"]).await;
+        let seat = setup.seat_of("FR");
+        setup.federation.set_program(seat, todays());
+        restart(&mut setup, "FR").await;
+        decide(&setup, "DE", "Decided after an upgrade").await;
+        exchange(&setup, "DE", "FR").await;
+        let entries = setup.ok("FR", Operator, &["list", "list"]).await;
         assert_eq!(entries["entries"].as_array().unwrap().len(), 3, "{entries}");
         for member in OLD.iter().chain(&NEW) {
-            field.verified(member).await;
-            field.ok(member, Auditor, &["audit", "verify"]).await;
+            setup.verified(member).await;
+            setup.ok(member, Auditor, &["audit", "verify"]).await;
         }
     }
 }
@@ -96,27 +96,27 @@ impl Programs {
     }
 
     /// A federation in which some nodes are of the released version.
-    pub(crate) async fn federation(&self) -> Field {
+    pub(crate) async fn federation(&self) -> Setup {
         let mut plan = plan(&[OLD, NEW].concat(), "quorum(3/4)").unwrap();
         plan.settings.push_str(SETTINGS);
         // The released version knows only this one.
         plan.rules_version = 1;
-        let mut field = Field::run_by(&plan, todays());
+        let mut setup = Setup::run_by(&plan, todays());
         for member in OLD {
-            let seat = field.seat_of(member);
-            field.federation.set_program(seat, NodeProgram { program: self.node.clone(), arguments: Vec::new() });
+            let seat = setup.seat_of(member);
+            setup.federation.set_program(seat, NodeProgram { program: self.node.clone(), arguments: Vec::new() });
         }
-        field.federation.start(PATIENCE).await.unwrap();
-        field
+        setup.federation.start(PATIENCE).await.unwrap();
+        setup
     }
 
     /// People of a member with a new node can still use the old command.
-    async fn commands_work_at(&self, field: &Field, member: &str) {
+    async fn commands_work_at(&self, setup: &Setup, member: &str) {
         let run = |role: Role, arguments: &[&str]| -> Value {
             let mut command = Command::new(&self.comity);
-            command.arg("--config").arg(field.federation.contexts()).arg("--state").arg(field.file_at("state-of-then"));
+            command.arg("--config").arg(setup.federation.contexts()).arg("--state").arg(setup.file_at("state-of-then"));
             command
-                .args(["--context", &field.context(member, role), "-o", "json"])
+                .args(["--context", &setup.context(member, role), "-o", "json"])
                 .args(arguments)
                 .stdin(Stdio::null());
             let output = command.output().unwrap();
@@ -124,7 +124,7 @@ impl Programs {
             assert!(output.status.success(), "`comity {}` of then: {said}", arguments.join(" "));
             serde_json::from_slice(&output.stdout).unwrap()
         };
-        let drafted = field.draft(member, &[]).await;
+        let drafted = setup.draft(member, &[]).await;
         let shown = run(Operator, &["proposal", "show", &drafted]);
         assert_eq!(shown["id"], drafted.as_str(), "{shown}");
         let asked = run(Operator, &["proposal", "table", &drafted]);
@@ -142,38 +142,38 @@ impl Programs {
 }
 
 /// One member shares a proposal with another, which then has all of it.
-async fn exchange(field: &Field, from: &str, to: &str) {
-    let policy = field.file(&format!("{from}-{to}.cedar"), READS);
-    field.approved(from, Role::Policy, &["policy", "apply", "--party", to, &policy]).await;
-    let proposal = field.draft(from, &[to]).await;
-    field.approved(from, Operator, &["proposal", "share", &proposal, "--with", to]).await;
-    let context = field.context(to, Operator);
+async fn exchange(setup: &Setup, from: &str, to: &str) {
+    let policy = setup.file(&format!("{from}-{to}.cedar"), READS);
+    setup.approved(from, Role::Policy, &["policy", "apply", "--party", to, &policy]).await;
+    let proposal = setup.draft(from, &[to]).await;
+    setup.approved(from, Operator, &["proposal", "share", &proposal, "--with", to]).await;
+    let context = setup.context(to, Operator);
     let shown =
-        field.desk.until("the record at its partner", &context, &["proposal", "show", &proposal], |_| true).await;
+        setup.runner.until("the record at its partner", &context, &["proposal", "show", &proposal], |_| true).await;
     let shown = shown.unwrap().to_string();
     assert!(shown.contains("The case for publication."), "{shown}");
 }
 
 /// A subject is listed by votes of members with both versions, and all of them agree on it.
-pub(crate) async fn decide(field: &Field, proposer: &str, subject: &str) {
-    let entry = field.listed(proposer, &["FR", "CA", "AU"], subject).await;
+pub(crate) async fn decide(setup: &Setup, proposer: &str, subject: &str) {
+    let entry = setup.listed(proposer, &["FR", "CA", "AU"], subject).await;
     for member in OLD.iter().chain(&NEW) {
-        let context = field.context(member, Operator);
+        let context = setup.context(member, Operator);
         let agreed = |answer: &Value| {
             let mut entries = answer["entries"].as_array().into_iter().flatten();
             entries.any(|listed| listed["id"] == entry.as_str() && listed["agreed"] == true)
         };
-        field.desk.until("the entry agreed on at every member", &context, &["list", "list"], agreed).await.unwrap();
+        setup.runner.until("the entry agreed on at every member", &context, &["list", "list"], agreed).await.unwrap();
     }
 }
 
 /// The member whose node is the leader, when all agree on that.
-async fn leader(field: &Field) -> String {
+async fn leader(setup: &Setup) -> String {
     let begin = Instant::now();
     loop {
         let mut named = Vec::new();
         for member in OLD.iter().chain(&NEW) {
-            let answer = field.run(member, Role::Admin, &["node", "status", "-o", "json"]).await;
+            let answer = setup.run(member, Role::Admin, &["node", "status", "-o", "json"]).await;
             let status: Value = serde_json::from_str(&answer.out).unwrap_or_default();
             named.push(status["leader"].as_str().unwrap_or_default().to_owned());
         }
@@ -186,30 +186,30 @@ async fn leader(field: &Field) -> String {
 }
 
 /// Makes one of these members the leader: stops the other two until it is elected.
-async fn led_by(field: &mut Field, members: [&str; 2]) {
+async fn led_by(setup: &mut Setup, members: [&str; 2]) {
     let begin = Instant::now();
     loop {
-        if members.contains(&leader(field).await.as_str()) {
+        if members.contains(&leader(setup).await.as_str()) {
             return;
         }
         assert!(begin.elapsed() < 3 * PATIENCE, "none of {members:?} ever leads");
         for other in OLD.iter().chain(&NEW).filter(|member| !members.contains(member)) {
-            let seat = field.seat_of(other);
-            field.federation.stop(seat, STOP).await;
+            let seat = setup.seat_of(other);
+            setup.federation.stop(seat, STOP).await;
         }
-        field.federation.start(PATIENCE).await.unwrap();
+        setup.federation.start(PATIENCE).await.unwrap();
     }
 }
 
 /// Restarts a node. It serves only after other members have confirmed its access log.
-pub(crate) async fn restart(field: &mut Field, member: &str) {
-    let size = field.log_size(member).await;
-    field.witnessed(member, size).await;
-    let seat = field.seat_of(member);
-    field.federation.stop(seat, STOP).await;
-    field.federation.start(PATIENCE).await.unwrap();
+pub(crate) async fn restart(setup: &mut Setup, member: &str) {
+    let size = setup.log_size(member).await;
+    setup.witnessed(member, size).await;
+    let seat = setup.seat_of(member);
+    setup.federation.stop(seat, STOP).await;
+    setup.federation.start(PATIENCE).await.unwrap();
     let serves = |status: &Value| status["standing"] == "serving" && status["unconfirmed_by"] == "";
-    let admin = field.context(member, Role::Admin);
-    field.desk.until("the access log confirmed", &admin, &["node", "status"], serves).await.unwrap();
-    assert!(field.log_size(member).await >= size, "{member}'s access log is shorter than before");
+    let admin = setup.context(member, Role::Admin);
+    setup.runner.until("the access log confirmed", &admin, &["node", "status"], serves).await.unwrap();
+    assert!(setup.log_size(member).await >= size, "{member}'s access log is shorter than before");
 }

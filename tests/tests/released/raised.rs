@@ -16,7 +16,7 @@ use sqlx::{AssertSqlSafe, ConnectOptions as _, Connection as _};
 
 use crate::both_versions::{Programs, STOP, decide, restart, todays};
 use crate::releases;
-use crate::support::{Field, PATIENCE};
+use crate::support::{PATIENCE, Setup};
 
 const RAISE: [&str; 5] = ["member", "raise-version", "2", "--statement", "All can follow it."];
 /// The members whose nodes run. DE's does not.
@@ -29,96 +29,96 @@ async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue
     for release in releases() {
         let folder = tempfile::tempdir().unwrap();
         let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
-        let mut field = old.federation().await;
-        let genesis = field.federation.folder.join("genesis.json").display().to_string();
-        decide(&field, "CA", "Listed under version 1").await;
-        let before = field.export("CA", "before.json", &[]).await;
+        let mut setup = old.federation().await;
+        let genesis = setup.federation.folder.join("genesis.json").display().to_string();
+        decide(&setup, "CA", "Listed under version 1").await;
+        let before = setup.export("CA", "before.json", &[]).await;
 
         // The person who asks is told what it means, which members are not ready, and whom one could suspend.
         let all_attested = |answer: &Value| {
             let members = answer["members"].as_array().unwrap();
             members.iter().all(|member| member["supports_rules"] != 0)
         };
-        let operator = field.context("CA", Operator);
-        field.desk.until("everybody's attestation", &operator, &["member", "list"], all_attested).await.unwrap();
+        let operator = setup.context("CA", Operator);
+        setup.runner.until("everybody's attestation", &operator, &["member", "list"], all_attested).await.unwrap();
         let words = [
             "`comity list verify` says NOT PROVEN",
             "DE (its node knows version 1), FR (its node knows version 1).",
             "comity member suspend DE --statement TEXT",
             "RULES_VERSION",
         ];
-        field.refused(Exit::Conflict, "CA", Operator, &RAISE, &words).await;
+        setup.refused(Exit::Conflict, "CA", Operator, &RAISE, &words).await;
 
         // FR installs this version. DE cannot be reached. After its suspension it does not prevent the change.
-        let (fr, de) = (field.seat_of("FR"), field.seat_of("DE"));
-        field.federation.set_program(fr, todays());
-        restart(&mut field, "FR").await;
-        attest_support(&field.federation, &field.federation.seats[fr], 2, in_minutes(3)).await.unwrap();
-        field.federation.stop(de, STOP).await;
-        carried(&field, &["member", "suspend", "DE", "--statement", "Its node is away."], &LEFT).await;
-        let proposal = field.draft_of("CA", "Tabled under version 1", "The case for publication.").await;
-        let open = field.table("CA", &proposal).await;
-        carried(&field, &RAISE, &LEFT).await;
+        let (fr, de) = (setup.seat_of("FR"), setup.seat_of("DE"));
+        setup.federation.set_program(fr, todays());
+        restart(&mut setup, "FR").await;
+        attest_support(&setup.federation, &setup.federation.seats[fr], 2, in_minutes(3)).await.unwrap();
+        setup.federation.stop(de, STOP).await;
+        carried(&setup, &["member", "suspend", "DE", "--statement", "Its node is away."], &LEFT).await;
+        let proposal = setup.draft_of("CA", "Tabled under version 1", "The case for publication.").await;
+        let open = setup.table("CA", &proposal).await;
+        carried(&setup, &RAISE, &LEFT).await;
 
         // Open ballots are decided by the rules of their tabling, and new ones by the new rules.
-        assert_eq!(field.ok("CA", Operator, &["ballot", "show", &open]).await["rules_version"], 1);
+        assert_eq!(setup.ok("CA", Operator, &["ballot", "show", &open]).await["rules_version"], 1);
         for voter in LEFT {
-            field.vote(voter, &open).await;
+            setup.vote(voter, &open).await;
         }
-        field.ballot("CA", &open, |ballot| ballot["state"] == "adopted").await;
-        let proposal = field.draft_of("AU", "Tabled under version 2", "The case for publication.").await;
-        let next = field.table("AU", &proposal).await;
-        assert_eq!(field.ok("AU", Operator, &["ballot", "show", &next]).await["rules_version"], 2);
+        setup.ballot("CA", &open, |ballot| ballot["state"] == "adopted").await;
+        let proposal = setup.draft_of("AU", "Tabled under version 2", "The case for publication.").await;
+        let next = setup.table("AU", &proposal).await;
+        assert_eq!(setup.ok("AU", Operator, &["ballot", "show", &next]).await["rules_version"], 2);
         for voter in LEFT {
-            field.vote(voter, &next).await;
+            setup.vote(voter, &next).await;
         }
 
         // Today's program verifies both lists. The old one verifies what it knows, and says what to do about the rest.
         for member in LEFT {
-            field.verified(member).await;
+            setup.verified(member).await;
         }
-        let after = field.export("CA", "after.json", &[]).await;
+        let after = setup.export("CA", "after.json", &[]).await;
         let (taken, said) = verified_by(&old.comity, &before, &genesis);
         assert!(taken, "{said}");
         let (taken, said) = verified_by(&old.comity, &after, &genesis);
         assert!(!taken && said.contains(NEEDED) && said.contains("install a newer one"), "{said}");
-        field.ok("CA", Operator, &["list", "verify", &before, "--genesis", &genesis]).await;
-        let published = field.file_at("published").display().to_string();
-        field.ok("CA", Operator, &["list", "publish", &published]).await;
-        field.ok("CA", Operator, &["list", "verify", &published, "--genesis", &genesis]).await;
+        setup.ok("CA", Operator, &["list", "verify", &before, "--genesis", &genesis]).await;
+        let published = setup.file_at("published").display().to_string();
+        setup.ok("CA", Operator, &["list", "publish", &published]).await;
+        setup.ok("CA", Operator, &["list", "verify", &published, "--genesis", &genesis]).await;
 
-        back_with_an_old_node(&mut field).await;
+        back_with_an_old_node(&mut setup).await;
     }
 }
 
 /// DE returns with its old node, which says what it needs and does not start again. Today's node then uses the same folder.
-async fn back_with_an_old_node(field: &mut Field) {
-    carried(field, &["member", "readmit", "DE", "--statement", "Its node is back."], &LEFT).await;
-    let seat = field.seat_of("DE");
-    field.federation.spawn(seat).unwrap();
-    let (log, begin) = (field.federation.seats[seat].log(), Instant::now());
+async fn back_with_an_old_node(setup: &mut Setup) {
+    carried(setup, &["member", "readmit", "DE", "--statement", "Its node is back."], &LEFT).await;
+    let seat = setup.seat_of("DE");
+    setup.federation.spawn(seat).unwrap();
+    let (log, begin) = (setup.federation.seats[seat].log(), Instant::now());
     while !fs::read_to_string(&log).unwrap().contains(NEEDED) {
         assert!(begin.elapsed() < PATIENCE, "{}", fs::read_to_string(&log).unwrap());
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
-    field.federation.stop(seat, STOP).await;
-    let data = field.federation.seats[seat].folder.join("data");
-    let refuse_to_start = async |field: &mut Field| {
-        field.federation.spawn(seat).unwrap();
-        let ended = field.federation.wait_serving(seat, PATIENCE).await.unwrap_err().to_string();
+    setup.federation.stop(seat, STOP).await;
+    let data = setup.federation.seats[seat].folder.join("data");
+    let refuse_to_start = async |setup: &mut Setup| {
+        setup.federation.spawn(seat).unwrap();
+        let ended = setup.federation.wait_serving(seat, PATIENCE).await.unwrap_err().to_string();
         assert!(ended.contains(NEEDED), "{ended}");
     };
     let before = rows(&data).await;
     for _ in 0..2 {
-        refuse_to_start(field).await;
+        refuse_to_start(setup).await;
         let after = rows(&data).await;
         let changed: Vec<_> = before.keys().filter(|table| after.get(*table) != before.get(*table)).collect();
         assert!(changed.is_empty() && after.len() == before.len(), "{changed:?}");
     }
-    field.federation.set_program(seat, todays());
-    field.federation.spawn(seat).unwrap();
-    field.federation.wait_serving(seat, PATIENCE).await.unwrap();
-    let status = field.agreed("DE").await;
+    setup.federation.set_program(seat, todays());
+    setup.federation.spawn(seat).unwrap();
+    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    let status = setup.agreed("DE").await;
     assert_eq!(status["rules_version"], 2, "{status}");
 }
 
@@ -153,19 +153,19 @@ fn in_minutes(minutes: i64) -> Timestamp {
 }
 
 /// A motion of CA is adopted by the votes of these members.
-async fn carried(field: &Field, arguments: &[&str], voters: &[&str]) {
+async fn carried(setup: &Setup, arguments: &[&str], voters: &[&str]) {
     let open = |listed: &Value| -> Vec<String> {
         listed["ballots"].as_array().unwrap().iter().map(|b| b["id"].as_str().unwrap().to_owned()).collect()
     };
-    let before = open(&field.ok("CA", Operator, &["ballot", "list", "--open"]).await);
-    field.approved("CA", Operator, arguments).await;
-    let now = open(&field.ok("CA", Operator, &["ballot", "list", "--open"]).await);
+    let before = open(&setup.ok("CA", Operator, &["ballot", "list", "--open"]).await);
+    setup.approved("CA", Operator, arguments).await;
+    let now = open(&setup.ok("CA", Operator, &["ballot", "list", "--open"]).await);
     let ballot = now.iter().find(|id| !before.contains(id)).unwrap();
     for voter in voters {
-        field.vote(voter, ballot).await;
+        setup.vote(voter, ballot).await;
     }
     for member in LEFT {
-        field.ballot(member, ballot, |ballot| ballot["state"] == "adopted").await;
+        setup.ballot(member, ballot, |ballot| ballot["state"] == "adopted").await;
     }
 }
 

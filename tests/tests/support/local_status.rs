@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 
 use comity_cli::NODE_PROCESS;
 
-use super::{Field, PATIENCE, program};
+use super::{PATIENCE, Setup, program};
 
-impl Field {
+impl Setup {
     pub(crate) fn local_status(&self, member: &str) -> String {
         let mut command = Command::new(program());
         command.args([NODE_PROCESS, "status", "--config"]).arg(self.federation.seat(member).unwrap().config());

@@ -12,9 +12,9 @@ use std::time::{Duration, Instant};
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role;
 use comity_core::rule::{BallotKind, Rules};
-use comity_demo::desk::{Answer, Desk};
 use comity_demo::federation::{Federation, NodeProgram, Plan};
 use comity_demo::net::Place;
+use comity_demo::runner::{Answer, CommandRunner};
 use comity_tests::commands::pass_time;
 use comity_tests::federation::{free_ports, plan, plan_by};
 use serde_json::Value;
@@ -46,17 +46,17 @@ pub fn program() -> PathBuf {
 }
 
 /// A running federation, and a way to run commands as its people.
-pub struct Field {
+pub struct Setup {
     pub federation: Federation,
-    pub desk: Desk,
+    pub runner: CommandRunner,
     _folder: tempfile::TempDir,
 }
 
-impl Field {
+impl Setup {
     pub async fn start(members: &[&str], rule: &str) -> Self {
-        let mut field = Self::laid_out(members, rule);
-        field.federation.start(PATIENCE).await.unwrap();
-        field
+        let mut setup = Self::laid_out(members, rule);
+        setup.federation.start(PATIENCE).await.unwrap();
+        setup
     }
 
     /// As [`Self::start`], with the rule `uniform` for all kinds of ballot except those in `others`.
@@ -65,9 +65,9 @@ impl Field {
         for (kind, rule) in others {
             rules.set(*kind, rule.parse().unwrap());
         }
-        let mut field = Self::of(&plan_by(members, rules).unwrap());
-        field.federation.start(PATIENCE).await.unwrap();
-        field
+        let mut setup = Self::of(&plan_by(members, rules).unwrap());
+        setup.federation.start(PATIENCE).await.unwrap();
+        setup
     }
 
     /// As [`Self::start`], with recipients.
@@ -78,9 +78,9 @@ impl Field {
 
     /// As [`Self::start`], from a plan.
     pub async fn start_plan(plan: &Plan) -> Self {
-        let mut field = Self::of(plan);
-        field.federation.start(PATIENCE).await.unwrap();
-        field
+        let mut setup = Self::of(plan);
+        setup.federation.start(PATIENCE).await.unwrap();
+        setup
     }
 
     pub fn laid_out(members: &[&str], rule: &str) -> Self {
@@ -102,7 +102,7 @@ impl Field {
     pub fn run_by(plan: &Plan, program: NodeProgram) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let federation = Federation::lay_out(folder.path(), plan, program).unwrap();
-        Self { desk: Desk::new(&federation.folder), federation, _folder: folder }
+        Self { runner: CommandRunner::new(&federation.folder), federation, _folder: folder }
     }
 
     /// The index of a member in the federation's `seats`.
@@ -126,21 +126,21 @@ impl Field {
     /// Waits until a member's node shows a ballot as wanted.
     pub async fn ballot(&self, member: &str, ballot: &str, wanted: impl Fn(&Value) -> bool) -> Value {
         let operator = self.context(member, Role::Operator);
-        self.desk.until("the ballot as wanted", &operator, &["ballot", "show", ballot], wanted).await.unwrap()
+        self.runner.until("the ballot as wanted", &operator, &["ballot", "show", ballot], wanted).await.unwrap()
     }
 
     /// Waits until everything on a member's node is agreed.
     pub async fn agreed(&self, member: &str) -> Value {
         let all = |s: &Value| s["publications"] == s["agreed_publications"] && s["commands"] == s["agreed_commands"];
         let operator = self.context(member, Role::Operator);
-        self.desk.until("agreement", &operator, &["list", "status"], all).await.unwrap()
+        self.runner.until("agreement", &operator, &["list", "status"], all).await.unwrap()
     }
 
     /// Waits until enough members have cosigned this many leaves of a member's access log. Returns the answer of `audit witnesses`.
     pub async fn witnessed(&self, member: &str, leaves: u64) -> Value {
         let auditor = self.context(member, Role::Auditor);
         let enough = |found: &Value| found["witnessed"].as_u64().is_some_and(|witnessed| witnessed >= leaves);
-        self.desk.until("cosignatures", &auditor, &["audit", "witnesses"], enough).await.unwrap()
+        self.runner.until("cosignatures", &auditor, &["audit", "witnesses"], enough).await.unwrap()
     }
 
     /// The number of leaves in a member's access log.
@@ -215,7 +215,7 @@ impl Field {
 
     /// Runs a command as the member's person with this role.
     pub async fn run(&self, member: &str, role: Role, arguments: &[&str]) -> Answer {
-        self.desk.run(&self.context(member, role), arguments).await
+        self.runner.run(&self.context(member, role), arguments).await
     }
 
     /// The same command as a process that can run in the background.
@@ -232,7 +232,7 @@ impl Field {
 
     /// Runs a command that must succeed.
     pub async fn ok(&self, member: &str, role: Role, arguments: &[&str]) -> Value {
-        self.desk.json(&self.context(member, role), arguments).await.unwrap()
+        self.runner.json(&self.context(member, role), arguments).await.unwrap()
     }
 
     /// Runs a command that must end with this exit code, and whose error must contain these words.
@@ -316,7 +316,7 @@ impl Field {
     /// A member votes yes.
     pub async fn vote(&self, member: &str, ballot: &str) {
         let operator = self.context(member, Role::Operator);
-        self.desk.until("the ballot", &operator, &["ballot", "show", ballot], |_| true).await.unwrap();
+        self.runner.until("the ballot", &operator, &["ballot", "show", ballot], |_| true).await.unwrap();
         self.approved(member, Role::Operator, &["ballot", "vote", ballot, "yes"]).await;
     }
 }
@@ -325,47 +325,47 @@ impl Field {
 pub struct Joined {
     pub member: &'static str,
     pub folder: PathBuf,
-    pub desk: Desk,
+    pub runner: CommandRunner,
     process: Child,
     log: PathBuf,
 }
 
 impl Joined {
     /// Runs `comity member join` in a folder within the federation's.
-    pub fn start(field: &Field, member: &'static str, invite: &str, folder: &str) -> Self {
+    pub fn start(setup: &Setup, member: &'static str, invite: &str, folder: &str) -> Self {
         let endpoint = format!("127.0.0.1:{}", free_ports(1).unwrap()[0]);
-        Self::start_at(field, member, invite, folder, &endpoint)
+        Self::start_at(setup, member, invite, folder, &endpoint)
     }
 
     /// As [`Self::start`], at an address that the members already know.
-    pub fn start_at(field: &Field, member: &'static str, invite: &str, folder: &str, endpoint: &str) -> Self {
-        Self::start_as(field, member, invite, folder, [endpoint, endpoint], &[])
+    pub fn start_at(setup: &Setup, member: &'static str, invite: &str, folder: &str, endpoint: &str) -> Self {
+        Self::start_as(setup, member, invite, folder, [endpoint, endpoint], &[])
     }
 
     /// As [`Self::start`], for a recipient.
-    pub fn start_recipient(field: &Field, member: &'static str, invite: &str, folder: &str) -> Self {
+    pub fn start_recipient(setup: &Setup, member: &'static str, invite: &str, folder: &str) -> Self {
         let endpoint = format!("127.0.0.1:{}", free_ports(1).unwrap()[0]);
-        Self::start_as(field, member, invite, folder, [&endpoint, &endpoint], &["--recipient"])
+        Self::start_as(setup, member, invite, folder, [&endpoint, &endpoint], &["--recipient"])
     }
 
     /// As [`Self::start`], with a proxy in front of its node.
-    pub fn start_behind(field: &Field, member: &'static str, invite: &str, folder: &str, place: &Place) -> Self {
-        Self::start_as(field, member, invite, folder, [&place.endpoint, &place.listen], &[])
+    pub fn start_behind(setup: &Setup, member: &'static str, invite: &str, folder: &str, place: &Place) -> Self {
+        Self::start_as(setup, member, invite, folder, [&place.endpoint, &place.listen], &[])
     }
 
     fn start_as(
-        field: &Field,
+        setup: &Setup,
         member: &'static str,
         invite: &str,
         folder: &str,
         [endpoint, listen]: [&str; 2],
         options: &[&str],
     ) -> Self {
-        let folder = field.federation.folder.join(folder);
+        let folder = setup.federation.folder.join(folder);
         let ports = free_ports(2).unwrap();
         let address = |n: usize| format!("127.0.0.1:{}", ports[n]);
-        let name = field.federation.genesis.federation().to_string();
-        let log_path = field.federation.folder.join(format!("{member}.log"));
+        let name = setup.federation.genesis.federation().to_string();
+        let log_path = setup.federation.folder.join(format!("{member}.log"));
         let log = std::fs::File::create(&log_path).unwrap();
         let process = Command::new(program())
             .args(["member", "join", invite, "--member", member, "--run"])
@@ -378,7 +378,7 @@ impl Joined {
             .stderr(log)
             .spawn()
             .unwrap();
-        Self { member, desk: Desk::new(&folder), folder, process, log: log_path }
+        Self { member, runner: CommandRunner::new(&folder), folder, process, log: log_path }
     }
 
     /// Its people declare the loss of its old access log, as soon as the node knows how much of it the others have
@@ -420,17 +420,17 @@ impl Joined {
     }
 
     pub async fn run(&self, role: Role, arguments: &[&str]) -> Answer {
-        self.desk.run(&self.context(role), arguments).await
+        self.runner.run(&self.context(role), arguments).await
     }
 
     pub async fn ok(&self, role: Role, arguments: &[&str]) -> Value {
-        self.desk.json(&self.context(role), arguments).await.unwrap()
+        self.runner.json(&self.context(role), arguments).await.unwrap()
     }
 
     /// Repeats a command of its operator until the answer is as wanted.
     pub async fn until(&self, arguments: &[&str], wanted: impl Fn(&Value) -> bool) -> Value {
         let context = self.context(Role::Operator);
-        let answer = self.desk.until("what the new member waits for", &context, arguments, wanted).await;
+        let answer = self.runner.until("what the new member waits for", &context, arguments, wanted).await;
         let log = std::fs::read_to_string(&self.log).unwrap_or_default();
         let lines: Vec<&str> = log.lines().collect();
         assert!(answer.is_ok(), "{answer:?}\n{}", lines[lines.len().saturating_sub(20)..].join("\n"));

@@ -7,32 +7,32 @@ use std::time::Duration;
 
 use comity_core::Role;
 
-use super::{Field, Joined};
+use super::{Joined, Setup};
 
 const STOP: Duration = Duration::from_secs(20);
 /// The national store and the erasures. No other file of a backup is used.
 const TAKEN: [&str; 3] = ["national.db", "national.db-wal", "erasures"];
 
 /// DE and CA replace the keys of a member. Its new node starts with the records of the copy.
-pub async fn next_node(field: &mut Field, member: &'static str, older: &Path) -> Joined {
-    let number = field.seat_of(member);
-    field.federation.stop(number, STOP).await;
-    let seat = field.federation.seats[number].clone();
-    let folder = field.file_at("anew");
+pub async fn next_node(setup: &mut Setup, member: &'static str, older: &Path) -> Joined {
+    let number = setup.seat_of(member);
+    setup.federation.stop(number, STOP).await;
+    let seat = setup.federation.seats[number].clone();
+    let folder = setup.file_at("anew");
     let pki = ["pki", "init", "--member", member, "--endpoint", &seat.peer, "--dir", folder.to_str().unwrap()];
-    field.ok("DE", Role::Admin, &pki).await;
+    setup.ok("DE", Role::Admin, &pki).await;
     let made = folder.join(member.to_lowercase());
     let row = made.join("member.json").display().to_string();
     let statement = "Restored from a copy.";
     let replace = ["member", "replace-keys", member, &row, "--next-incarnation", "--statement", statement];
-    let motion = field.moved("DE", &replace).await;
+    let motion = setup.moved("DE", &replace).await;
     for voter in ["DE", "CA"] {
-        field.vote(voter, &motion).await;
+        setup.vote(voter, &motion).await;
     }
-    field.ballot("DE", &motion, |b| b["state"] == "adopted").await;
-    field.agreed("DE").await;
-    let invite = field.file_at("invite.json").display().to_string();
-    field.ok("DE", Role::Admin, &["member", "invite", "-O", &invite]).await;
+    setup.ballot("DE", &motion, |b| b["state"] == "adopted").await;
+    setup.agreed("DE").await;
+    let invite = setup.file_at("invite.json").display().to_string();
+    setup.ok("DE", Role::Admin, &["member", "invite", "-O", &invite]).await;
     let data = made.join("data");
     fs::create_dir_all(&data).unwrap();
     for name in TAKEN.into_iter().filter(|name| older.join(name).exists()) {
@@ -40,7 +40,7 @@ pub async fn next_node(field: &mut Field, member: &'static str, older: &Path) ->
     }
     // The key that encrypts the store.
     fs::copy(seat.folder.join("store.key"), made.join("store.key")).unwrap();
-    let joined = Joined::start_at(field, member, &invite, &format!("anew/{}", member.to_lowercase()), &seat.peer);
+    let joined = Joined::start_at(setup, member, &invite, &format!("anew/{}", member.to_lowercase()), &seat.peer);
     joined.declare_loss().await;
     joined
 }

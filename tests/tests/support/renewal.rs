@@ -7,7 +7,7 @@ use comity_core::Role::Admin;
 use comity_core::canonical;
 use comity_tests::federation::free_ports;
 
-use super::{Field, PATIENCE};
+use super::{PATIENCE, Setup};
 
 const STOP: Duration = Duration::from_secs(20);
 /// The member's people who get a certificate of the new authority.
@@ -15,30 +15,30 @@ const PEOPLE: [(&str, &str); 5] =
     [("operator", "desk-1"), ("approver", "desk-2"), ("policy", "legal-1"), ("auditor", "audit-1"), ("admin", "ops-1")];
 
 /// Replaces all three. The member's node and people then use them.
-pub async fn renew(field: &mut Field, member: &str) {
-    let seat = field.seat_of(member);
-    let folder = field.federation.seats[seat].folder.clone();
+pub async fn renew(setup: &mut Setup, member: &str) {
+    let seat = setup.seat_of(member);
+    let folder = setup.federation.seats[seat].folder.clone();
     let row_file = folder.join("member.json");
     if !row_file.exists() {
-        let row = field.federation.genesis.member(member.parse().unwrap()).unwrap().clone();
+        let row = setup.federation.genesis.member(member.parse().unwrap()).unwrap().clone();
         fs::write(&row_file, canonical::to_vec(&row)).unwrap();
     }
-    let (dir, own) = (field.federation.folder.display().to_string(), folder.display().to_string());
-    field.ok(member, Admin, &["pki", "new-authority", "--member", member, "--dir", &dir]).await;
+    let (dir, own) = (setup.federation.folder.display().to_string(), folder.display().to_string());
+    setup.ok(member, Admin, &["pki", "new-authority", "--member", member, "--dir", &dir]).await;
     let endpoint = format!("127.0.0.1:{}", free_ports(1).unwrap()[0]);
     let root = folder.join("ca.pem").display().to_string();
     let before: Vec<String> = node_keys(&folder);
     let rotate = ["member", "rotate-keys", "--node", "--root", &root, "--endpoint", &endpoint, "--dir", &own];
-    field.approved(member, Admin, &rotate).await;
-    field.federation.stop(seat, STOP).await;
+    setup.approved(member, Admin, &rotate).await;
+    setup.federation.stop(seat, STOP).await;
     for (role, name) in [("node", "node-1")].into_iter().chain(PEOPLE) {
         let issue =
             ["pki", "issue", "--member", member, "--role", role, "--name", name, "--dir", &dir, "--force", "--yes"];
-        field.ok(member, Admin, &issue).await;
+        setup.ok(member, Admin, &issue).await;
     }
     let fresh = node_keys(&folder).into_iter().find(|name| !before.contains(name)).unwrap();
-    let config = field.federation.seats[seat].config();
-    let former = std::mem::replace(&mut field.federation.seats[seat].peer, endpoint.clone());
+    let config = setup.federation.seats[seat].config();
+    let former = std::mem::replace(&mut setup.federation.seats[seat].peer, endpoint.clone());
     let text = fs::read_to_string(&config).unwrap().replace(&former, &endpoint);
     let line = |line: &str| match line.starts_with("node = ") {
         true => format!("node = \"{fresh}\"\n"),
@@ -46,7 +46,7 @@ pub async fn renew(field: &mut Field, member: &str) {
     };
     fs::write(&config, text.lines().map(line).collect::<String>()).unwrap();
 
-    let (contexts, begins) = (field.federation.contexts(), format!("[context.{}-", member.to_lowercase()));
+    let (contexts, begins) = (setup.federation.contexts(), format!("[context.{}-", member.to_lowercase()));
     let (text, named) = (fs::read_to_string(&contexts).unwrap(), format!("member = \"{}\"", row_file.display()));
     if !text.contains(&named) {
         let line = |line: &str| match line.starts_with(&begins) {
@@ -55,8 +55,8 @@ pub async fn renew(field: &mut Field, member: &str) {
         };
         fs::write(&contexts, text.lines().map(line).collect::<String>()).unwrap();
     }
-    field.federation.spawn(seat).unwrap();
-    field.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    setup.federation.spawn(seat).unwrap();
+    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
 }
 
 fn node_keys(folder: &std::path::Path) -> Vec<String> {

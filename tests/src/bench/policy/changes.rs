@@ -14,7 +14,7 @@ use super::super::process::peak_rss_mib;
 use super::super::report::{Row, note, percentile};
 use crate::Problem;
 use crate::federation::{lay_out, plan};
-use crate::stock::Stock;
+use crate::initial_data::InitialData;
 
 /// How many bytes of JSON each record has.
 const RECORD_BYTES: usize = 1_024;
@@ -149,7 +149,7 @@ impl StockedNode {
         let folder = tempfile::tempdir()?;
         let federation = lay_out(folder.path(), &plan(&["FR", "DE", "CA"], "quorum(2/3)")?, std::env::current_exe()?)?;
         let partner: MemberId = "DE".parse()?;
-        let stock = Stock {
+        let initial_data = InitialData {
             member: "FR".parse()?,
             records,
             bytes: RECORD_BYTES,
@@ -158,7 +158,7 @@ impl StockedNode {
             policy: READS,
         };
         let begin = Instant::now();
-        let ids = stock.put(&federation).await?;
+        let ids = initial_data.put(&federation).await?;
         let seat = federation.seat("FR").ok_or("no seat")?;
         let opened = open(&Config::load(&seat.config(), std::iter::empty())?).await?;
         let mut field = Self { node: Arc::clone(&opened.node), opened, partner, ids, sent: 0, _folder: folder };

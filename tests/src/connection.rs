@@ -26,7 +26,7 @@ pub enum Answer {
 
 /// A connection to one member's node. It is opened when it is used, and again after it has broken.
 #[derive(Debug, Clone)]
-pub struct Door {
+pub struct NodeConnection {
     /// The member whose node it is.
     pub member: MemberId,
     client: ConsensusServiceClient<Channel>,
@@ -34,7 +34,7 @@ pub struct Door {
     nodes: Vec<(u64, MemberId)>,
 }
 
-impl Door {
+impl NodeConnection {
     /// A connection to the node of `member`.
     ///
     /// # Errors

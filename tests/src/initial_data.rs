@@ -15,7 +15,7 @@ const STEP_RECORDS: usize = 1_000;
 
 /// The records and policies that a member starts with.
 #[derive(Debug, Clone)]
-pub struct Stock {
+pub struct InitialData {
     pub member: MemberId,
     /// How many records there are.
     pub records: usize,
@@ -29,7 +29,7 @@ pub struct Stock {
     pub policy: &'static str,
 }
 
-impl Stock {
+impl InitialData {
     /// Writes everything to the store. Returns the ids of the records.
     ///
     /// # Errors

@@ -22,13 +22,13 @@ const RETRY: Duration = Duration::from_millis(50);
 const ATTEMPTS: usize = 100;
 
 #[derive(Clone)]
-pub struct Desk {
+pub struct Voter {
     member: String,
     ballots: BallotServiceClient<Channel>,
     approvals: ApprovalServiceClient<Channel>,
 }
 
-impl Desk {
+impl Voter {
     pub fn of(federation: &Federation, seat: &Seat) -> Self {
         let channel = |role: Role, name: &str| {
             let path = certificate(federation, seat.member.as_str(), role, name);

@@ -58,12 +58,12 @@ pub enum StepError {
 
 /// Runs commands with the contexts of one federation.
 #[derive(Debug, Clone)]
-pub struct Desk {
+pub struct CommandRunner {
     contexts: PathBuf,
     state: PathBuf,
 }
 
-impl Desk {
+impl CommandRunner {
     /// Uses the contexts file in a federation's folder.
     pub fn new(federation: &Path) -> Self {
         Self { contexts: federation.join("contexts.toml"), state: federation.join("state") }
@@ -151,9 +151,9 @@ impl Desk {
     }
 }
 
-/// A desk belongs to a federation that runs already.
+/// The federation of these commands runs already.
 fn no_demonstration(_: DemoOptions, _: &mut Output) -> Demonstrating<'_> {
-    Box::pin(async { Err(Failure::usage("a desk does not start a demonstration")) })
+    Box::pin(async { Err(Failure::usage("a demonstration cannot start another one")) })
 }
 
 /// The command as a person would type it.
