@@ -225,8 +225,12 @@ impl v1::audit_service_server::AuditService for Audits {
     ) -> Result<Response<v1::AccessCheckpoint>, Status> {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(LOG_RESOURCE));
-        let note = witnessing::offer_head_with_timeout(&self.node).await.map_err(status::of)?;
+        let mut note = witnessing::offer_head_with_timeout(&self.node).await.map_err(status::of)?;
         let witnessed = self.node.access_log.witnessed_checkpoint().await.map_err(status::of)?;
+        // Another round may have ended since. A head behind the cosigned checkpoint would tell the caller that leaves were removed.
+        if witnessed.as_ref().is_some_and(|witnessed| witnessed.checkpoint.size > note.checkpoint.size) {
+            note = self.node.access_log.access_checkpoint().await.map_err(status::of)?;
+        }
         let witnessed = witnessed.map(|note| note.to_bytes()).unwrap_or_default();
         Ok(Response::new(v1::AccessCheckpoint { note: note.to_bytes(), witnessed }))
     }
