@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use comity_client::bundle::Trust;
 use comity_client::log_proof::Older;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_consensus::cosign::Cosigner;
-use comity_consensus::simulation::{Dialler, DiskHabits, SimulatedConfig, SimulatedDisk};
+use comity_consensus::simulation::{Dialler, DiskFaults, SimulatedConfig, SimulatedDisk};
 use comity_consensus::{Consensus, Timing, Tuning};
 use comity_core::marking::equivalence::Equivalences;
 use comity_core::testing::{Federation, member, roster_member};
@@ -99,7 +99,7 @@ async fn started_consensus(federation: &Federation) -> Consensus {
     // A channel connects at its first call, and consensus never calls a recipient.
     let dialler: Dialler = Arc::new(|_, endpoint| endpoint.connect_lazy());
     let config = SimulatedConfig {
-        disk: SimulatedDisk::new(DiskHabits { sync_max_ms: 0, dies_once_in: 0 }),
+        disk: SimulatedDisk::new(DiskFaults { sync_max_ms: 0, crashes_once_in: 0 }),
         genesis: Arc::clone(&federation.genesis),
         member: member("FR"),
         incarnation: 1,

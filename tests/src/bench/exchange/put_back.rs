@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use comity_core::Role;
 use comity_demo::federation::Federation;
-use comity_demo::reader::StatusReader;
+use comity_demo::runner::CommandRunner;
 use serde_json::Value;
 
 use super::nodes::{PATIENCE, pids};
@@ -63,12 +63,12 @@ async fn after_loss(federation: &mut Federation, seat: usize, copy: &Path, recor
     federation.stop(seat, STOP).await;
     replace(copy, &data(federation, seat)?)?;
     federation.spawn(seat)?;
-    let reader = StatusReader::new(&federation.folder);
-    declare_loss(federation, &reader, seat).await?;
+    let runner = CommandRunner::new(&federation.folder);
+    declare_loss(federation, &runner, seat).await?;
     let (sender_pid, receiver_pid) = pids(federation)?;
     let cpu_before = cpu_seconds(sender_pid) + cpu_seconds(receiver_pid);
     let begin = Instant::now();
-    while !is_in_sync(federation, &reader, records).await? {
+    while !is_in_sync(federation, &runner, records).await? {
         if begin.elapsed() > 10 * PATIENCE {
             return Err("the records are not taken up".into());
         }
@@ -97,19 +97,19 @@ fn context(federation: &Federation, seat: usize, role: Role, name: &str) -> Resu
 }
 
 /// Two people declare the loss of the access log, and the node serves.
-async fn declare_loss(federation: &mut Federation, reader: &StatusReader, seat: usize) -> Result<(), Problem> {
+async fn declare_loss(federation: &mut Federation, runner: &CommandRunner, seat: usize) -> Result<(), Problem> {
     let admin = context(federation, seat, Role::Admin, "ops-1")?;
     let approver = context(federation, seat, Role::Approver, "desk-2")?;
     let begin = Instant::now();
     let restore = ["node", "restore", "--declare-loss", "--reason", "a benchmark", "--yes"];
     loop {
-        let status = reader.json(&admin, &["node", "status"]).await.unwrap_or_default();
+        let status = runner.json(&admin, &["node", "status"]).await.unwrap_or_default();
         if status.get("standing").is_some_and(|standing| standing == "serving") {
             break;
         }
-        if let Ok(asked) = reader.json(&admin, &restore).await {
+        if let Ok(asked) = runner.json(&admin, &restore).await {
             let id = asked.get("id").and_then(Value::as_str).unwrap_or_default();
-            reader.json(&approver, &["approve", "yes", id]).await?;
+            runner.json(&approver, &["approve", "yes", id]).await?;
         }
         if begin.elapsed() > PATIENCE {
             return Err(format!("a node serves nothing after its store was put back: {status}").into());
@@ -120,9 +120,9 @@ async fn declare_loss(federation: &mut Federation, reader: &StatusReader, seat: 
 }
 
 /// Whether the receiver has all records, the sender knows this, and nothing is being sent.
-async fn is_in_sync(federation: &Federation, reader: &StatusReader, records: usize) -> Result<bool, Problem> {
+async fn is_in_sync(federation: &Federation, runner: &CommandRunner, records: usize) -> Result<bool, Problem> {
     let status = async |seat: usize, of: &str| -> Result<(Value, Value), Problem> {
-        let status = reader.json(&context(federation, seat, Role::Admin, "ops-1")?, &["node", "status"]).await?;
+        let status = runner.json(&context(federation, seat, Role::Admin, "ops-1")?, &["node", "status"]).await?;
         let peers = status.get("peers").and_then(Value::as_array).into_iter().flatten();
         let peer = peers.into_iter().find(|peer| peer.get("member").is_some_and(|member| member == of)).cloned();
         Ok((status.get("warnings").cloned().unwrap_or_default(), peer.unwrap_or_default()))

@@ -67,7 +67,6 @@ pub(super) fn in_words(language: Language, mut fact: Fact) -> Fact {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::action_name::ActionName;
     use serde_json::json;
 
     use super::*;
