@@ -1,4 +1,4 @@
-//! A standard gRPC client can call a node. The test runs the example of `docs/writing-a-client.md` unchanged.
+//! A standard gRPC client can call a node. The tests run the examples of `docs/writing-a-client.md` unchanged.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::ffi::OsString;
@@ -9,13 +9,18 @@ use std::process::{Command, Output};
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Operator};
+use comity_demo::federation::Seat;
 
 /// Names a Python that has the packages grpcio-tools and grpcio-status.
 const PYTHON: &str = "COMITY_TEST_PYTHON";
 
-/// The page's only code block in this language.
+fn page() -> String {
+    fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/writing-a-client.md")).unwrap()
+}
+
+/// The page's first code block in this language.
 fn block(language: &str) -> String {
-    let page = fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/writing-a-client.md")).unwrap();
+    let page = page();
     let (_, rest) = page.split_once(&format!("\n```{language}\n")).unwrap();
     rest.split_once("\n```\n").unwrap().0.to_owned() + "\n"
 }
@@ -51,6 +56,41 @@ impl Client {
     }
 }
 
+/// Starts the nodes, FR's with the page's setting for standard clients.
+async fn start_with_dns_names(setup: &mut Setup) -> Seat {
+    let seat = setup.federation.seat("FR").unwrap().clone();
+    let config = fs::read_to_string(seat.config()).unwrap();
+    fs::write(seat.config(), format!("{config}\n{}", block("toml"))).unwrap();
+    setup.federation.start(PATIENCE).await.unwrap();
+    seat
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_documented_call_with_grpcurl_lists_the_entries() {
+    if Command::new("grpcurl").arg("-version").output().is_err() {
+        eprintln!("skipped: grpcurl is not installed");
+        return;
+    }
+    let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(1/2)");
+    let dir = setup.federation.folder.display().to_string();
+    let issue =
+        ["pki", "issue", "--member", "FR", "--role", "node", "--name", "node-1", "--dir", &dir, "--dns", "localhost"];
+    setup.ok("FR", Admin, &issue).await;
+    let seat = start_with_dns_names(&mut setup).await;
+    let ada = setup.listed("FR", &["FR"], "DOE, Ada").await;
+
+    let page = page();
+    let (_, section) = page.split_once("## With grpcurl").unwrap();
+    let typed = section.split("```").nth(1).unwrap().strip_prefix("text").unwrap().replace("\n$ ", "\n");
+    let (_, port) = seat.operator.rsplit_once(':').unwrap();
+    let typed = typed.replace(":7444", &format!(":{port}")).replace("/tmp/comity/fr", seat.folder.to_str().unwrap());
+    let checkout = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
+    let output = Command::new("sh").args(["-c", &typed]).current_dir(checkout).output().unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    let answer: serde_json::Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert_eq!(answer["entries"][0]["id"], ada, "{answer}");
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn the_documented_example_runs_unchanged() {
     let Some(python) = std::env::var_os(PYTHON) else {
@@ -69,11 +109,7 @@ async fn the_documented_example_runs_unchanged() {
     let shown = setup.read("FR", Admin, &["pki", "show", certificate]).await;
     assert!(shown.contains("DNS names") && shown.contains("node.fr.example"), "{shown}");
 
-    let seat = setup.federation.seat("FR").unwrap().clone();
-    let config = fs::read_to_string(seat.config()).unwrap();
-    let with_names = "\n[operator.dns]\ncertificate = \"server-node-1.pem\"\nkey = \"server-node-1.key\"\n";
-    fs::write(seat.config(), config + with_names).unwrap();
-    setup.federation.start(PATIENCE).await.unwrap();
+    let seat = start_with_dns_names(&mut setup).await;
     let ada = setup.listed("FR", &["FR"], "DOE, Ada").await;
 
     let client = Client::new(Path::new(&python), setup.file_at("client"));
