@@ -169,6 +169,10 @@ impl Coalition {
         self.go_on(seats).await;
     }
 
+    pub(crate) fn has_copy(&self, seat: usize) -> bool {
+        !self.copies[seat].is_empty()
+    }
+
     /// One of a member's copies, or no copy if none can be used any more.
     pub(crate) fn some_copy(&self, seat: usize, dice: &mut Dice) -> Copied {
         let at = dice.below(self.copies[seat].len());

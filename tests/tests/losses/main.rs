@@ -88,6 +88,11 @@ async fn whatever_is_lost_partners_hold_what_is_allowed() {
             Loss::CheckpointsDeleted => coalition.delete_checkpoints(seat).await,
             Loss::ConsensusDeleted => coalition.replace_node(seat, None).await,
             Loss::AllPutBack => {
+                // Earlier losses may have made every copy unusable, and without one nothing can be put back.
+                if !coalition.has_copy(seat) {
+                    coalition.back_up(seat).await;
+                    coalition.work(seat, &mut dice).await;
+                }
                 let copied = coalition.some_copy(seat, &mut dice);
                 coalition.replace_node(seat, Some(copied)).await;
             }
