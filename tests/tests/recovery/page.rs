@@ -50,7 +50,7 @@ pub(crate) fn named_in_text(page: &Path) -> Vec<String> {
     spans.filter(|span| span.starts_with("comity ")).collect()
 }
 
-/// Checks that a placeholder on the pages is explained to the reader.
+/// Checks that the README of the recovery pages says what an example value, such as `/media/usb`, stands for.
 fn assert_explained(shown: &str) {
     let text = fs::read_to_string(folder().join("README.md")).unwrap();
     assert!(text.contains(&format!("| `{shown}` |")), "README.md does not say what `{shown}` stands for");
@@ -116,7 +116,7 @@ impl Shell {
         }
     }
 
-    /// The command with this test's real values in place of the page's placeholders.
+    /// The command with this test's real values in place of the example values that the page shows.
     fn with_real_values(&self, setup: &Setup, typed: &Typed) -> String {
         let seat = setup.federation.seat("FR").unwrap();
         let name = setup.federation.genesis.federation().to_string();
