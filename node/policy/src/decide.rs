@@ -5,13 +5,14 @@ mod memory;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use cedar_policy::{Authorizer, PolicySet, Response};
+use cedar_policy::{Authorizer, Response};
 use comity_core::release::{Action, HardRule, Party, RecordHeader, Share, hard_rules};
 use comity_core::{MemberId, Timestamp};
 
 pub(crate) use memory::{Answer, Verdict};
 use memory::{Key, Memory};
 
+use crate::by_action::ByAction;
 use crate::partner_policy::PartnerPolicy;
 use crate::policy_id::PolicyId;
 use crate::schema::model;
@@ -176,7 +177,7 @@ impl Policies {
 
 /// The answer of a set of policies for every action.
 pub(crate) fn answer(
-    policies: &PolicySet,
+    policies: &ByAction,
     party: &Party,
     header: &RecordHeader,
     onward: bool,
@@ -185,7 +186,7 @@ pub(crate) fn answer(
     let entities = model.entities(party, header, onward).ok_or("error:entities")?;
     let verdict = |action| -> Result<Verdict, &'static str> {
         let request = model.request(party, action, header).ok_or("error:request")?;
-        Ok(verdict(&Authorizer::new().is_authorized(&request, policies, &entities)))
+        Ok(verdict(&Authorizer::new().is_authorized(&request, policies.on(action), &entities)))
     };
     Ok(Answer {
         discover: verdict(Action::Discover)?,

@@ -13,6 +13,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod bounds;
+mod by_action;
 mod cases;
 mod decide;
 mod entry;

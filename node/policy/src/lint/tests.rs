@@ -5,6 +5,7 @@ use comity_core::testing::tries;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
 use proptest::prelude::*;
 
+use crate::by_action::ByAction;
 use crate::decide::answer;
 use crate::{EXAMPLE, Note, PartnerPolicy};
 
@@ -224,6 +225,7 @@ fn questions() -> Vec<(RecordHeader, bool)> {
 /// What is allowed, question by question and action by action.
 fn allowed(policies: &[String], questions: &[(RecordHeader, bool)]) -> Vec<bool> {
     let set: PolicySet = policies.concat().parse().unwrap();
+    let set = ByAction::new(set.policies());
     let party = Party { member: de(), status: PartyStatus::Active, ceiling: Tier::TopSecret, voting: true };
     let answers = questions.iter().map(|(header, onward)| answer(&set, &party, header, *onward).unwrap());
     answers.flat_map(|answer| Action::ALL.map(|action| answer.on(action).allow)).collect()

@@ -5,13 +5,15 @@ use std::sync::OnceLock;
 use cedar_policy::{PolicyId as CedarId, PolicySet};
 use comity_core::Timestamp;
 
+use crate::by_action::ByAction;
 use crate::entry::Entry;
 
 /// The periods between the ends of a file's policies.
 #[derive(Debug, Clone)]
 pub(super) struct Terms {
-    /// The policies before the first end.
     all: PolicySet,
+    /// The policies before the first end.
+    first: ByAction,
     /// The instants at which policies end, in order.
     ends: Vec<End>,
 }
@@ -21,7 +23,7 @@ struct End {
     at: Timestamp,
     ended: Vec<CedarId>,
     /// The policies that are left from then on. Computed when needed, because most files are replaced before most of their ends.
-    left: OnceLock<PolicySet>,
+    left: OnceLock<ByAction>,
 }
 
 /// The policies that are in force at an instant.
@@ -29,7 +31,7 @@ struct End {
 pub(crate) struct Term<'a> {
     /// How many ends have passed. The same number means the same policies.
     pub(crate) number: usize,
-    pub(crate) policies: &'a PolicySet,
+    pub(crate) policies: &'a ByAction,
     /// The next instant at which any policy ends.
     pub(crate) until: Option<Timestamp>,
 }
@@ -44,20 +46,18 @@ impl Terms {
             ended.map(|entry| CedarId::new(entry.id.as_str())).collect()
         };
         let ends = instants.into_iter().map(|at| End { at, ended: ended(at), left: OnceLock::new() });
-        Self { ends: ends.collect(), all }
+        Self { ends: ends.collect(), first: ByAction::new(all.policies()), all }
     }
 
     pub(super) fn at(&self, at: Timestamp) -> Term<'_> {
         let number = self.ends.partition_point(|end| end.at <= at);
         let until = self.ends.get(number).map(|end| end.at);
         let last = number.checked_sub(1).and_then(|last| self.ends.get(last));
-        let policies = last.map_or(&self.all, |end| end.left.get_or_init(|| self.without(&end.ended)));
+        let policies = last.map_or(&self.first, |end| end.left.get_or_init(|| self.without(&end.ended)));
         Term { number, policies, until }
     }
 
-    fn without(&self, ended: &[CedarId]) -> PolicySet {
-        let left = self.all.policies().filter(|policy| !ended.contains(policy.id())).cloned();
-        // INVARIANT: all ids come from one set, so they are different. If two were equal, nothing would be permitted.
-        PolicySet::from_policies(left).unwrap_or_default()
+    fn without(&self, ended: &[CedarId]) -> ByAction {
+        ByAction::new(self.all.policies().filter(|policy| !ended.contains(policy.id())))
     }
 }
