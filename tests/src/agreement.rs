@@ -31,7 +31,7 @@ pub struct Agreement {
 /// How the nodes still differ when the time is over.
 pub async fn reached(federation: &Federation, patience: Duration) -> Result<Agreement, Problem> {
     let begin = Instant::now();
-    let nodes = federation.voters().map(|seat| Reader::at(federation, seat)).collect::<Result<Vec<_>, _>>()?;
+    let nodes = federation.voters().map(|host| Reader::at(federation, host)).collect::<Result<Vec<_>, _>>()?;
     loop {
         let seen = match settled(&nodes).await {
             Ok(()) => {

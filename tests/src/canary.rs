@@ -5,7 +5,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::seed::{Dice, NoSeed};
+use crate::seed::{NoSeed, SeededRandom};
 
 /// How many characters of the word are searched for: enough that they never appear by chance, even in base64.
 const CORE_CHARS: usize = 20;
@@ -35,9 +35,9 @@ impl Canary {
     /// # Errors
     /// There are no random bytes.
     pub fn fresh() -> Result<Self, NoSeed> {
-        let mut dice = Dice::fresh()?;
+        let mut random = SeededRandom::fresh()?;
         let letter = |n: usize| char::from(LETTERS.get(n).copied().unwrap_or(b'A'));
-        let word: String = (0..CORE_CHARS).map(|_| letter(dice.below(LETTERS.len()))).collect();
+        let word: String = (0..CORE_CHARS).map(|_| letter(random.below(LETTERS.len()))).collect();
         let forms = forms(word.as_bytes());
         Ok(Self { word, forms })
     }

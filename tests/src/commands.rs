@@ -9,13 +9,13 @@ use comity_core::list::{
     Table, Vote,
 };
 use comity_core::{MemberId, RecordId, RecordKind, Role, Timestamp};
-use comity_demo::federation::{Federation, Seat};
+use comity_demo::federation::{Federation, Host};
 use comity_identity::{SigningKeyError, SigningKeyFile};
 use ed25519_dalek::SigningKey;
 
 use crate::Problem;
 use crate::connection::{Answer, NodeConnection};
-use crate::seed::Dice;
+use crate::seed::SeededRandom;
 use crate::signed::Signed;
 
 /// How often a command is sent before the test fails.
@@ -47,9 +47,9 @@ impl Authors {
     /// A key cannot be read.
     pub fn of(federation: &Federation) -> Result<Self, SigningKeyError> {
         let mut members = Vec::new();
-        for seat in federation.voters() {
-            let key = SigningKeyFile::load(&seat.folder.join("signing-decision.key"))?;
-            members.push(Author { member: seat.member, decision: key.signing_key().clone(), people: Vec::new() });
+        for host in federation.voters() {
+            let key = SigningKeyFile::load(&host.folder.join("signing-decision.key"))?;
+            members.push(Author { member: host.member, decision: key.signing_key().clone(), people: Vec::new() });
         }
         Ok(Self { federation: federation.genesis.federation(), members, public_part: public_part() })
     }
@@ -59,15 +59,15 @@ impl Authors {
     /// # Errors
     /// A command is not accepted in time.
     pub async fn require_people(&mut self, federation: &Federation) -> Result<(), Problem> {
-        let mut dice = Dice::fresh()?;
+        let mut random = SeededRandom::fresh()?;
         let genesis = self.federation;
         for Author { member, decision, people } in &mut self.members {
             let member = *member;
             for (person, role) in [("desk-1", Role::Operator), ("desk-2", Role::Approver)] {
-                let key = SigningKey::from_bytes(&dice.bytes());
+                let key = SigningKey::from_bytes(&random.bytes());
                 let command = Command::EnrollPerson(EnrollPerson {
                     federation: genesis,
-                    command_id: CommandId::new(dice.bytes()),
+                    command_id: CommandId::new(random.bytes()),
                     member,
                     person: person.parse()?,
                     role,
@@ -79,7 +79,7 @@ impl Authors {
             }
             let command = Command::RequireSignatures(RequireSignatures {
                 federation: genesis,
-                command_id: CommandId::new(dice.bytes()),
+                command_id: CommandId::new(random.bytes()),
                 member,
                 required: true,
             });
@@ -103,27 +103,27 @@ impl Authors {
     }
 
     /// Member number `n` tables an invented proposal.
-    pub fn table(&self, n: usize, dice: &mut Dice) -> Option<Signed> {
+    pub fn table(&self, n: usize, random: &mut SeededRandom) -> Option<Signed> {
         let Author { member, decision, people } = self.author(n)?;
-        let text = PublicText { salt: Hex32(dice.bytes()), bytes: self.public_part.clone() };
+        let text = PublicText { salt: Hex32(random.bytes()), bytes: self.public_part.clone() };
         let command = Command::Table(Table {
             federation: self.federation,
-            command_id: CommandId::new(dice.bytes()),
+            command_id: CommandId::new(random.bytes()),
             member: *member,
-            motion: Motion::List { proposal: RecordId::new(*member, RecordKind::Proposal, dice.bytes()) },
+            motion: Motion::List { proposal: RecordId::new(*member, RecordKind::Proposal, random.bytes()) },
             public_part: text.digest(),
-            commitments: vec![Hex32(dice.bytes()), Hex32(dice.bytes())],
+            commitments: vec![Hex32(random.bytes()), Hex32(random.bytes())],
         });
         let ballot = Hex32(comity_core::sha256(&command.to_payload()));
         Some(Signed::new(&command, decision, people, ballot, Some(text)))
     }
 
     /// Member number `n` votes.
-    pub fn vote(&self, n: usize, ballot: BallotId, choice: Choice, dice: &mut Dice) -> Option<Signed> {
+    pub fn vote(&self, n: usize, ballot: BallotId, choice: Choice, random: &mut SeededRandom) -> Option<Signed> {
         let Author { member, decision, people } = self.author(n)?;
         let command = Command::Vote(Vote {
             federation: self.federation,
-            command_id: CommandId::new(dice.bytes()),
+            command_id: CommandId::new(random.bytes()),
             member: *member,
             ballot,
             choice,
@@ -158,8 +158,8 @@ pub async fn live(federation: &Federation, members: &[&str], from: Timestamp, to
 }
 
 async fn attest(federation: &Federation, who: impl Fn(MemberId) -> bool, time: Timestamp) -> Result<(), Problem> {
-    for seat in federation.voters().filter(|seat| who(seat.member)) {
-        attest_support(federation, seat, ListState::SUPPORTED_RULES, time).await?;
+    for host in federation.voters().filter(|host| who(host.member)) {
+        attest_support(federation, host, ListState::SUPPORTED_RULES, time).await?;
     }
     Ok(())
 }
@@ -170,13 +170,13 @@ async fn attest(federation: &Federation, who: impl Fn(MemberId) -> bool, time: T
 /// Its key cannot be read, or the command is not accepted in time.
 pub async fn attest_support(
     federation: &Federation,
-    seat: &Seat,
+    host: &Host,
     supports: u32,
     time: Timestamp,
 ) -> Result<(), Problem> {
-    let key = SigningKeyFile::load(&seat.folder.join("signing-node.key"))?;
-    let (federation_id, command_id) = (federation.genesis.federation(), CommandId::new(Dice::fresh()?.bytes()));
-    let attest = AttestTime { federation: federation_id, command_id, member: seat.member, time, supports };
+    let key = SigningKeyFile::load(&host.folder.join("signing-node.key"))?;
+    let (federation_id, command_id) = (federation.genesis.federation(), CommandId::new(SeededRandom::fresh()?.bytes()));
+    let attest = AttestTime { federation: federation_id, command_id, member: host.member, time, supports };
     let signed = Signed::new(&Command::AttestTime(attest), key.signing_key(), &[], Hex32([0; 32]), None);
     commit(federation, &signed).await
 }

@@ -42,9 +42,9 @@ impl NodeConnection {
     pub fn to(federation: &Federation, member: MemberId) -> Result<Self, Problem> {
         let nodes = nodes(&federation.genesis);
         let (node_id, speaker) = *nodes.iter().find(|(_, m)| *m != member).ok_or("a federation of one")?;
-        let seat = federation.seat(member.as_str()).ok_or("no seat")?;
+        let host = federation.host(member.as_str()).ok_or("no host")?;
         let path = certificate(federation, speaker.as_str(), Role::Node, "node-1");
-        let channel = dial_lazily(federation, &seat.peer, member, &path)?;
+        let channel = dial_lazily(federation, &host.peer, member, &path)?;
         let sender = v1::ConsensusSender { federation: federation.genesis.federation().0.to_vec(), node_id };
         Ok(Self { member, client: ConsensusServiceClient::new(channel), sender, nodes })
     }
@@ -54,7 +54,7 @@ impl NodeConnection {
     /// # Errors
     /// As [`Self::to`].
     pub fn to_all(federation: &Federation) -> Result<Vec<Self>, Problem> {
-        federation.voters().map(|seat| Self::to(federation, seat.member)).collect()
+        federation.voters().map(|host| Self::to(federation, host.member)).collect()
     }
 
     /// Sends a command once.
@@ -90,9 +90,9 @@ fn nodes(genesis: &Genesis) -> Vec<(u64, MemberId)> {
 /// # Errors
 /// The node does not answer, or knows no leader in time.
 pub async fn leader(federation: &Federation) -> Result<MemberId, Problem> {
-    let seat = federation.seats.first().ok_or("no seats")?;
-    let path = certificate(federation, seat.member.as_str(), Role::Admin, "ops-1");
-    let channel = dial_lazily(federation, &seat.operator, seat.member, &path)?;
+    let host = federation.hosts.first().ok_or("no hosts")?;
+    let path = certificate(federation, host.member.as_str(), Role::Admin, "ops-1");
+    let channel = dial_lazily(federation, &host.operator, host.member, &path)?;
     let mut node = v1::node_service_client::NodeServiceClient::new(channel);
     for _ in 0..200 {
         let status = node.get_node_status(v1::GetNodeStatusRequest {}).await?.into_inner();

@@ -69,11 +69,11 @@ impl Liar {
     /// # Errors
     /// The port is in use, or the certificate cannot be read.
     pub async fn in_place_of(federation: &Federation, member: MemberId, of: MemberId) -> Result<Self, Problem> {
-        let seat = federation.seat(member.as_str()).ok_or("no seat")?;
+        let host = federation.host(member.as_str()).ok_or("no host")?;
         let path: &Path = &certificate(federation, member.as_str(), Role::Node, "node-1");
         let credentials = Credentials::load(&path.with_extension("pem"), &path.with_extension("key"))?;
         let tls = TlsAcceptor::from(server_config(&credentials, trust_of(federation)?, Expectation::node_of(of))?);
-        let listener = TcpListener::bind(&seat.peer).await?;
+        let listener = TcpListener::bind(&host.peer).await?;
         let (lines, incoming) = mpsc::channel(16);
         let (sender, heard) = mpsc::unbounded_channel();
         let (say, script) = mpsc::unbounded_channel();

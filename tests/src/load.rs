@@ -14,7 +14,7 @@ use tonic::Code;
 use crate::Problem;
 use crate::commands::Authors;
 use crate::connection::{Answer, NodeConnection};
-use crate::seed::{Dice, Seed};
+use crate::seed::{Seed, SeededRandom};
 use crate::signed::Signed;
 
 /// A little longer than the node's own limit.
@@ -56,7 +56,7 @@ impl Load {
                 at: client,
                 turn: client,
                 pause,
-                dice: seed.dice(&format!("client {client}")),
+                random: seed.random(&format!("client {client}")),
                 stopped: stopped.clone(),
                 acknowledged: Arc::clone(&acknowledged),
                 journal: Journal::default(),
@@ -94,7 +94,7 @@ struct Client {
     at: usize,
     turn: usize,
     pause: Duration,
-    dice: Dice,
+    random: SeededRandom,
     stopped: watch::Receiver<bool>,
     acknowledged: Arc<AtomicU64>,
     journal: Journal,
@@ -110,13 +110,13 @@ impl Client {
     async fn run_ballot(&mut self) -> Result<bool, Problem> {
         let turn = self.turn;
         self.turn += 1;
-        let table = self.authors.table(turn, &mut self.dice).ok_or("no members")?;
+        let table = self.authors.table(turn, &mut self.random).ok_or("no members")?;
         let ballot = table.ballot;
         if !self.hand_in(table).await? {
             return Ok(false);
         }
         for voter in [turn, turn + 1] {
-            let vote = self.authors.vote(voter, ballot, Choice::Yes, &mut self.dice).ok_or("no members")?;
+            let vote = self.authors.vote(voter, ballot, Choice::Yes, &mut self.random).ok_or("no members")?;
             if !self.hand_in(vote).await? {
                 return Ok(false);
             }
@@ -137,13 +137,13 @@ impl Client {
                 }
                 Ok(Answer::NotLeader(Some(leader))) => {
                     let leader = self.connections.iter().position(|connection| connection.member == leader);
-                    self.at = leader.unwrap_or_else(|| self.dice.below(self.connections.len()));
+                    self.at = leader.unwrap_or_else(|| self.random.below(self.connections.len()));
                 }
-                Ok(Answer::NotLeader(None)) => self.at = self.dice.below(self.connections.len()),
+                Ok(Answer::NotLeader(None)) => self.at = self.random.below(self.connections.len()),
                 Err(status) if is_refusal(status.code()) => {
                     return Err(format!("{} turned a good command away: {status}", connection.member).into());
                 }
-                Err(_) => self.at = self.dice.below(self.connections.len()),
+                Err(_) => self.at = self.random.below(self.connections.len()),
             }
             tokio::time::sleep(RETRY).await;
         }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use comity_core::Role;
-use comity_demo::federation::{Federation, Seat};
+use comity_demo::federation::{Federation, Host};
 use comity_proto::v1;
 use comity_proto::v1::list_service_client::ListServiceClient;
 use tonic::metadata::MetadataValue;
@@ -27,10 +27,10 @@ impl Reader {
     ///
     /// # Errors
     /// A certificate cannot be read.
-    pub fn at(federation: &Federation, seat: &Seat) -> Result<Self, Problem> {
-        let path = certificate(federation, seat.member.as_str(), Role::Operator, "desk-1");
-        let channel = dial_lazily(federation, &seat.operator, seat.member, &path)?;
-        Ok(Self { member: seat.member, list: ListServiceClient::new(channel) })
+    pub fn at(federation: &Federation, host: &Host) -> Result<Self, Problem> {
+        let path = certificate(federation, host.member.as_str(), Role::Operator, "desk-1");
+        let channel = dial_lazily(federation, &host.operator, host.member, &path)?;
+        Ok(Self { member: host.member, list: ListServiceClient::new(channel) })
     }
 
     /// The status of the list.

@@ -35,9 +35,9 @@ impl Seed {
     }
 
     /// The random numbers for one part of a test. The same part always gets the same ones.
-    pub fn dice(&self, part: &str) -> Dice {
+    pub fn random(&self, part: &str) -> SeededRandom {
         let digest = comity_core::sha256(format!("{part}/{}", self.0).as_bytes());
-        Dice::new(digest.iter().fold(0, |state, byte| (state << 8) | u64::from(*byte)))
+        SeededRandom::new(digest.iter().fold(0, |state, byte| (state << 8) | u64::from(*byte)))
     }
 }
 
@@ -52,9 +52,9 @@ impl Drop for Seed {
 
 /// SplitMix64: random numbers that are the same on every machine. Not for secrets.
 #[derive(Debug, Clone)]
-pub struct Dice(u64);
+pub struct SeededRandom(u64);
 
-impl Dice {
+impl SeededRandom {
     /// Starts from a state.
     pub fn new(state: u64) -> Self {
         Self(state)
@@ -105,10 +105,11 @@ mod tests {
 
     #[test]
     fn the_same_seed_gives_the_same_numbers() {
-        let (mut one, mut other) = (Seed(7).dice("kills"), Seed(7).dice("kills"));
-        let draw = |dice: &mut Dice| (dice.number(), dice.below(10), dice.bytes::<16>(), dice.bytes::<5>());
+        let (mut one, mut other) = (Seed(7).random("kills"), Seed(7).random("kills"));
+        let draw =
+            |random: &mut SeededRandom| (random.number(), random.below(10), random.bytes::<16>(), random.bytes::<5>());
         assert_eq!(draw(&mut one), draw(&mut other));
-        assert_ne!(Seed(7).dice("kills").number(), Seed(7).dice("load").number());
-        assert_ne!(Seed(7).dice("kills").number(), Seed(8).dice("kills").number());
+        assert_ne!(Seed(7).random("kills").number(), Seed(7).random("load").number());
+        assert_ne!(Seed(7).random("kills").number(), Seed(8).random("kills").number());
     }
 }

@@ -39,9 +39,9 @@ impl Staff {
     /// # Errors
     /// There is no such member, or a certificate cannot be read.
     pub fn of(federation: &Federation, member: MemberId) -> Result<Self, Problem> {
-        let seat = federation.seat(member.as_str()).ok_or("no seat")?;
+        let host = federation.host(member.as_str()).ok_or("no host")?;
         let channel = |role: Role, name: &str| {
-            dial_lazily(federation, &seat.operator, member, &certificate(federation, member.as_str(), role, name))
+            dial_lazily(federation, &host.operator, member, &certificate(federation, member.as_str(), role, name))
         };
         let operator = channel(Role::Operator, "desk-1")?;
         Ok(Self {

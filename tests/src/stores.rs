@@ -15,12 +15,12 @@ const STEP: usize = 1_000;
 /// # Errors
 /// There is no such member, its node is running, or the store cannot be opened.
 pub async fn open(federation: &Federation, member: MemberId) -> Result<NationalStore, Problem> {
-    let seat = federation.seat(member.as_str()).ok_or("no seat")?;
-    let data = seat.folder.join("data");
+    let host = federation.host(member.as_str()).ok_or("no host")?;
+    let data = host.folder.join("data");
     std::fs::create_dir_all(&data)?;
     let store = NationalStore::open(
         &StoreLocation::File(data.join("national.db")),
-        KeyFile::at(seat.folder.join("store.key")),
+        KeyFile::at(host.folder.join("store.key")),
         data.join("erasures"),
         member,
         federation.genesis.federation(),

@@ -12,7 +12,7 @@ use comity_core::testing::tries;
 use comity_demo::federation::Federation;
 use comity_tests::agreement;
 use comity_tests::load::Load;
-use comity_tests::seed::{Dice, Seed};
+use comity_tests::seed::{Seed, SeededRandom};
 use support::{PATIENCE, Setup};
 
 /// The default for `COMITY_KILLS`.
@@ -27,16 +27,16 @@ const HEALED_WITHIN: Duration = Duration::from_secs(30);
 async fn nothing_acknowledged_is_lost_when_nodes_are_killed() {
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
-    let mut dice = seed.dice("kills");
+    let mut random = seed.random("kills");
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let load = Load::start(&setup.federation, CLIENTS, PAUSE, &seed).unwrap();
 
     let mut killed = 0;
     while killed < kills {
-        tokio::time::sleep(Duration::from_millis(100 + dice.below(900) as u64)).await;
-        let victims = victims(setup.federation.seats.len(), &mut dice);
+        tokio::time::sleep(Duration::from_millis(100 + random.below(900) as u64)).await;
+        let victims = victims(setup.federation.hosts.len(), &mut random);
         killed += victims.len();
-        kill_and_start(&mut setup.federation, &victims, &mut dice).await;
+        kill_and_start(&mut setup.federation, &victims, &mut random).await;
     }
     // A node that was killed while it started is started again.
     setup.federation.start(PATIENCE).await.unwrap();
@@ -54,24 +54,24 @@ async fn nothing_acknowledged_is_lost_when_nodes_are_killed() {
 }
 
 /// Chooses the nodes to kill: mostly one, sometimes two, and rarely all, as in a general power failure.
-fn victims(seats: usize, dice: &mut Dice) -> Vec<usize> {
-    let first = dice.below(seats);
-    let count = match dice.below(10) {
-        0 => seats,
+fn victims(hosts: usize, random: &mut SeededRandom) -> Vec<usize> {
+    let first = random.below(hosts);
+    let count = match random.below(10) {
+        0 => hosts,
         1 | 2 => 2,
         _ => 1,
     };
-    (0..count).map(|n| (first + n) % seats).collect()
+    (0..count).map(|n| (first + n) % hosts).collect()
 }
 
-async fn kill_and_start(federation: &mut Federation, victims: &[usize], dice: &mut Dice) {
-    victims.iter().for_each(|seat| federation.kill(*seat));
-    tokio::time::sleep(Duration::from_millis(dice.below(1_000) as u64)).await;
-    victims.iter().for_each(|seat| federation.spawn(*seat).unwrap());
+async fn kill_and_start(federation: &mut Federation, victims: &[usize], random: &mut SeededRandom) {
+    victims.iter().for_each(|host| federation.kill(*host));
+    tokio::time::sleep(Duration::from_millis(random.below(1_000) as u64)).await;
+    victims.iter().for_each(|host| federation.spawn(*host).unwrap());
     // One time in four, the next kill hits a node that is still starting.
-    if !dice.once_in(4) {
-        for seat in victims {
-            federation.wait_serving(*seat, PATIENCE).await.unwrap();
+    if !random.once_in(4) {
+        for host in victims {
+            federation.wait_serving(*host, PATIENCE).await.unwrap();
         }
     }
 }

@@ -16,7 +16,7 @@ use comity_tests::commands::Authors;
 use comity_tests::connection::{Answer, NodeConnection, leader};
 use comity_tests::freeze::Frozen;
 use comity_tests::load::Load;
-use comity_tests::seed::{Dice, Seed};
+use comity_tests::seed::{Seed, SeededRandom};
 use support::{PATIENCE, Setup};
 
 /// The default for `COMITY_FAULTS`.
@@ -47,20 +47,20 @@ async fn nothing_acknowledged_is_lost_over_long_distances() {
     let (setup, net) = start(&["FR", "DE", "CA", "GB", "NL"], "quorum(2/5)").await;
     net.set_round_trips(ROUND_TRIP);
     net.set_others(Duration::ZERO);
-    net.leave_to(Chance { seed: seed.dice("lines").number(), broken_one_in: 20, lost_one_in: 50 });
+    net.leave_to(Chance { seed: seed.random("lines").number(), broken_one_in: 20, lost_one_in: 50 });
     campaign(&setup, &net, FAR_CLIENTS, &seed).await;
 }
 
 /// Causes one fault after the other while clients submit commands.
 async fn campaign(setup: &Setup, net: &Net, clients: usize, seed: &Seed) {
     let faults = std::env::var("COMITY_FAULTS").map_or(tries(FAULTS) as usize, |n| n.parse().unwrap());
-    let mut dice = seed.dice("faults");
+    let mut random = seed.random("faults");
     let load = Load::start(&setup.federation, clients, PAUSE, seed).unwrap();
 
     for _ in 0..faults {
-        tokio::time::sleep(Duration::from_millis(200 + dice.below(800) as u64)).await;
-        let frozen = cause_fault(setup, net, &mut dice);
-        tokio::time::sleep(Duration::from_millis(500 + dice.below(3_000) as u64)).await;
+        tokio::time::sleep(Duration::from_millis(200 + random.below(800) as u64)).await;
+        let frozen = cause_fault(setup, net, &mut random);
+        tokio::time::sleep(Duration::from_millis(500 + random.below(3_000) as u64)).await;
         net.mend();
         drop(frozen);
     }
@@ -80,14 +80,14 @@ async fn campaign(setup: &Setup, net: &Net, clients: usize, seed: &Seed) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_minority_acknowledges_nothing_and_a_majority_goes_on() {
     let seed = Seed::take().unwrap();
-    let mut dice = seed.dice("lonely");
+    let mut random = seed.random("lonely");
     let (setup, net) = start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let federation = &setup.federation;
     // The worst case is to cut off the leader, which does not know that yet.
     let leader = leader(federation).await.unwrap();
-    let seat = federation.seats.iter().position(|seat| seat.member == leader).unwrap();
-    net.isolate(&[seat]);
-    let lonely = Authors::of(federation).unwrap().table(0, &mut dice).unwrap();
+    let host = federation.hosts.iter().position(|host| host.member == leader).unwrap();
+    net.isolate(&[host]);
+    let lonely = Authors::of(federation).unwrap().table(0, &mut random).unwrap();
     let connection = NodeConnection::to(federation, leader).unwrap();
     let begin = Instant::now();
     while begin.elapsed() < CUT_OFF {
@@ -113,19 +113,19 @@ async fn a_minority_acknowledges_nothing_and_a_majority_goes_on() {
 async fn start(members: &[&str], rule: &str) -> (Setup, Net) {
     let mut setup = Setup::laid_out(members, rule);
     let net = Net::lay(&setup.federation).await.unwrap();
-    for seat in 0..members.len() {
-        setup.federation.spawn(seat).unwrap();
+    for host in 0..members.len() {
+        setup.federation.spawn(host).unwrap();
     }
     setup.federation.start(PATIENCE).await.unwrap();
     (setup, net)
 }
 
 /// Causes one fault. A majority always stays running and connected.
-fn cause_fault(setup: &Setup, net: &Net, dice: &mut Dice) -> Option<Frozen> {
-    let seats = setup.federation.seats.len();
-    let one = dice.below(seats);
-    let other = (one + 1 + dice.below(seats - 1)) % seats;
-    match dice.below(5) {
+fn cause_fault(setup: &Setup, net: &Net, random: &mut SeededRandom) -> Option<Frozen> {
+    let hosts = setup.federation.hosts.len();
+    let one = random.below(hosts);
+    let other = (one + 1 + random.below(hosts - 1)) % hosts;
+    match random.below(5) {
         0 => net.isolate(&[one]),
         1 => net.isolate(&[one, other]),
         2 => net.cut(one, other),

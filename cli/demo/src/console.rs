@@ -37,13 +37,13 @@ pub async fn serve(federation: &Federation, output: &mut Output) -> Option<Servi
 /// The people of all members, each once. One person has two roles in the demonstration, to show that this does not make two people.
 pub fn people(federation: &Federation) -> Vec<Person> {
     let Ok(contexts) = ContextsFile::read(&federation.contexts()) else { return Vec::new() };
-    let of_seat = federation.seats.iter().flat_map(|seat| {
+    let of_host = federation.hosts.iter().flat_map(|host| {
         let people = PEOPLE.iter().enumerate().filter(|(n, (_, name))| is_first(*n, name));
-        people.map(move |(_, (role, name))| (seat, *role, *name))
+        people.map(move |(_, (role, name))| (host, *role, *name))
     });
-    let people = of_seat.filter_map(|(seat, role, name)| {
-        let (id, context) = contexts.choose(Some(&seat.context(role, name))).ok()?;
-        Some(Person { id, member: seat.member, role, name: name.to_owned(), context })
+    let people = of_host.filter_map(|(host, role, name)| {
+        let (id, context) = contexts.choose(Some(&host.context(role, name))).ok()?;
+        Some(Person { id, member: host.member, role, name: name.to_owned(), context })
     });
     people.collect()
 }

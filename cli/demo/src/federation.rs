@@ -76,7 +76,7 @@ pub(crate) fn io_error(what: impl Into<String>) -> impl FnOnce(io::Error) -> Fed
 
 /// The folder and the ports of one member or recipient.
 #[derive(Debug, Clone)]
-pub struct Seat {
+pub struct Host {
     pub member: MemberId,
     /// Whether it votes. Recipients do not.
     pub voting: bool,
@@ -89,7 +89,7 @@ pub struct Seat {
     pub health: String,
 }
 
-impl Seat {
+impl Host {
     /// The name of a person's context in the federation's contexts file.
     pub fn context(&self, role: Role, name: &str) -> String {
         format!("{}-{role}-{name}", self.member.to_lowercase())
@@ -128,7 +128,7 @@ pub struct Federation {
     pub folder: PathBuf,
     pub genesis: Genesis,
     /// The members in the order of the plan, then the recipients.
-    pub seats: Vec<Seat>,
+    pub hosts: Vec<Host>,
     nodes: Vec<Option<Running>>,
     programs: Vec<NodeProgram>,
 }
@@ -149,11 +149,11 @@ impl Federation {
         let parties: Vec<(MemberId, bool)> =
             voting.chain(plan.recipients.iter().map(|party| (*party, false))).collect();
         let ports = free_ports(parties.len() * 3).map_err(io_error("find free ports on 127.0.0.1"))?;
-        let mut seats = Vec::new();
+        let mut hosts = Vec::new();
         let mut roster = Vec::new();
         for ((member, voting), ports) in parties.into_iter().zip(ports.chunks(3)) {
             let address = |n: usize| format!("127.0.0.1:{}", ports.get(n).copied().unwrap_or_default());
-            let seat = Seat {
+            let host = Host {
                 member,
                 voting,
                 folder: folder.join(member.to_lowercase()),
@@ -161,8 +161,8 @@ impl Federation {
                 operator: address(1),
                 health: address(2),
             };
-            roster.push(lay_out_seat(&seat, now)?);
-            seats.push(seat);
+            roster.push(lay_out_host(&host, now)?);
+            hosts.push(host);
         }
         let document = GenesisDocument {
             format: Genesis::FORMAT.into(),
@@ -176,12 +176,12 @@ impl Federation {
         let bytes = comity_core::canonical::to_vec(&document);
         let genesis = Genesis::from_bytes(&bytes)?;
         write(&folder.join("genesis.json"), &bytes)?;
-        for seat in &seats {
-            write(&seat.folder.join("genesis.json"), &bytes)?;
-            write(&seat.config(), config_text(seat, &plan.settings).as_bytes())?;
+        for host in &hosts {
+            write(&host.folder.join("genesis.json"), &bytes)?;
+            write(&host.config(), config_text(host, &plan.settings).as_bytes())?;
         }
-        write(&folder.join("contexts.toml"), contexts_text(&seats).as_bytes())?;
-        Ok(Self::of(folder, genesis, seats, program))
+        write(&folder.join("contexts.toml"), contexts_text(&hosts).as_bytes())?;
+        Ok(Self::of(folder, genesis, hosts, program))
     }
 
     /// Opens a federation that is in a folder already, for example from `comity demo --keep`. Does not start its nodes.
@@ -191,11 +191,11 @@ impl Federation {
     pub fn open(folder: &Path, program: NodeProgram) -> Result<Self, FederationError> {
         let path = folder.join("genesis.json");
         let genesis = Genesis::from_bytes(&fs::read(&path).map_err(io_error(path.display().to_string()))?)?;
-        let mut seats = Vec::new();
+        let mut hosts = Vec::new();
         for row in genesis.members().values() {
             let folder = folder.join(row.member.to_lowercase());
             let config = Config::load(&folder.join("node.toml"), std::iter::empty())?;
-            seats.push(Seat {
+            hosts.push(Host {
                 member: row.member,
                 voting: row.voting,
                 folder,
@@ -204,18 +204,18 @@ impl Federation {
                 health: config.health.map(|health| health.listen).unwrap_or_default(),
             });
         }
-        Ok(Self::of(folder, genesis, seats, program))
+        Ok(Self::of(folder, genesis, hosts, program))
     }
 
-    fn of(folder: &Path, genesis: Genesis, seats: Vec<Seat>, program: NodeProgram) -> Self {
-        let nodes = seats.iter().map(|_| None).collect();
-        let programs = vec![program; seats.len()];
-        Self { folder: folder.to_owned(), genesis, seats, nodes, programs }
+    fn of(folder: &Path, genesis: Genesis, hosts: Vec<Host>, program: NodeProgram) -> Self {
+        let nodes = hosts.iter().map(|_| None).collect();
+        let programs = vec![program; hosts.len()];
+        Self { folder: folder.to_owned(), genesis, hosts, nodes, programs }
     }
 
     /// Sets the program for the next start of one node, for example another version.
-    pub fn set_program(&mut self, seat: usize, program: NodeProgram) {
-        if let Some(place) = self.programs.get_mut(seat) {
+    pub fn set_program(&mut self, host: usize, program: NodeProgram) {
+        if let Some(place) = self.programs.get_mut(host) {
             *place = program;
         }
     }
@@ -226,13 +226,13 @@ impl Federation {
     }
 
     /// Finds a member or recipient.
-    pub fn seat(&self, member: &str) -> Option<&Seat> {
-        self.seats.iter().find(|s| s.member.as_str() == member)
+    pub fn host(&self, member: &str) -> Option<&Host> {
+        self.hosts.iter().find(|s| s.member.as_str() == member)
     }
 
     /// The members with a vote.
-    pub fn voters(&self) -> impl Iterator<Item = &Seat> {
-        self.seats.iter().filter(|seat| seat.voting)
+    pub fn voters(&self) -> impl Iterator<Item = &Host> {
+        self.hosts.iter().filter(|host| host.voting)
     }
 
     /// Starts every node that is not running, and waits until all serve.
@@ -240,10 +240,10 @@ impl Federation {
     /// # Errors
     /// A node ended, or did not serve in time.
     pub async fn start(&mut self, patience: Duration) -> Result<(), FederationError> {
-        for n in 0..self.seats.len() {
+        for n in 0..self.hosts.len() {
             self.spawn(n)?;
         }
-        for n in 0..self.seats.len() {
+        for n in 0..self.hosts.len() {
             self.wait_serving(n, patience).await?;
         }
         Ok(())
@@ -253,9 +253,9 @@ impl Federation {
     ///
     /// # Errors
     /// The process cannot be started.
-    pub fn spawn(&mut self, seat: usize) -> Result<(), FederationError> {
+    pub fn spawn(&mut self, host: usize) -> Result<(), FederationError> {
         let (Some(place), Some(node), Some(program)) =
-            (self.seats.get(seat), self.nodes.get_mut(seat), self.programs.get(seat))
+            (self.hosts.get(host), self.nodes.get_mut(host), self.programs.get(host))
         else {
             return Ok(());
         };
@@ -283,10 +283,10 @@ impl Federation {
     ///
     /// # Errors
     /// It ended, or did not serve in time.
-    pub async fn wait_serving(&mut self, seat: usize, patience: Duration) -> Result<(), FederationError> {
+    pub async fn wait_serving(&mut self, host: usize, patience: Duration) -> Result<(), FederationError> {
         let begin = Instant::now();
         loop {
-            let (Some(place), Some(Some(node))) = (self.seats.get(seat), self.nodes.get_mut(seat)) else {
+            let (Some(place), Some(Some(node))) = (self.hosts.get(host), self.nodes.get_mut(host)) else {
                 return Ok(());
             };
             if node.child.try_wait().map_err(io_error("wait for a node"))?.is_some() {
@@ -294,7 +294,7 @@ impl Federation {
                 let lines: Vec<&str> = text.lines().collect();
                 let tail = lines.get(lines.len().saturating_sub(8)..).unwrap_or_default().join("\n");
                 let ended = FederationError::Ended { member: place.member, log: place.log(), tail };
-                if let Some(node) = self.nodes.get_mut(seat) {
+                if let Some(node) = self.nodes.get_mut(host) {
                     *node = None;
                 }
                 return Err(ended);
@@ -314,21 +314,21 @@ impl Federation {
     }
 
     /// The process id of a node, while it runs.
-    pub fn process_id(&self, seat: usize) -> Option<u32> {
-        self.nodes.get(seat).and_then(|n| n.as_ref()).map(|n| n.child.id())
+    pub fn process_id(&self, host: usize) -> Option<u32> {
+        self.nodes.get(host).and_then(|n| n.as_ref()).map(|n| n.child.id())
     }
 
     /// Kills one node at once, as `kill -9` does.
-    pub fn kill(&mut self, seat: usize) {
-        if let Some(mut node) = self.nodes.get_mut(seat).and_then(Option::take) {
+    pub fn kill(&mut self, host: usize) {
+        if let Some(mut node) = self.nodes.get_mut(host).and_then(Option::take) {
             let _ = node.child.kill();
             let _ = node.child.wait();
         }
     }
 
     /// Asks one node to end, and waits for that. Kills it after the deadline.
-    pub async fn stop(&mut self, seat: usize, deadline: Duration) {
-        if let Some(node) = self.nodes.get_mut(seat).and_then(Option::take) {
+    pub async fn stop(&mut self, host: usize, deadline: Duration) {
+        if let Some(node) = self.nodes.get_mut(host).and_then(Option::take) {
             end(node, deadline).await;
         }
     }
@@ -347,8 +347,8 @@ impl Federation {
 
 impl Drop for Federation {
     fn drop(&mut self) {
-        for seat in 0..self.nodes.len() {
-            self.kill(seat);
+        for host in 0..self.nodes.len() {
+            self.kill(host);
         }
     }
 }
@@ -381,62 +381,62 @@ async fn is_serving(address: &str) -> bool {
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
 
-fn lay_out_seat(seat: &Seat, now: Timestamp) -> Result<RosterMember, FederationError> {
-    fs::create_dir_all(seat.folder.join("policies")).map_err(io_error(seat.folder.display().to_string()))?;
-    let domain = format!("{}.comity.example", seat.member.to_lowercase());
+fn lay_out_host(host: &Host, now: Timestamp) -> Result<RosterMember, FederationError> {
+    fs::create_dir_all(host.folder.join("policies")).map_err(io_error(host.folder.display().to_string()))?;
+    let domain = format!("{}.comity.example", host.member.to_lowercase());
     let trust_domain = domain.parse().map_err(PkiError::from)?;
-    let authority = Authority::create(seat.member, &trust_domain, now, 730)?;
-    authority.save(&seat.folder, false)?;
-    authority.issue(Role::Node, "node-1", now, DAY * 30)?.save(&seat.folder, false)?;
+    let authority = Authority::create(host.member, &trust_domain, now, 730)?;
+    authority.save(&host.folder, false)?;
+    authority.issue(Role::Node, "node-1", now, DAY * 30)?.save(&host.folder, false)?;
     for (role, name) in PEOPLE {
-        authority.issue(*role, name, now, DAY * 7)?.save(&seat.folder, false)?;
+        authority.issue(*role, name, now, DAY * 7)?.save(&host.folder, false)?;
     }
     let key = |name: &str| -> Result<PublicKey, FederationError> {
         let key = SigningKeyFile::generate()?;
-        key.save(&seat.folder.join(format!("signing-{name}.key")), false)?;
+        key.save(&host.folder.join(format!("signing-{name}.key")), false)?;
         Ok(PublicKey(key.verifying_key()))
     };
     Ok(RosterMember {
-        member: seat.member,
+        member: host.member,
         trust_domain,
         roots_pem: vec![authority.certificate_pem().to_owned()],
         decision_key: key("decision")?,
         node_key: key("node")?,
         recovery_key: key("recovery")?,
-        endpoint: seat.peer.clone(),
+        endpoint: host.peer.clone(),
         ceiling: Tier::Secret,
-        voting: seat.voting,
+        voting: host.voting,
         implements: Default::default(),
         contact: None,
     })
 }
 
-fn config_text(seat: &Seat, settings: &str) -> String {
+fn config_text(host: &Host, settings: &str) -> String {
     format!(
         "member = \"{member}\"\ndata_dir = \"data\"\ngenesis = \"genesis.json\"\npolicy_dir = \"policies\"\n\n\
          [tls]\ncertificate = \"node-node-1.pem\"\nkey = \"node-node-1.key\"\n\n\
          [keys]\nnode = \"signing-node.key\"\ndecision = \"signing-decision.key\"\n\n\
          [peer]\nlisten = \"{peer}\"\n\n[operator]\nlisten = \"{operator}\"\n\n[health]\nlisten = \"{health}\"\n\n{settings}",
-        member = seat.member,
-        peer = seat.peer,
-        operator = seat.operator,
-        health = seat.health,
+        member = host.member,
+        peer = host.peer,
+        operator = host.operator,
+        health = host.health,
     )
 }
 
-fn contexts_text(seats: &[Seat]) -> String {
+fn contexts_text(hosts: &[Host]) -> String {
     let mut text = String::new();
-    if let (Some(seat), Some((role, name))) = (seats.first(), PEOPLE.first()) {
-        text.push_str(&format!("current = \"{}\"\n", seat.context(*role, name)));
+    if let (Some(host), Some((role, name))) = (hosts.first(), PEOPLE.first()) {
+        text.push_str(&format!("current = \"{}\"\n", host.context(*role, name)));
     }
-    for seat in seats {
+    for host in hosts {
         for (role, name) in PEOPLE {
-            let folder = seat.member.to_lowercase();
+            let folder = host.member.to_lowercase();
             text.push_str(&format!(
                 "\n[context.{context}]\nendpoint = \"{endpoint}\"\ncertificate = \"{folder}/{role}-{name}.pem\"\n\
                  key = \"{folder}/{role}-{name}.key\"\ngenesis = \"genesis.json\"\n",
-                context = seat.context(*role, name),
-                endpoint = seat.operator,
+                context = host.context(*role, name),
+                endpoint = host.operator,
             ));
         }
     }

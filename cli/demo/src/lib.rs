@@ -118,9 +118,9 @@ async fn delay_connections(federation: &Federation, output: &mut Output) -> Resu
     let net = Net::lay(federation).await?;
     net.stand_in_cities(100);
     let mut distances = Vec::new();
-    for (n, seat) in federation.seats.iter().enumerate() {
-        for other in federation.seats.iter().skip(n + 1) {
-            let (one, other) = (seat.member, other.member);
+    for (n, host) in federation.hosts.iter().enumerate() {
+        for other in federation.hosts.iter().skip(n + 1) {
+            let (one, other) = (host.member, other.member);
             if let (Some(from), Some(to), Some(time)) =
                 (cities::city(one), cities::city(other), cities::round_trip(one, other))
             {
@@ -150,7 +150,7 @@ async fn run_steps(federation: &mut Federation, output: &mut Output) -> Result<C
 
 /// Prints what to try while the nodes run.
 fn print_next_commands(federation: &Federation, created: &Created, output: &mut Output) {
-    let context = |member: &str, role, name| federation.seat(member).map(|s| s.context(role, name)).unwrap_or_default();
+    let context = |member: &str, role, name| federation.host(member).map(|s| s.context(role, name)).unwrap_or_default();
     let lines = [
         (context("DE", Role::Operator, "desk-1"), format!("proposal show {}", created.proposal)),
         (context("CA", Role::Operator, "desk-1"), "proposal list".to_owned()),

@@ -54,21 +54,21 @@ impl Net {
         fs::metadata(caller::CONNECTIONS)
             .map_err(io_error(format!("{}, which only Linux has", caller::CONNECTIONS)))?;
         let mut net = Self::default();
-        for seat in &federation.seats {
+        for host in &federation.hosts {
             // The proxy takes the address in the roster, and the node listens at another one.
-            let place = net.place(seat.member, &seat.config(), &seat.peer).await?;
-            let config = fs::read_to_string(seat.config()).map_err(io_error(seat.config().display().to_string()))?;
-            let moved = config.replacen(&listen(&seat.peer), &listen(&place.listen), 1);
+            let place = net.place(host.member, &host.config(), &host.peer).await?;
+            let config = fs::read_to_string(host.config()).map_err(io_error(host.config().display().to_string()))?;
+            let moved = config.replacen(&listen(&host.peer), &listen(&place.listen), 1);
             if moved == config {
-                let what = format!("{}: find `{}`", seat.config().display(), listen(&seat.peer));
+                let what = format!("{}: find `{}`", host.config().display(), listen(&host.peer));
                 return Err(io_error(what)(io::ErrorKind::NotFound.into()));
             }
-            fs::write(seat.config(), moved).map_err(io_error(seat.config().display().to_string()))?;
+            fs::write(host.config(), moved).map_err(io_error(host.config().display().to_string()))?;
         }
         Ok(net)
     }
 
-    /// Puts a proxy before the node of a new member, which becomes the next seat.
+    /// Puts a proxy before the node of a new member, which becomes the next host.
     ///
     /// # Errors
     /// There is no free port.
@@ -146,7 +146,7 @@ impl Net {
     /// Cuts all connections between some nodes and the others.
     pub fn isolate(&self, group: &[usize]) {
         for one in group {
-            for other in (0..self.members.len()).filter(|seat| !group.contains(seat)) {
+            for other in (0..self.members.len()).filter(|host| !group.contains(host)) {
                 self.cut(*one, other);
             }
         }

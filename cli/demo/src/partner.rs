@@ -9,13 +9,13 @@ use comity_proto::v1::peer_service_client::PeerServiceClient;
 use futures::StreamExt as _;
 use prost::Message as _;
 
-use crate::federation::Seat;
+use crate::federation::Host;
 
 /// Why there was no answer.
 pub(crate) type NoAnswer = Box<dyn std::error::Error + Send + Sync>;
 
 /// All bytes that a stream sends from its beginning until nothing more comes.
-pub(crate) async fn pull(genesis: &Genesis, asker: &Seat, asked: &Seat) -> Result<Vec<u8>, NoAnswer> {
+pub(crate) async fn pull(genesis: &Genesis, asker: &Host, asked: &Host) -> Result<Vec<u8>, NoAnswer> {
     let credentials = Credentials::load(&asker.folder.join("node-node-1.pem"), &asker.folder.join("node-node-1.key"))?;
     let channel = dial(genesis, &credentials, asked.member, &asked.peer).await?;
     let open = v1::ExchangeOpen { federation: genesis.federation().0.to_vec(), cursor: Vec::new(), last_number: None };

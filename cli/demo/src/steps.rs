@@ -8,7 +8,7 @@ use comity_core::Role;
 use comity_import::ofac_csv::sample as sample_files;
 use serde_json::Value;
 
-use crate::federation::{Federation, Seat};
+use crate::federation::{Federation, Host};
 use crate::partner;
 use crate::runner::{CommandRunner, StepError};
 
@@ -65,8 +65,8 @@ impl<'a> StepPrinter<'a> {
     }
 }
 
-fn seat<'a>(federation: &'a Federation, member: &str) -> Result<&'a Seat, StepError> {
-    federation.seat(member).ok_or(StepError::Broken("a member of the story has no seat"))
+fn host<'a>(federation: &'a Federation, member: &str) -> Result<&'a Host, StepError> {
+    federation.host(member).ok_or(StepError::Broken("a member of the story has no host"))
 }
 
 fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> StepError {
@@ -81,13 +81,13 @@ fn file_error(path: &Path) -> impl FnOnce(std::io::Error) -> StepError {
 pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> Result<Created, StepError> {
     let runner = CommandRunner::new(&federation.folder);
     let people = |member: &str, role: Role, name: &str| -> Result<String, StepError> {
-        Ok(seat(federation, member)?.context(role, name))
+        Ok(host(federation, member)?.context(role, name))
     };
     let fr_operator = people("FR", Role::Operator, "desk-1")?;
     let fr_approver = people("FR", Role::Approver, "desk-2")?;
 
     // What Canada's node is answered before there is a record.
-    let (canada, france) = (seat(federation, "CA")?.clone(), seat(federation, "FR")?.clone());
+    let (canada, france) = (host(federation, "CA")?.clone(), host(federation, "FR")?.clone());
     let told_before = partner::pull(&federation.genesis, &canada, &france).await.map_err(StepError::Pull)?;
 
     printer.step("France drafts a proposal from a sanctions list in OFAC's format");
@@ -242,9 +242,9 @@ async fn tamper(
     runner: &CommandRunner,
     printer: &mut StepPrinter<'_>,
 ) -> Result<(), StepError> {
-    let index = federation.seats.iter().position(|s| s.member.as_str() == "CA");
-    let index = index.ok_or(StepError::Broken("a member of the story has no seat"))?;
-    let ca = seat(federation, "CA")?.clone();
+    let index = federation.hosts.iter().position(|s| s.member.as_str() == "CA");
+    let index = index.ok_or(StepError::Broken("a member of the story has no host"))?;
+    let ca = host(federation, "CA")?.clone();
     let auditor = ca.context(Role::Auditor, "audit-1");
     federation.stop(index, Duration::from_secs(15)).await;
     let database = ca.folder.join("data").join("national.db");

@@ -67,10 +67,10 @@ fn no_damage_makes_an_importer_panic() {
         let sample = sample(format);
         for seed in 1..=times {
             let mut files = sample.clone();
-            let mut dice = Dice(seed);
-            for _ in 0..=dice.below(4) {
-                let at = dice.below(files.len());
-                dice.damage(&mut files[at].1);
+            let mut random = SeededRandom(seed);
+            for _ in 0..=random.below(4) {
+                let at = random.below(files.len());
+                random.damage(&mut files[at].1);
             }
             let imported = std::panic::catch_unwind(|| import(format, &files).map_err(|error| error.to_string()));
             assert!(imported.is_ok(), "{format}, seed {seed}: {:?}", String::from_utf8_lossy(&files[0].1));
@@ -78,10 +78,10 @@ fn no_damage_makes_an_importer_panic() {
     }
 }
 
-/// Draws alike for the same seed (xorshift64*).
-struct Dice(u64);
+/// xorshift64*.
+struct SeededRandom(u64);
 
-impl Dice {
+impl SeededRandom {
     fn below(&mut self, end: usize) -> usize {
         self.0 ^= self.0 >> 12;
         self.0 ^= self.0 << 25;

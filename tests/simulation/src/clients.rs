@@ -34,7 +34,7 @@ pub(crate) async fn run(world: Shared, machine: usize, consensus: Consensus) {
 async fn client(world: Shared, machine: usize, consensus: Consensus) {
     loop {
         tokio::time::sleep(pause(&world, machine, 20, 600)).await;
-        let timeout_ms = world.borrow_mut().machines[machine].dice.between(500, 16_000);
+        let timeout_ms = world.borrow_mut().machines[machine].random.between(500, 16_000);
         let Some(submission) = next_command::next(&world, machine, &consensus) else { continue };
         // A client that times out does not learn whether its command was accepted.
         let submitted = submit(&world, machine, &consensus, submission);
@@ -46,7 +46,7 @@ async fn client(world: Shared, machine: usize, consensus: Consensus) {
 fn pause(world: &Shared, machine: usize, least_ms: u64, most_ms: u64) -> Duration {
     let world = &mut *world.borrow_mut();
     let slowness = world.plan.rates.slowness;
-    Duration::from_millis(world.machines[machine].dice.between(least_ms * slowness, most_ms * slowness))
+    Duration::from_millis(world.machines[machine].random.between(least_ms * slowness, most_ms * slowness))
 }
 
 async fn attest(world: &Shared, machine: usize, consensus: &Consensus) {

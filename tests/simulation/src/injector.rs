@@ -13,13 +13,13 @@ use turmoil::Sim;
 
 use self::cut::Cut;
 use self::lasting::CutPattern;
-use crate::dice::Dice;
 use crate::plan::Plan;
+use crate::random::SeededRandom;
 use crate::world::{Machine, Shared, World};
 
 /// Decides which faults happen and when they are repaired.
 pub(crate) struct FaultInjector {
-    dice: Dice,
+    random: SeededRandom,
     fault_gap_max_ms: u64,
     next: Duration,
     /// Crashed machines, and when they start again.
@@ -36,7 +36,7 @@ pub(crate) struct FaultInjector {
 
 impl FaultInjector {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let dice = Dice::new(plan.seed, "nemesis");
+        let random = SeededRandom::new(plan.seed, "nemesis");
         let lasting = plan.rates.lasting_cuts.then(BTreeMap::new);
         // By then a leader is elected.
         let next = Duration::from_millis(if lasting.is_some() { 10_000 } else { 1_500 });
@@ -44,7 +44,7 @@ impl FaultInjector {
         let terms = plan.rates.crashes_voters.then(BTreeMap::new);
         let will_lose_disk = plan.rates.raises_version;
         Self {
-            dice,
+            random,
             fault_gap_max_ms,
             next,
             down: BTreeMap::new(),
@@ -72,18 +72,18 @@ impl FaultInjector {
         if self.lasting.is_some() {
             return self.keep_cutting(sim, world);
         }
-        self.next = now + Duration::from_millis(self.dice.between(100, self.fault_gap_max_ms));
+        self.next = now + Duration::from_millis(self.random.between(100, self.fault_gap_max_ms));
         let machines = world.borrow().machines.len();
-        let any = self.dice.between(0, machines as u64 - 1) as usize;
+        let any = self.random.between(0, machines as u64 - 1) as usize;
         if self.will_lose_disk
             && world.borrow().furthest(|list| list.rules_version() >= 2 && is_voter(list, world, any)) == Some(true)
         {
             return self.lose_disk(sim, world, any);
         }
-        match self.dice.between(0, 13) {
+        match self.random.between(0, 13) {
             // Several machines at once, as in a power cut or a bad update.
             10 | 11 => {
-                let crashing: Vec<usize> = (0..machines).filter(|_| self.dice.percent(65)).collect();
+                let crashing: Vec<usize> = (0..machines).filter(|_| self.random.percent(65)).collect();
                 crashing.into_iter().for_each(|machine| self.crash(sim, world, machine));
             }
             12 | 13 => self.leave_majority(sim, world),
@@ -96,13 +96,14 @@ impl FaultInjector {
             4 => self.isolate(sim, world, any, Cut::Both),
             5 => {
                 let leader = leader(world).unwrap_or(any);
-                let cut = if self.dice.percent(50) { Cut::Both } else { Cut::OneWay };
+                let cut = if self.random.percent(50) { Cut::Both } else { Cut::OneWay };
                 self.isolate(sim, world, leader, cut);
             }
             6 | 7 => self.split(sim, world),
             _ => {
-                let other = self.dice.between(0, machines as u64 - 1) as usize;
-                let cut = *self.dice.pick(&[Cut::Both, Cut::OneWay, Cut::Stalled, Cut::Refused]).unwrap_or(&Cut::Both);
+                let other = self.random.between(0, machines as u64 - 1) as usize;
+                let cut =
+                    *self.random.pick(&[Cut::Both, Cut::OneWay, Cut::Stalled, Cut::Refused]).unwrap_or(&Cut::Both);
                 self.cut(sim, world, (any, other), cut);
             }
         }
@@ -126,9 +127,9 @@ impl FaultInjector {
             *known = status.term.max(*known);
         }
         for machine in voted {
-            if !self.down.contains_key(&machine) && self.dice.percent(50) {
+            if !self.down.contains_key(&machine) && self.random.percent(50) {
                 self.crash(sim, world, machine);
-                let pause = self.dice.between(20, 300);
+                let pause = self.random.between(20, 300);
                 self.down.insert(machine, sim.elapsed() + Duration::from_millis(pause));
             }
         }
@@ -193,7 +194,7 @@ impl FaultInjector {
         world.machines[machine].consensus = None;
         // Clears the disk's flag, so that the machine is not crashed a second time.
         world.machines[machine].disk.take_crashed();
-        let pause = self.dice.between(50, 4_000);
+        let pause = self.random.between(50, 4_000);
         self.down.insert(machine, sim.elapsed() + Duration::from_millis(pause));
     }
 
@@ -216,7 +217,7 @@ impl FaultInjector {
 
     fn isolate(&mut self, sim: &mut Sim<'_>, world: &Shared, machine: usize, cut: Cut) {
         let machines = world.borrow().machines.len();
-        let outward = self.dice.percent(50);
+        let outward = self.random.percent(50);
         for other in 0..machines {
             let link = if outward { (machine, other) } else { (other, machine) };
             self.cut(sim, world, link, cut);
@@ -225,7 +226,7 @@ impl FaultInjector {
 
     fn split(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let machines = world.borrow().machines.len();
-        let side: Vec<bool> = (0..machines).map(|_| self.dice.percent(50)).collect();
+        let side: Vec<bool> = (0..machines).map(|_| self.random.percent(50)).collect();
         for a in 0..machines {
             for b in a + 1..machines {
                 if side[a] != side[b] {
@@ -238,7 +239,7 @@ impl FaultInjector {
     /// Cuts random links, except those within one majority.
     fn leave_majority(&mut self, sim: &mut Sim<'_>, world: &Shared) {
         let machines = world.borrow().machines.len();
-        let patterns = lasting::draw(&mut self.dice, machines, leader(world));
+        let patterns = lasting::draw(&mut self.random, machines, leader(world));
         patterns.into_iter().for_each(|(link, pattern)| self.cut(sim, world, link, pattern.cut));
     }
 
@@ -248,7 +249,7 @@ impl FaultInjector {
         let mut patterns = self.lasting.take().unwrap_or_default();
         if patterns.is_empty() {
             let machines = world.borrow().machines.len();
-            let drawn = lasting::draw(&mut self.dice, machines, leader(world));
+            let drawn = lasting::draw(&mut self.random, machines, leader(world));
             patterns = drawn.into_iter().map(|(link, pattern)| (link, (pattern, now))).collect();
         }
         for (link, (pattern, next)) in patterns.iter_mut().filter(|(_, (_, next))| *next <= now) {
@@ -259,7 +260,7 @@ impl FaultInjector {
     }
 
     fn cut(&mut self, sim: &mut Sim<'_>, world: &Shared, link: (usize, usize), cut: Cut) {
-        let pause_ms = self.dice.between(200, 6_000);
+        let pause_ms = self.random.between(200, 6_000);
         self.cut_for(sim, world, link, cut, pause_ms);
     }
 

@@ -14,7 +14,6 @@
 mod clients;
 mod clock;
 pub mod command_line;
-mod dice;
 mod history;
 mod injector;
 mod invariants;
@@ -25,6 +24,7 @@ mod model;
 mod network;
 mod node;
 mod plan;
+mod random;
 mod reach;
 mod run;
 mod seeds;

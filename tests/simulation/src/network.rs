@@ -19,8 +19,8 @@ use tokio_stream::wrappers::ReceiverStream;
 use tonic::transport::Endpoint;
 use turmoil::net::{TcpListener, TcpStream};
 
-use crate::dice::Dice;
 use crate::plan::Plan;
+use crate::random::SeededRandom;
 pub(crate) use connection::Connection;
 
 /// The port on which nodes listen.
@@ -40,7 +40,7 @@ pub(crate) struct Network {
 /// Decides which calls are lost.
 #[derive(Debug)]
 struct CallFaults {
-    dice: Dice,
+    random: SeededRandom,
     lost_per_mille: u64,
 }
 
@@ -64,12 +64,12 @@ impl Network {
                 resets.insert((*a, *b), watch::channel(0).0);
             }
         }
-        let dice = Dice::new(plan.seed, "weather");
+        let random = SeededRandom::new(plan.seed, "weather");
         let refused = Mutex::default();
         Self {
             resets,
             refused,
-            call_faults: Mutex::new(CallFaults { dice, lost_per_mille: plan.rates.lost_per_mille }),
+            call_faults: Mutex::new(CallFaults { random, lost_per_mille: plan.rates.lost_per_mille }),
         }
     }
 
@@ -103,9 +103,9 @@ impl Network {
     fn draw_call_fault(&self) -> CallFault {
         let mut call_faults = self.call_faults.lock().unwrap_or_else(PoisonError::into_inner);
         let lost = call_faults.lost_per_mille;
-        if !call_faults.dice.per_mille(lost) {
+        if !call_faults.random.per_mille(lost) {
             CallFault::None
-        } else if call_faults.dice.percent(50) {
+        } else if call_faults.random.percent(50) {
             CallFault::RequestLost
         } else {
             CallFault::AnswerLost

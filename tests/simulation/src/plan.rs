@@ -5,7 +5,7 @@ use std::time::Duration;
 use comity_core::fault::Fault;
 use comity_core::rule::{BallotKind, Rule, Rules};
 
-use crate::dice::Dice;
+use crate::random::SeededRandom;
 use crate::reach::MAJORITIES_MAX;
 
 /// With more voting members than this, steps are longer and the run is shorter, because every pair of members has a
@@ -71,25 +71,25 @@ pub(crate) struct FaultRates {
 impl Plan {
     /// The plan of this seed for this number of voting members.
     pub fn new(seed: u64, voters: usize) -> Self {
-        let mut dice = Dice::new(seed, "plan");
+        let mut random = SeededRandom::new(seed, "plan");
         // Some seeds have frequent faults and slow disks.
-        let rough = voters <= MANY && dice.percent(25);
+        let rough = voters <= MANY && random.percent(25);
         let rates = FaultRates {
-            sync_max_ms: if rough { dice.between(20, 120) } else { dice.between(1, 25) },
-            crashes_once_in: *dice.pick::<u64>(if rough { &[20, 60] } else { &[0, 100, 300, 1_000] }).unwrap_or(&0),
-            lost_per_mille: *dice.pick(&[0, 5, 20, 80]).unwrap_or(&0),
+            sync_max_ms: if rough { random.between(20, 120) } else { random.between(1, 25) },
+            crashes_once_in: *random.pick::<u64>(if rough { &[20, 60] } else { &[0, 100, 300, 1_000] }).unwrap_or(&0),
+            lost_per_mille: *random.pick(&[0, 5, 20, 80]).unwrap_or(&0),
             // Neighbours, or members on every continent.
-            round_trip_max_ms: *dice.pick(&[20, 400, 400]).unwrap_or(&400),
-            fault_gap_max_ms: if rough { dice.between(200, 900) } else { dice.between(800, 4_000) },
+            round_trip_max_ms: *random.pick(&[20, 400, 400]).unwrap_or(&400),
+            fault_gap_max_ms: if rough { random.between(200, 900) } else { random.between(800, 4_000) },
             lasting_cuts: false,
             crashes_voters: false,
-            skew_max_s: dice.between(0, 3_600 * 48),
-            liar: dice.percent(70),
-            changes_membership: voters <= MANY && dice.percent(75),
+            skew_max_s: random.between(0, 3_600 * 48),
+            liar: random.percent(70),
+            changes_membership: voters <= MANY && random.percent(75),
             clients_per_member: 3,
             slowness: 1,
-            ignored_percent: *dice.pick(&[0, 15, 45]).unwrap_or(&0),
-            rules: rules(&mut dice),
+            ignored_percent: *random.pick(&[0, 15, 45]).unwrap_or(&0),
+            rules: rules(&mut random),
             raises_version: false,
         };
         let plan = Self {
@@ -102,7 +102,7 @@ impl Plan {
             tick: Duration::from_millis(if voters > MANY { 5 } else { 1 }),
             rates,
         };
-        let only_cuts = voters <= MAJORITIES_MAX && Dice::new(seed, "lines").percent(20);
+        let only_cuts = voters <= MAJORITIES_MAX && SeededRandom::new(seed, "lines").percent(20);
         if only_cuts { plan.with_lasting_cuts() } else { plan }
     }
 
@@ -188,15 +188,15 @@ const RULES: [&str; 5] = [
 const SHORT_SILENCE: &str = "no_objection(period=1,notice=1,presence=2/3,closing=17,hold=1,extension=1)";
 
 /// A random rule.
-pub(crate) fn rule(dice: &mut Dice) -> Rule {
-    dice.pick(&RULES).and_then(|rule| rule.parse().ok()).unwrap_or(Rule::Unanimity)
+pub(crate) fn rule(random: &mut SeededRandom) -> Rule {
+    random.pick(&RULES).and_then(|rule| rule.parse().ok()).unwrap_or(Rule::Unanimity)
 }
 
 /// Random rules for ballots about entries. Ballots about members get an easy quorum, so that some are adopted.
-fn rules(dice: &mut Dice) -> Rules {
+fn rules(random: &mut SeededRandom) -> Rules {
     let mut rules = Rules::uniform("quorum(1/2)".parse().unwrap_or(Rule::Unanimity));
     for kind in [BallotKind::List, BallotKind::Amend, BallotKind::Delist, BallotKind::Merge] {
-        rules.set(kind, rule(dice));
+        rules.set(kind, rule(random));
     }
     rules.reverse_silence_days = 5;
     rules

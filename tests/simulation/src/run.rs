@@ -13,7 +13,6 @@ use comity_core::list::{Ballot, BallotState, ListState};
 use comity_core::testing::{ballot_id, proposal_id, public_text};
 use turmoil::Sim;
 
-use crate::dice::Dice;
 use crate::history::History;
 use crate::injector::FaultInjector;
 use crate::invariants::Broken;
@@ -21,6 +20,7 @@ use crate::keychain::is_able;
 use crate::ledger::Ledger;
 use crate::node;
 use crate::plan::Plan;
+use crate::random::SeededRandom;
 use crate::world::{LastBallot, Machine, Shared, Waited, World};
 
 /// How often the invariants are checked.
@@ -120,12 +120,12 @@ fn simulate(plan: &Plan) -> Result<Report, Failure> {
 
 /// Gives each link a latency from the seed. No message takes longer than half of the longest round trip.
 fn set_latencies(sim: &Sim<'_>, world: &Shared, plan: &Plan) {
-    let mut dice = Dice::new(plan.seed, "distances");
+    let mut random = SeededRandom::new(plan.seed, "distances");
     let hosts: Vec<String> = world.borrow().machines.iter().map(Machine::host).collect();
     for (n, a) in hosts.iter().enumerate() {
         for b in hosts.iter().skip(n + 1) {
-            let most_us = dice.between(0, plan.rates.round_trip_max_ms * 500);
-            let least_us = most_us * dice.between(50, 100) / 100;
+            let most_us = random.between(0, plan.rates.round_trip_max_ms * 500);
+            let least_us = most_us * random.between(50, 100) / 100;
             sim.set_link_latency(a.as_str(), b.as_str(), Duration::from_micros(least_us));
             sim.set_link_max_message_latency(a.as_str(), b.as_str(), Duration::from_micros(most_us));
         }

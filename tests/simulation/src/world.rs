@@ -12,11 +12,11 @@ use comity_core::list::{BallotId, Command, ListState, PublicText};
 use comity_core::testing::{Federation, members};
 
 use crate::clock::Clock;
-use crate::dice::Dice;
 use crate::keychain::Keychain;
 use crate::ledger::Ledger;
 use crate::network::{Network, host};
 use crate::plan::Plan;
+use crate::random::SeededRandom;
 use crate::reach::Reach;
 use crate::trace::Trace;
 
@@ -58,7 +58,7 @@ pub(crate) struct Machine {
     pub(crate) disk: SimulatedDisk,
     pub(crate) clock: Clock,
     /// Decides what its member does.
-    pub(crate) dice: Dice,
+    pub(crate) random: SeededRandom,
     /// While the node on it runs.
     pub(crate) consensus: Option<Consensus>,
     /// When a command of its member was last decided.
@@ -90,19 +90,19 @@ impl World {
         let federation = Federation::with(plan.voters, |document| document.rules = plan.rates.rules);
         let everybody = members(plan.machines());
         let network = Arc::new(Network::new(plan, &everybody));
-        let mut dice = Dice::new(plan.seed, "machines");
+        let mut random = SeededRandom::new(plan.seed, "machines");
         let created = federation.genesis.document().created.as_micros();
         let disk_faults =
             DiskFaults { sync_max_ms: plan.rates.sync_max_ms, crashes_once_in: plan.rates.crashes_once_in };
         let rate = if plan.rates.raises_version { SLOW_RATE } else { RATE };
         let machine = |(n, member): (usize, MemberId)| {
             let most = plan.rates.skew_max_s.saturating_mul(1_000_000);
-            let skew = i64::try_from(dice.between(0, most * 2)).unwrap_or(0) - i64::try_from(most).unwrap_or(0);
+            let skew = i64::try_from(random.between(0, most * 2)).unwrap_or(0) - i64::try_from(most).unwrap_or(0);
             Machine {
                 member,
                 disk: SimulatedDisk::new(disk_faults),
                 clock: Clock { epoch_micros: created + 86_400_000_000 * 3, rate, skew_micros: skew },
-                dice: Dice::new(plan.seed, &format!("member {member}")),
+                random: SeededRandom::new(plan.seed, &format!("member {member}")),
                 consensus: None,
                 decided_at: Duration::ZERO,
                 lies: plan.rates.liar && n + 1 == plan.voters,

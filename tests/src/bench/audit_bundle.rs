@@ -121,9 +121,9 @@ fn write(path: &Path, leaves: u64, federation: &Federation) -> Result<(), Proble
     let mut log = MerkleLog::default();
     (0..leaves).for_each(|n| log.append(leaf(n).hash()));
     let mut signed = None;
-    for seat in federation.voters() {
-        let row = federation.genesis.member(seat.member).ok_or("not a member")?;
-        let key = SigningKeyFile::load(&seat.folder.join("signing-node.key"))?;
+    for host in federation.voters() {
+        let row = federation.genesis.member(host.member).ok_or("not a member")?;
+        let key = SigningKeyFile::load(&host.folder.join("signing-node.key"))?;
         match &mut signed {
             None => {
                 let origin = log_origin(&row.trust_domain, 1);

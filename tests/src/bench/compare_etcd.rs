@@ -16,7 +16,7 @@ use super::reference;
 use super::report::{Row, note};
 use super::turns::in_turns;
 use crate::Problem;
-use crate::seed::Dice;
+use crate::seed::SeededRandom;
 
 /// The average size of a command in `list-commit`.
 const VALUE_BYTES: usize = 700;
@@ -89,10 +89,10 @@ async fn take(
 
 /// One client: writes its own key again and again until the time is over.
 async fn put_forever(mut client: KvClient<Channel>, value: Arc<[u8]>, window: Window) -> Result<Vec<u64>, Problem> {
-    let mut dice = Dice::fresh()?;
+    let mut random = SeededRandom::fresh()?;
     let mut latencies = Vec::new();
     while window.is_open() {
-        let key = dice.bytes::<16>().to_vec();
+        let key = random.bytes::<16>().to_vec();
         let begin = Instant::now();
         client.put(PutRequest { key, value: value.to_vec() }).await?;
         latencies.extend(window.latency_us(begin));

@@ -25,7 +25,7 @@ use super::report::{Row, note};
 use crate::Problem;
 use crate::commands::{Authors, commit};
 use crate::federation::{lay_out, plan};
-use crate::seed::Dice;
+use crate::seed::SeededRandom;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 /// Open ballots, which the start page shows.
@@ -66,14 +66,14 @@ async fn measure(
     federation.start(PATIENCE).await?;
     note(&format!("console: {} entries are listed", options.entries));
     grow(federation, options.entries).await?;
-    let (authors, mut dice) = (Authors::of(federation)?, Dice::fresh()?);
+    let (authors, mut random) = (Authors::of(federation)?, SeededRandom::fresh()?);
     for turn in 0..OPEN_BALLOTS {
-        commit(federation, &authors.table(turn, &mut dice).ok_or("no members")?).await?;
+        commit(federation, &authors.table(turn, &mut random).ok_or("no members")?).await?;
     }
 
-    let seat = federation.seats.first().ok_or("no seats")?;
+    let host = federation.hosts.first().ok_or("no hosts")?;
     let (id, context) =
-        ContextsFile::read(&federation.contexts())?.choose(Some(&seat.context(Role::Operator, "desk-1")))?;
+        ContextsFile::read(&federation.contexts())?.choose(Some(&host.context(Role::Operator, "desk-1")))?;
     let calling = Calling { timeout: PATIENCE, stale_ok: false };
     let node = Box::pin(Node::connect(&context, calling, Freshness::default())).await?;
     let begin = Instant::now();

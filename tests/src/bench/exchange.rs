@@ -68,11 +68,11 @@ pub(super) async fn run(options: &ExchangeOptions) -> Result<(Vec<Row>, Vec<Stri
         None => None,
     };
     // Start the receiver first, so that only the exchange is measured.
-    for seat in [1, 2, 0] {
-        federation.spawn(seat)?;
+    for host in [1, 2, 0] {
+        federation.spawn(host)?;
     }
-    for seat in 0..3 {
-        federation.wait_serving(seat, PATIENCE).await?;
+    for host in 0..3 {
+        federation.wait_serving(host, PATIENCE).await?;
     }
     let mut row = measure(&federation, records).await?;
     if let Some(ms) = options.round_trip_ms {
@@ -146,9 +146,9 @@ struct StatusReader {
 
 impl StatusReader {
     fn at(federation: &Federation, member: &str) -> Result<Self, Problem> {
-        let seat = federation.seat(member).ok_or("no seat")?;
+        let host = federation.host(member).ok_or("no host")?;
         let path = certificate(federation, member, Role::Operator, "desk-1");
-        let channel = dial_lazily(federation, &seat.operator, seat.member, &path)?;
+        let channel = dial_lazily(federation, &host.operator, host.member, &path)?;
         Ok(Self { client: NodeServiceClient::new(channel) })
     }
 

@@ -18,7 +18,7 @@ use super::report::{Row, note, percentile};
 use crate::Problem;
 use crate::federation::{lay_out, plan};
 use crate::initial_data::InitialData;
-use crate::seed::Dice;
+use crate::seed::SeededRandom;
 
 const READS: &str = r#"@id("reads") permit (principal, action, resource) when { resource.tier <= 4 };
     @id("hides") forbid (principal, action, resource) when { resource.tier == 2 };"#;
@@ -78,20 +78,20 @@ async fn measure(
     visible: bool,
     length: Duration,
 ) -> Result<(Vec<u64>, Vec<u64>), Problem> {
-    let (mut of_bare, mut of_laden, mut dice) = (Vec::new(), Vec::new(), Dice::fresh()?);
+    let (mut of_bare, mut of_laden, mut random) = (Vec::new(), Vec::new(), SeededRandom::fresh()?);
     for _ in 0..WARM_UP {
-        bare.pull(visible, &mut dice).await?;
-        laden.pull(visible, &mut dice).await?;
+        bare.pull(visible, &mut random).await?;
+        laden.pull(visible, &mut random).await?;
     }
     let until = Instant::now() + length;
     while Instant::now() < until {
         // The order is random, so that neither node always comes after the other.
-        if dice.once_in(2) {
-            of_bare.push(bare.pull(visible, &mut dice).await?);
-            of_laden.push(laden.pull(visible, &mut dice).await?);
+        if random.once_in(2) {
+            of_bare.push(bare.pull(visible, &mut random).await?);
+            of_laden.push(laden.pull(visible, &mut random).await?);
         } else {
-            of_laden.push(laden.pull(visible, &mut dice).await?);
-            of_bare.push(bare.pull(visible, &mut dice).await?);
+            of_laden.push(laden.pull(visible, &mut random).await?);
+            of_bare.push(bare.pull(visible, &mut random).await?);
         }
     }
     Ok((of_bare, of_laden))
@@ -125,8 +125,8 @@ impl Side {
         let hidden = initial_data.put(&federation).await?;
         // A record that the policy allows.
         InitialData { records: 1, tier: Tier::Secret, ..initial_data }.put(&federation).await?;
-        let seat = federation.seat("FR").ok_or("no seat")?;
-        let mut config = Config::load(&seat.config(), std::iter::empty())?;
+        let host = federation.host("FR").ok_or("no host")?;
+        let mut config = Config::load(&host.config(), std::iter::empty())?;
         config.exchange.answer_tick_ms = tick_ms;
         let opened = open(&config).await?;
         let mut side = Self { opened, partner, tick_ms, sent: 0, hidden, _federation: federation, _folder: folder };
@@ -139,10 +139,10 @@ impl Side {
     }
 
     /// Makes the changes, then measures one exchange.
-    async fn pull(&mut self, visible: bool, dice: &mut Dice) -> Result<u64, Problem> {
+    async fn pull(&mut self, visible: bool, random: &mut SeededRandom) -> Result<u64, Problem> {
         // A partner can ask at any moment between two ticks.
         let tick = Duration::from_millis(self.tick_ms);
-        tokio::time::sleep(tick.mul_f64(dice.below(1_000) as f64 / 1_000.0)).await;
+        tokio::time::sleep(tick.mul_f64(random.below(1_000) as f64 / 1_000.0)).await;
         let outbox = self.opened.store.outbox();
         outbox.requeue_party(self.partner, self.hidden.clone()).await?;
         if visible {

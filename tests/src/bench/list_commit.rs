@@ -27,7 +27,7 @@ use crate::commands::Authors;
 use crate::connection::{Answer, NodeConnection, leader};
 use crate::federation::{lay_out, plan};
 use crate::reader::Reader;
-use crate::seed::Dice;
+use crate::seed::SeededRandom;
 use crate::signed::Signed;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
@@ -165,13 +165,13 @@ impl TestBed {
         }
         let mut federation = lay_out(folder.path(), &plan, std::env::current_exe()?)?;
         if let Some(program) = released {
-            for seat in 0..MEMBERS.len() {
-                federation.set_program(seat, NodeProgram { program: program.to_owned(), arguments: Vec::new() });
+            for host in 0..MEMBERS.len() {
+                federation.set_program(host, NodeProgram { program: program.to_owned(), arguments: Vec::new() });
             }
         }
-        for seat in &federation.seats {
-            let config = fs::read_to_string(seat.config())?;
-            fs::write(seat.config(), config.replace("\n\n[operator]", "\nmax_calls = 4096\n\n[operator]"))?;
+        for host in &federation.hosts {
+            let config = fs::read_to_string(host.config())?;
+            fs::write(host.config(), config.replace("\n\n[operator]", "\nmax_calls = 4096\n\n[operator]"))?;
         }
         let net = match round_trip {
             Some(round_trip) => {
@@ -209,8 +209,8 @@ impl TestBed {
     /// A person who reads on a node that is not the leader.
     pub(super) fn follower(&self) -> Result<Reader, Problem> {
         let leader = self.submitter()?.connection.member;
-        let seat = self.federation.seats.iter().find(|seat| seat.member != leader).ok_or("a federation of one")?;
-        Reader::at(&self.federation, seat)
+        let host = self.federation.hosts.iter().find(|host| host.member != leader).ok_or("a federation of one")?;
+        Reader::at(&self.federation, host)
     }
 
     /// Runs this many clients and measures them.
@@ -247,17 +247,17 @@ async fn run_ballots(
     starts_within: Duration,
     window: Window,
 ) -> Result<Vec<u64>, Problem> {
-    let mut dice = Dice::fresh()?;
+    let mut random = SeededRandom::fresh()?;
     // Without this, clients on slow connections would all send at the same moments and wait for each other.
-    tokio::time::sleep(starts_within.mul_f64(dice.below(1_000) as f64 / 1_000.0)).await;
+    tokio::time::sleep(starts_within.mul_f64(random.below(1_000) as f64 / 1_000.0)).await;
     let mut latencies = Vec::new();
     let mut turn = client;
     while window.is_open() {
-        let table = submitter.authors.table(turn, &mut dice).ok_or("no members")?;
+        let table = submitter.authors.table(turn, &mut random).ok_or("no members")?;
         let ballot = table.ballot;
         latencies.extend(hand_in(&submitter, table, window).await?);
         for voter in [turn, turn + 1] {
-            let vote = submitter.authors.vote(voter, ballot, Choice::Yes, &mut dice).ok_or("no members")?;
+            let vote = submitter.authors.vote(voter, ballot, Choice::Yes, &mut random).ok_or("no members")?;
             latencies.extend(hand_in(&submitter, vote, window).await?);
         }
         turn += 1;

@@ -26,7 +26,7 @@ use crate::commands::Authors;
 use crate::connection::{Answer, NodeConnection, leader};
 use crate::federation::{lay_out, plan};
 use crate::reader::Reader;
-use crate::seed::Dice;
+use crate::seed::SeededRandom;
 
 const MEMBERS: [&str; 4] = ["FR", "DE", "CA", "GB"];
 /// The node that starts last.
@@ -77,8 +77,8 @@ pub(super) async fn run(GrowOptions { options, fixture, released }: &GrowOptions
         }
         let mut federation = lay_out(folder.path(), &plan, std::env::current_exe()?)?;
         if let Some(program) = released {
-            for seat in early() {
-                federation.set_program(seat, NodeProgram { program: program.clone(), arguments: Vec::new() });
+            for host in early() {
+                federation.set_program(host, NodeProgram { program: program.clone(), arguments: Vec::new() });
             }
         }
         let measured = if *fixture {
@@ -95,7 +95,7 @@ pub(super) async fn run(GrowOptions { options, fixture, released }: &GrowOptions
 }
 
 fn early() -> impl Iterator<Item = usize> {
-    (0..MEMBERS.len()).filter(|seat| *seat != LATE)
+    (0..MEMBERS.len()).filter(|host| *host != LATE)
 }
 
 /// Lists the entries by ballots.
@@ -113,8 +113,8 @@ async fn listed(federation: &mut Federation, entries: u64, has_earlier: bool) ->
 
 /// Loads the entries, and lists a few more by ballots.
 async fn loaded(federation: &mut Federation, entries: u64, has_earlier: bool) -> Result<Vec<Row>, Problem> {
-    let seats: Vec<usize> = early().collect();
-    fixture::load(federation, &seats, entries).await?;
+    let hosts: Vec<usize> = early().collect();
+    fixture::load(federation, &hosts, entries).await?;
     note(&format!("list-grow: {entries} entries, the nodes start"));
     start_early(federation).await?;
     let taken = grow(federation, UPON_FIXTURE).await?;
@@ -124,11 +124,11 @@ async fn loaded(federation: &mut Federation, entries: u64, has_earlier: bool) ->
 }
 
 async fn start_early(federation: &mut Federation) -> Result<(), Problem> {
-    for seat in early() {
-        federation.spawn(seat)?;
+    for host in early() {
+        federation.spawn(host)?;
     }
-    for seat in early() {
-        federation.wait_serving(seat, START_PATIENCE).await?;
+    for host in early() {
+        federation.wait_serving(host, START_PATIENCE).await?;
     }
     Ok(())
 }
@@ -136,7 +136,7 @@ async fn start_early(federation: &mut Federation) -> Result<(), Problem> {
 /// Restarts a node with its history, and starts one without any. `has_earlier` says that the running nodes are of an earlier version.
 async fn starts(federation: &mut Federation, entries: u64, has_earlier: bool) -> Result<Vec<Row>, Problem> {
     let leader = leader(federation).await?;
-    let again = federation.seats.iter().position(|seat| seat.member != leader).ok_or("a federation of one")?;
+    let again = federation.hosts.iter().position(|host| host.member != leader).ok_or("a federation of one")?;
     let commands = commands(federation, again).await?;
     note(&format!("list-grow: {entries} entries, a node starts again"));
     let mut rows = Vec::new();
@@ -171,11 +171,11 @@ pub(super) async fn grow(federation: &Federation, entries: u64) -> Result<Measur
     for (client, connection) in (0..CLIENTS).zip(connections.iter().cycle()) {
         let (authors, connection, taken) = (Arc::clone(&authors), connection.clone(), Arc::clone(&taken));
         clients.spawn(async move {
-            let mut dice = Dice::fresh()?;
+            let mut random = SeededRandom::fresh()?;
             let mut latencies = Vec::new();
             let mut turn = client;
             while taken.fetch_add(1, Ordering::Relaxed) < entries {
-                list(&authors, &connection, turn, &mut dice, &mut latencies).await?;
+                list(&authors, &connection, turn, &mut random, &mut latencies).await?;
                 turn += 1;
             }
             Ok(latencies)
@@ -189,14 +189,14 @@ async fn list(
     authors: &Authors,
     connection: &NodeConnection,
     turn: usize,
-    dice: &mut Dice,
+    random: &mut SeededRandom,
     latencies: &mut Vec<u64>,
 ) -> Result<(), Problem> {
-    let table = authors.table(turn, dice).ok_or("no members")?;
+    let table = authors.table(turn, random).ok_or("no members")?;
     let ballot = table.ballot;
     let mut votes = Vec::new();
     for voter in [turn, turn + 1] {
-        votes.push(authors.vote(voter, ballot, Choice::Yes, dice).ok_or("no members")?);
+        votes.push(authors.vote(voter, ballot, Choice::Yes, random).ok_or("no members")?);
     }
     for command in std::iter::once(table).chain(votes) {
         let begin = Instant::now();
@@ -208,17 +208,17 @@ async fn list(
     Ok(())
 }
 
-async fn commands(federation: &Federation, seat: usize) -> Result<u64, Problem> {
-    let seat = federation.seats.get(seat).ok_or("no seat")?;
-    Ok(Reader::at(federation, seat)?.status().await?.commands)
+async fn commands(federation: &Federation, host: usize) -> Result<u64, Problem> {
+    let host = federation.hosts.get(host).ok_or("no host")?;
+    Ok(Reader::at(federation, host)?.status().await?.commands)
 }
 
 /// Starts a node and waits until it serves and has this many commands.
-async fn start(federation: &mut Federation, seat: usize, commands: u64, case: String) -> Result<Row, Problem> {
+async fn start(federation: &mut Federation, host: usize, commands: u64, case: String) -> Result<Row, Problem> {
     let begin = Instant::now();
-    federation.spawn(seat)?;
-    federation.wait_serving(seat, START_PATIENCE).await?;
-    let reader = Reader::at(federation, federation.seats.get(seat).ok_or("no seat")?)?;
+    federation.spawn(host)?;
+    federation.wait_serving(host, START_PATIENCE).await?;
+    let reader = Reader::at(federation, federation.hosts.get(host).ok_or("no host")?)?;
     while reader.known_status().await?.commands < commands {
         if begin.elapsed() > START_PATIENCE {
             return Err(format!("{} does not hold {commands} commands", reader.member).into());
@@ -226,7 +226,7 @@ async fn start(federation: &mut Federation, seat: usize, commands: u64, case: St
         tokio::time::sleep(POLL).await;
     }
     let took = begin.elapsed();
-    let node = WatchedProcess::nodes(federation).into_iter().find(|n| Some(n.pid) == federation.process_id(seat));
+    let node = WatchedProcess::nodes(federation).into_iter().find(|n| Some(n.pid) == federation.process_id(host));
     let node = node.ok_or("the node ended")?;
     Ok(Row {
         bench: "list-grow",

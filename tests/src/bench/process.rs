@@ -49,10 +49,10 @@ pub(super) struct WatchedProcess {
 impl WatchedProcess {
     /// The running nodes of a federation.
     pub(super) fn nodes(federation: &Federation) -> Vec<Self> {
-        let seats = federation.seats.iter().enumerate();
-        let watched = seats.filter_map(|(n, seat)| {
+        let hosts = federation.hosts.iter().enumerate();
+        let watched = hosts.filter_map(|(n, host)| {
             let pid = federation.process_id(n)?;
-            Some(Self { pid, folder: seat.folder.join("data"), prefix: "consensus.db" })
+            Some(Self { pid, folder: host.folder.join("data"), prefix: "consensus.db" })
         });
         watched.collect()
     }

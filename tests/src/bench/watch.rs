@@ -24,7 +24,7 @@ use super::reference;
 use super::report::{Row, note};
 use crate::Problem;
 use crate::reader::Reader;
-use crate::seed::Dice;
+use crate::seed::SeededRandom;
 
 /// The longest time until a decision is visible.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -52,7 +52,7 @@ pub(super) async fn run(options: &Options) -> Result<(Vec<Row>, Vec<String>), Pr
 }
 
 async fn measure(comity: &TestBed, with_etcd: bool, length: Duration) -> Result<Vec<Row>, Problem> {
-    let (submitter, mut dice) = (comity.submitter()?, Dice::fresh()?);
+    let (submitter, mut random) = (comity.submitter()?, SeededRandom::fresh()?);
     let reader = comity.follower()?;
     let mut seen = Listed::on(&reader, false).await?;
     let mut agreed = Listed::on(&reader, true).await?;
@@ -68,9 +68,9 @@ async fn measure(comity: &TestBed, with_etcd: bool, length: Duration) -> Result<
     while Instant::now() < until {
         let counts = Instant::now() >= counts_from;
         // Both watchers see the same decision.
-        let (first, second) = decide(&submitter, turn, &mut dice, &mut seen, &mut agreed).await?;
+        let (first, second) = decide(&submitter, turn, &mut random, &mut seen, &mut agreed).await?;
         let third = match &mut theirs {
-            Some(theirs) => Some(theirs.seen(&mut dice).await?),
+            Some(theirs) => Some(theirs.seen(&mut random).await?),
             None => None,
         };
         if counts {
@@ -96,16 +96,16 @@ async fn measure(comity: &TestBed, with_etcd: bool, length: Duration) -> Result<
 async fn decide(
     submitter: &Submitter,
     turn: usize,
-    dice: &mut Dice,
+    random: &mut SeededRandom,
     seen: &mut Listed,
     agreed: &mut Listed,
 ) -> Result<(u64, u64), Problem> {
-    let table = submitter.authors.table(turn, dice).ok_or("no members")?;
+    let table = submitter.authors.table(turn, random).ok_or("no members")?;
     let ballot = table.ballot;
     commit_now(submitter, &table).await?;
-    let first = submitter.authors.vote(turn, ballot, Choice::Yes, dice).ok_or("no members")?;
+    let first = submitter.authors.vote(turn, ballot, Choice::Yes, random).ok_or("no members")?;
     commit_now(submitter, &first).await?;
-    let last = submitter.authors.vote(turn + 1, ballot, Choice::Yes, dice).ok_or("no members")?;
+    let last = submitter.authors.vote(turn + 1, ballot, Choice::Yes, random).ok_or("no members")?;
     let ballot = ballot.to_string();
     let begin = Instant::now();
     let (handed_in, seen, agreed) =
@@ -160,9 +160,9 @@ impl Put {
         Ok(Self { client: KvClient::new(cluster.dial(leader)?), events, _asked: asked })
     }
 
-    async fn seen(&mut self, dice: &mut Dice) -> Result<u64, Problem> {
+    async fn seen(&mut self, random: &mut SeededRandom) -> Result<u64, Problem> {
         let mut value = vec![b'v'; VALUE_BYTES];
-        value.extend(dice.bytes::<16>());
+        value.extend(random.bytes::<16>());
         let begin = Instant::now();
         let put = self.client.put(PutRequest { key: KEY.to_vec(), value: value.clone() });
         let next = async {

@@ -300,15 +300,15 @@ async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
 
 /// One of France's people with a key of their own, enrolled by its administrator.
 async fn signer(setup: &Setup, role: Role, name: &str) -> Person {
-    let seat = setup.federation.seat("FR").unwrap();
-    let key = seat.folder.join(format!("{name}.key"));
+    let host = setup.federation.host("FR").unwrap();
+    let key = host.folder.join(format!("{name}.key"));
     setup.ok("FR", Operator, &["pki", "person", "--name", name, "-O", key.to_str().unwrap()]).await;
     let (role_name, path) = (role.to_string(), key.display().to_string());
     setup.approved("FR", Admin, &["member", "enroll", name, "--role", &role_name, "--key", &path]).await;
     let contexts = ContextsFile::read(&setup.federation.contexts()).unwrap();
-    let (id, mut context) = contexts.choose(Some(&seat.context(role, name))).unwrap();
+    let (id, mut context) = contexts.choose(Some(&host.context(role, name))).unwrap();
     context.signing_key = Some(key);
-    Person { id, member: seat.member, role, name: name.to_owned(), context }
+    Person { id, member: host.member, role, name: name.to_owned(), context }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -41,7 +41,7 @@ async fn each_page_refuses_the_same_roles_as_its_call() {
         assert_eq!(shown, allowed, "{}: whoever may make its call has a use for it", page.path);
     }
     for (role, name) in ROLES {
-        visitor.act_as(&setup.federation.seat("FR").unwrap().context(role, name));
+        visitor.act_as(&setup.federation.host("FR").unwrap().context(role, name));
         for page in comity_console::pages() {
             let path = example(page.path);
             let answer = visitor.get(&path);

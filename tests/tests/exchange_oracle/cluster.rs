@@ -7,7 +7,7 @@ use comity_app::{AppError, Asked, Decided, Node, Page};
 use comity_core::access::{self, AccessRecord, Outcome, Touched};
 use comity_core::genesis::{Genesis, GenesisDocument};
 use comity_core::{MemberId, SpiffeId, Tier, Timestamp};
-use comity_demo::federation::{Federation, Seat};
+use comity_demo::federation::{Federation, Host};
 use comity_node::config::Config;
 use comity_node::{Opened, open};
 use comity_store::access_log::{AccessFilter, Order};
@@ -56,11 +56,11 @@ impl Cluster {
         });
         let empty_table = json!({ "format": "comity-equivalences/1", "equivalences": [] });
         let mut config = Vec::new();
-        for seat in &federation.seats {
-            std::fs::write(seat.folder.join("genesis.json"), &bytes).unwrap();
-            std::fs::write(seat.folder.join("wording-counts.json"), counts.to_string()).unwrap();
-            std::fs::write(seat.folder.join("wording-is-unknown.json"), empty_table.to_string()).unwrap();
-            config.push(std::fs::read_to_string(seat.config()).unwrap());
+        for host in &federation.hosts {
+            std::fs::write(host.folder.join("genesis.json"), &bytes).unwrap();
+            std::fs::write(host.folder.join("wording-counts.json"), counts.to_string()).unwrap();
+            std::fs::write(host.folder.join("wording-is-unknown.json"), empty_table.to_string()).unwrap();
+            config.push(std::fs::read_to_string(host.config()).unwrap());
         }
         let mut cluster = Self { federation, genesis, config, test_nodes: Vec::new(), _folder: folder };
         cluster.open(false, None).await;
@@ -74,17 +74,17 @@ impl Cluster {
     }
 
     async fn open(&mut self, wording_counts: bool, suspended: Option<usize>) {
-        for (seat, config) in self.federation.seats.iter().zip(&self.config) {
+        for (host, config) in self.federation.hosts.iter().zip(&self.config) {
             let table = if wording_counts { "wording-counts" } else { "wording-is-unknown" };
             let mut settings = format!("equivalences = \"{table}.json\"\n");
             if let Some(member) = suspended {
                 let target = MEMBERS[member].parse().unwrap();
                 let list = list_without(&self.federation, &self.genesis, target);
-                std::fs::write(seat.folder.join("list.json"), list).unwrap();
+                std::fs::write(host.folder.join("list.json"), list).unwrap();
                 settings.push_str("bootstrap = \"list.json\"\n");
             }
-            std::fs::write(seat.config(), settings + config).unwrap();
-            self.test_nodes.push(TestNode::open(seat).await);
+            std::fs::write(host.config(), settings + config).unwrap();
+            self.test_nodes.push(TestNode::open(host).await);
         }
     }
 
@@ -113,13 +113,13 @@ impl Cluster {
 }
 
 impl TestNode {
-    async fn open(seat: &Seat) -> Self {
-        let mut config = Config::load(&seat.config(), std::iter::empty()).unwrap();
+    async fn open(host: &Host) -> Self {
+        let mut config = Config::load(&host.config(), std::iter::empty()).unwrap();
         // The test checks what a partner gets, not when.
         config.exchange.answer_tick_ms = 0;
         let opened = open(&config).await.unwrap();
         opened.node.exchange.apply_equivalences().await.unwrap();
-        let domain = format!("{}.comity.example", seat.member.as_str().to_lowercase());
+        let domain = format!("{}.comity.example", host.member.as_str().to_lowercase());
         let person = |path: &str| format!("spiffe://{domain}/{path}").parse().unwrap();
         Self {
             expiry_checked_at: opened.node.exchange.expiry_scan_start(),

@@ -15,7 +15,7 @@ use comity_identity::SigningKeyFile;
 use ed25519_dalek::SigningKey;
 
 fn key(federation: &Federation, member: MemberId, which: &str) -> SigningKey {
-    let folder = &federation.seat(member.as_str()).unwrap().folder;
+    let folder = &federation.host(member.as_str()).unwrap().folder;
     SigningKeyFile::load(&folder.join(format!("signing-{which}.key"))).unwrap().signing_key().clone()
 }
 

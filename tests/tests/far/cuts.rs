@@ -17,16 +17,16 @@ const WITHIN: Duration = Duration::from_secs(60);
 const COMES_AND_GOES: [Duration; 4] =
     [Duration::from_millis(700), Duration::from_secs(2), Duration::from_secs(4), Duration::from_millis(300)];
 
-/// The leader's seat, and the others'.
-struct Seats {
+/// The leader's host, and the others'.
+struct Hosts {
     leader: usize,
     others: [usize; 4],
 }
 
-impl Seats {
+impl Hosts {
     async fn of(far: &Far) -> Self {
         let member = leader(&far.setup.federation).await.unwrap();
-        let leader = far.setup.seat_of(member.as_str());
+        let leader = far.setup.host_of(member.as_str());
         Self { leader, others: [1, 2, 3, 4].map(|n| (leader + n) % MEMBERS.len()) }
     }
 }
@@ -34,47 +34,47 @@ impl Seats {
 /// What is cut, and how.
 struct Cut {
     what: &'static str,
-    cut: fn(&Net, &Seats),
+    cut: fn(&Net, &Hosts),
     /// The members that reach enough others to continue.
-    go_on: fn(&Seats) -> Vec<usize>,
+    go_on: fn(&Hosts) -> Vec<usize>,
 }
 
 const CUTS: [Cut; 6] = [
     Cut {
         what: "the leader reaches one other, who reaches the rest",
-        cut: |net, seats| seats.others[1..].iter().for_each(|other| net.cut(seats.leader, *other)),
-        go_on: |seats| seats.others.to_vec(),
+        cut: |net, hosts| hosts.others[1..].iter().for_each(|other| net.cut(hosts.leader, *other)),
+        go_on: |hosts| hosts.others.to_vec(),
     },
     Cut {
         what: "the leader reaches one of a bare majority, and the fifth reaches nobody",
-        cut: |net, seats| {
-            seats.others[1..].iter().for_each(|other| net.cut(seats.leader, *other));
-            net.isolate(&[seats.others[3]]);
+        cut: |net, hosts| {
+            hosts.others[1..].iter().for_each(|other| net.cut(hosts.leader, *other));
+            net.isolate(&[hosts.others[3]]);
         },
-        go_on: |seats| seats.others[..3].to_vec(),
+        go_on: |hosts| hosts.others[..3].to_vec(),
     },
     Cut {
         what: "the others hear the leader, and it hears nobody",
-        cut: |net, seats| seats.others.iter().for_each(|other| net.silence(*other, seats.leader)),
-        go_on: |seats| seats.others.to_vec(),
+        cut: |net, hosts| hosts.others.iter().for_each(|other| net.silence(*other, hosts.leader)),
+        go_on: |hosts| hosts.others.to_vec(),
     },
     Cut {
         what: "the leader hears the others, and nobody hears it",
-        cut: |net, seats| seats.others.iter().for_each(|other| net.silence(seats.leader, *other)),
-        go_on: |seats| seats.others.to_vec(),
+        cut: |net, hosts| hosts.others.iter().for_each(|other| net.silence(hosts.leader, *other)),
+        go_on: |hosts| hosts.others.to_vec(),
     },
     Cut {
         what: "the leader cannot open connections, and the others can",
-        cut: |net, seats| seats.others.iter().for_each(|other| net.cut_one_way(seats.leader, *other)),
-        go_on: |seats| seats.others.to_vec(),
+        cut: |net, hosts| hosts.others.iter().for_each(|other| net.cut_one_way(hosts.leader, *other)),
+        go_on: |hosts| hosts.others.to_vec(),
     },
     Cut {
         what: "one member reaches everybody but the leader, whose connections it refuses",
-        cut: |net, seats| {
-            net.refuse(seats.leader, seats.others[0]);
-            net.refuse(seats.others[0], seats.leader);
+        cut: |net, hosts| {
+            net.refuse(hosts.leader, hosts.others[0]);
+            net.refuse(hosts.others[0], hosts.leader);
         },
-        go_on: |seats| [&seats.others[..], &[seats.leader]].concat(),
+        go_on: |hosts| [&hosts.others[..], &[hosts.leader]].concat(),
     },
 ];
 
@@ -87,24 +87,24 @@ async fn whoever_reaches_a_connected_majority_reads_and_decides_within_a_minute(
         waiting.push(approvals(&far).await);
     }
     for Cut { what, cut, go_on } in CUTS {
-        let (seats, approvals) = (Seats::of(&far).await, waiting.pop().unwrap());
-        cut(&far.net, &seats);
-        all_go_on(&far, &go_on(&seats), &approvals, what).await;
+        let (hosts, approvals) = (Hosts::of(&far).await, waiting.pop().unwrap());
+        cut(&far.net, &hosts);
+        all_go_on(&far, &go_on(&hosts), &approvals, what).await;
         far.net.mend();
     }
-    let (seats, approvals) = (Seats::of(&far).await, waiting.pop().unwrap());
+    let (hosts, approvals) = (Hosts::of(&far).await, waiting.pop().unwrap());
     tokio::select! {
-        () = all_go_on(&far, &seats.others[..3], &approvals, "lines of the leader and of one other come and go") => {}
-        () = come_and_go(&far.net, &seats) => {}
+        () = all_go_on(&far, &hosts.others[..3], &approvals, "lines of the leader and of one other come and go") => {}
+        () = come_and_go(&far.net, &hosts) => {}
     }
 }
 
 /// Three members always reach each other. The leader and the fifth member alternate between reaching everybody and only
 /// one of the three.
-async fn come_and_go(net: &Net, seats: &Seats) {
+async fn come_and_go(net: &Net, hosts: &Hosts) {
     for length in COMES_AND_GOES.iter().cycle() {
-        for one in [seats.leader, seats.others[3]] {
-            seats.others[1..3].iter().for_each(|other| net.cut(one, *other));
+        for one in [hosts.leader, hosts.others[3]] {
+            hosts.others[1..3].iter().for_each(|other| net.cut(one, *other));
         }
         tokio::time::sleep(*length).await;
         net.mend();
@@ -123,9 +123,9 @@ async fn approvals(far: &Far) -> Vec<String> {
     approvals
 }
 
-async fn all_go_on(far: &Far, seats: &[usize], approvals: &[String], what: &str) {
+async fn all_go_on(far: &Far, hosts: &[usize], approvals: &[String], what: &str) {
     let begin = Instant::now();
-    join_all(seats.iter().map(|seat| goes_on(far, MEMBERS[*seat], &approvals[*seat], what))).await;
+    join_all(hosts.iter().map(|host| goes_on(far, MEMBERS[*host], &approvals[*host], what))).await;
     eprintln!("{:>6.1} s  {what}", begin.elapsed().as_secs_f64());
 }
 

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use comity_core::Role::Admin;
 use comity_tests::commands::{Authors, commit};
 use comity_tests::connection::leader;
-use comity_tests::seed::{Dice, Seed};
+use comity_tests::seed::{Seed, SeededRandom};
 
 use crate::Far;
 use crate::support::{PATIENCE, Setup};
@@ -53,20 +53,20 @@ async fn a_running_leader_is_not_replaced() {
 async fn replaced(setup: &mut Setup, lines: &str) {
     let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
     let authors = Authors::of(&setup.federation).unwrap();
-    let mut dice = Dice::fresh().unwrap();
+    let mut random = SeededRandom::fresh().unwrap();
     let mut times = Vec::new();
     for turn in 0..kills {
         let led = leader(&setup.federation).await.unwrap();
-        let seat = setup.seat_of(led.as_str());
-        let command = authors.table(turn, &mut dice).unwrap();
-        setup.federation.kill(seat);
+        let host = setup.host_of(led.as_str());
+        let command = authors.table(turn, &mut random).unwrap();
+        setup.federation.kill(host);
         let begin = Instant::now();
         while let Err(problem) = commit(&setup.federation, &command).await {
             assert!(begin.elapsed() < WITHIN, "{lines}, {led} led: {problem}");
         }
         times.push(begin.elapsed().as_secs_f64());
-        setup.federation.spawn(seat).unwrap();
-        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        setup.federation.spawn(host).unwrap();
+        setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     }
     times.sort_by(f64::total_cmp);
     let (median, longest) = (times[times.len() / 2], times[times.len() - 1]);

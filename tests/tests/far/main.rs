@@ -45,7 +45,7 @@ impl Far {
 
     /// Connections break at random from now on.
     pub fn break_connections(&self, seed: &Seed) {
-        let seed = seed.dice("connections").number();
+        let seed = seed.random("connections").number();
         self.net.leave_to(Chance { seed, broken_one_in: BROKEN_ONE_IN, lost_one_in: 0 });
     }
 }

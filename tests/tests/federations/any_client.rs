@@ -9,7 +9,7 @@ use std::process::{Command, Output};
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role::{Admin, Operator};
-use comity_demo::federation::Seat;
+use comity_demo::federation::Host;
 
 /// Names a Python that has the packages grpcio-tools and grpcio-status.
 const PYTHON: &str = "COMITY_TEST_PYTHON";
@@ -57,12 +57,12 @@ impl Client {
 }
 
 /// Starts the nodes, FR's with the page's setting for standard clients.
-async fn start_with_dns_names(setup: &mut Setup) -> Seat {
-    let seat = setup.federation.seat("FR").unwrap().clone();
-    let config = fs::read_to_string(seat.config()).unwrap();
-    fs::write(seat.config(), format!("{config}\n{}", block("toml"))).unwrap();
+async fn start_with_dns_names(setup: &mut Setup) -> Host {
+    let host = setup.federation.host("FR").unwrap().clone();
+    let config = fs::read_to_string(host.config()).unwrap();
+    fs::write(host.config(), format!("{config}\n{}", block("toml"))).unwrap();
     setup.federation.start(PATIENCE).await.unwrap();
-    seat
+    host
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -76,14 +76,14 @@ async fn the_documented_call_with_grpcurl_lists_the_entries() {
     let issue =
         ["pki", "issue", "--member", "FR", "--role", "node", "--name", "node-1", "--dir", &dir, "--dns", "localhost"];
     setup.ok("FR", Admin, &issue).await;
-    let seat = start_with_dns_names(&mut setup).await;
+    let host = start_with_dns_names(&mut setup).await;
     let ada = setup.listed("FR", &["FR"], "DOE, Ada").await;
 
     let page = page();
     let (_, section) = page.split_once("## With grpcurl").unwrap();
     let typed = section.split("```").nth(1).unwrap().strip_prefix("text").unwrap().replace("\n$ ", "\n");
-    let (_, port) = seat.operator.rsplit_once(':').unwrap();
-    let typed = typed.replace(":7444", &format!(":{port}")).replace("/tmp/comity/fr", seat.folder.to_str().unwrap());
+    let (_, port) = host.operator.rsplit_once(':').unwrap();
+    let typed = typed.replace(":7444", &format!(":{port}")).replace("/tmp/comity/fr", host.folder.to_str().unwrap());
     let checkout = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
     let output = Command::new("sh").args(["-c", &typed]).current_dir(checkout).output().unwrap();
     assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
@@ -109,12 +109,12 @@ async fn the_documented_example_runs_unchanged() {
     let shown = setup.read("FR", Admin, &["pki", "show", certificate]).await;
     assert!(shown.contains("DNS names") && shown.contains("node.fr.example"), "{shown}");
 
-    let seat = start_with_dns_names(&mut setup).await;
+    let host = start_with_dns_names(&mut setup).await;
     let ada = setup.listed("FR", &["FR"], "DOE, Ada").await;
 
     let client = Client::new(Path::new(&python), setup.file_at("client"));
-    let (_, port) = seat.operator.rsplit_once(':').unwrap();
-    let (said, failed) = client.run(&format!("localhost:{port}"), &seat.folder);
+    let (_, port) = host.operator.rsplit_once(':').unwrap();
+    let (said, failed) = client.run(&format!("localhost:{port}"), &host.folder);
     let lines: Vec<&str> = said.lines().collect();
     for (line, begins) in [
         format!("{ada}: DOE, Ada, as of "),
@@ -133,7 +133,7 @@ async fn the_documented_example_runs_unchanged() {
 
     // comity's own client still works. A standard client does not accept a node without DNS names.
     setup.ok("FR", Operator, &["list", "status"]).await;
-    let other = setup.federation.seat("DE").unwrap().clone();
+    let other = setup.federation.host("DE").unwrap().clone();
     let (_, port) = other.operator.rsplit_once(':').unwrap();
     let (said, failed) = client.run(&format!("localhost:{port}"), &other.folder);
     assert!(said.is_empty() && failed.contains("UNAVAILABLE"), "{said}{failed}");

@@ -83,9 +83,9 @@ fn designations(names: &[&str]) -> Vec<Vec<u8>> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_repeated_list_is_imported_once_and_another_with_its_id_is_refused() {
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let seat = setup.federation.seat("FR").unwrap();
+    let host = setup.federation.host("FR").unwrap();
     let certificate = certificate(&setup.federation, "FR", Role::Operator, "desk-1");
-    let channel = dial(&setup.federation, &seat.operator, seat.member, &certificate).await.unwrap();
+    let channel = dial(&setup.federation, &host.operator, host.member, &certificate).await.unwrap();
     let import = async |messages: Vec<Vec<Vec<u8>>>| {
         let sent = messages.iter().map(Vec::len).sum::<usize>() as u64;
         let last = messages.len() - 1;

@@ -24,7 +24,7 @@ where
     O: Future<Output = ()>,
 {
     setup.federation.stop(FR, Duration::from_secs(20)).await;
-    let path: PathBuf = setup.federation.seats[FR].folder.join("data").join("national.db");
+    let path: PathBuf = setup.federation.hosts[FR].folder.join("data").join("national.db");
     let pool = SqlitePool::connect_with(SqliteConnectOptions::new().filename(path).foreign_keys(false)).await.unwrap();
     change(pool.clone()).await;
     pool.close().await;
@@ -102,9 +102,9 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
 
     // A rewrite: the removed leaf is replaced, all hashes are computed again, old checkpoints are dropped, the other
     // members lose what they cosigned, and the node signs the result. Only an older checkpoint reveals this.
-    for seat in [1, 2] {
-        setup.federation.stop(seat, Duration::from_secs(20)).await;
-        let data = setup.federation.seats[seat].folder.join("data");
+    for host in [1, 2] {
+        setup.federation.stop(host, Duration::from_secs(20)).await;
+        let data = setup.federation.hosts[host].folder.join("data");
         for (file, forget) in [
             ("national.db", "DELETE FROM witnessed_log WHERE member = 'FR'"),
             ("consensus.db", "DELETE FROM witnessed_head WHERE member = 'FR'"),
@@ -116,8 +116,8 @@ async fn an_edit_a_removal_and_a_rewrite_are_found() {
     }
     // Start them together with FR, because each waits for the others.
     setup.federation.stop(FR, Duration::from_secs(20)).await;
-    for seat in [1, 2] {
-        setup.federation.spawn(seat).unwrap();
+    for host in [1, 2] {
+        setup.federation.spawn(host).unwrap();
     }
     tamper(&mut setup, async |pool| {
         sqlx::query("UPDATE kept SET record = CAST(replace(record, 'desk-1', 'desk-8') AS BLOB)")

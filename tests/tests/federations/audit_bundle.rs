@@ -95,8 +95,8 @@ async fn bundles_are_verified_and_reconciled_without_any_node() {
     setup.refused(Exit::RoleMayNot, "FR", Operator, &["audit", "prove", "0"], &[]).await;
 
     for member in ["FR", "DE", "CA"] {
-        let seat = setup.seat_of(member);
-        setup.federation.stop(seat, Duration::from_secs(20)).await;
+        let host = setup.host_of(member);
+        setup.federation.stop(host, Duration::from_secs(20)).await;
     }
     for bundle in [&fr, &de, &de_for_fr, &one, &late] {
         let proved = setup.ok("CA", Operator, &verify(bundle, &genesis)).await;

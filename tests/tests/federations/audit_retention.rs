@@ -61,7 +61,7 @@ async fn old_leaves_are_archived_in_verifiable_files() {
         .refused(Exit::Conflict, "FR", Role::Auditor, &["audit", "prove", &n, "-O", &out], &["LEAF_ARCHIVED", file])
         .await;
     // The file can be verified without any node, and contains the draft's leaf.
-    let path = setup.federation.seats[0].folder.join("data").join("access-archive").join(file);
+    let path = setup.federation.hosts[0].folder.join("data").join("access-archive").join(file);
     let path = path.display().to_string();
     setup.ok("FR", Role::Auditor, &["audit", "verify", &path]).await;
     let found = setup.ok("FR", Role::Auditor, &["audit", "log", "--record", &draft, "--in", &path]).await;

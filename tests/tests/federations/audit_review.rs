@@ -42,8 +42,8 @@ async fn shared(setup: &Setup) -> String {
 }
 
 async fn channel(setup: &Setup, role: Role, name: &str) -> Channel {
-    let seat = setup.federation.seat("FR").unwrap();
-    dial(&setup.federation, &seat.operator, member("FR"), &certificate(&setup.federation, "FR", role, name))
+    let host = setup.federation.host("FR").unwrap();
+    dial(&setup.federation, &host.operator, member("FR"), &certificate(&setup.federation, "FR", role, name))
         .await
         .unwrap()
 }
@@ -181,7 +181,7 @@ async fn following_the_log_shows_each_new_record_once_across_a_restart() {
     for _ in 0..3 {
         setup.draft("FR", &[]).await;
     }
-    let fr = setup.seat_of("FR");
+    let fr = setup.host_of("FR");
     setup.federation.kill(fr);
     setup.federation.spawn(fr).unwrap();
     setup.federation.wait_serving(fr, PATIENCE).await.unwrap();

@@ -35,7 +35,7 @@ struct Log {
 
 impl Log {
     fn new(setup: &Setup) -> Self {
-        let path = setup.federation.seats[0].folder.join("signing-node.key");
+        let path = setup.federation.hosts[0].folder.join("signing-node.key");
         let key = SigningKeyFile::load(&path).unwrap().signing_key().clone();
         let (federation, leaves) = (setup.federation.genesis.federation(), Vec::new());
         Self { federation, key, leaves, tree: MerkleLog::default() }.forked(0)
@@ -66,19 +66,19 @@ impl Log {
     }
 }
 
-fn channel_to(setup: &Setup, seat: usize) -> Channel {
+fn channel_to(setup: &Setup, host: usize) -> Channel {
     let federation = &setup.federation;
-    let (to, certificate) = (&federation.seats[seat], certificate(federation, "FR", Role::Node, "node-1"));
+    let (to, certificate) = (&federation.hosts[host], certificate(federation, "FR", Role::Node, "node-1"));
     dial_lazily(federation, &to.peer, to.member, &certificate).unwrap()
 }
 
 async fn witnesses() -> Setup {
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    for seat in [DE, CA] {
-        setup.federation.spawn(seat).unwrap();
+    for host in [DE, CA] {
+        setup.federation.spawn(host).unwrap();
     }
-    for seat in [DE, CA] {
-        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    for host in [DE, CA] {
+        setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     }
     setup
 }

@@ -51,7 +51,7 @@ async fn until_standing(setup: &Setup, standing: &str) -> Value {
 }
 
 fn data(setup: &Setup) -> PathBuf {
-    setup.federation.seats[FR].folder.join("data")
+    setup.federation.hosts[FR].folder.join("data")
 }
 
 fn copy(from: &Path, to: &Path) {
@@ -201,8 +201,8 @@ async fn a_log_that_was_rolled_back_serves_nothing_until_its_loss_is_declared() 
 async fn a_node_without_witnesses_waits_until_a_person_starts_it_unconfirmed() {
     let mut setup = start().await;
     setup.draft("FR", &[]).await;
-    for seat in [FR, 1, 2] {
-        setup.federation.stop(seat, STOP).await;
+    for host in [FR, 1, 2] {
+        setup.federation.stop(host, STOP).await;
     }
     setup.federation.spawn(FR).unwrap();
     let waiting = until_standing(&setup, "waiting").await;
@@ -249,7 +249,7 @@ async fn a_node_without_witnesses_waits_until_a_person_starts_it_unconfirmed() {
 
 /// Whether FR's health says that the others have confirmed its access log.
 async fn confirmed(setup: &Setup) -> ServingStatus {
-    let address = format!("http://{}", setup.federation.seats[FR].health);
+    let address = format!("http://{}", setup.federation.hosts[FR].health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.unwrap();
     let request = HealthCheckRequest { service: "access-log-confirmed".to_owned() };
     HealthClient::new(channel).check(request).await.unwrap().into_inner().status()
@@ -312,8 +312,8 @@ async fn the_records_of_a_folder_that_was_put_back_are_used_by_the_next_node() {
 async fn a_log_that_falls_behind_while_it_serves_stops() {
     let (mut setup, older, _) = grown().await;
     // Rolled back, and started without confirmation while the others are down.
-    for seat in [FR, 1, 2] {
-        setup.federation.stop(seat, STOP).await;
+    for host in [FR, 1, 2] {
+        setup.federation.stop(host, STOP).await;
     }
     put_back(&setup, &older);
     setup.federation.spawn(FR).unwrap();

@@ -57,7 +57,7 @@ async fn invalid_commands_are_refused_by_every_node() {
 
     let federation = setup.federation.genesis.federation();
     let key = |member: &str, which: &str| {
-        let path = setup.federation.seat(member).unwrap().folder.join(format!("signing-{which}.key"));
+        let path = setup.federation.host(member).unwrap().folder.join(format!("signing-{which}.key"));
         SigningKeyFile::load(&path).unwrap().signing_key().clone()
     };
     let vote = |member: &str, id: u8| {
@@ -91,9 +91,9 @@ async fn invalid_commands_are_refused_by_every_node() {
         ("twice", vote("FR", 6).sign(&key("FR", "decision")).to_bytes()),
         ("no envelope", b"{}".to_vec()),
     ];
-    let seat = setup.federation.seat("FR").unwrap();
+    let host = setup.federation.host("FR").unwrap();
     let channel =
-        dial(&setup.federation, &seat.peer, seat.member, &certificate(&setup.federation, "DE", Role::Node, "node-1"))
+        dial(&setup.federation, &host.peer, host.member, &certificate(&setup.federation, "DE", Role::Node, "node-1"))
             .await
             .unwrap();
     let mut client = ConsensusServiceClient::new(channel);
@@ -135,8 +135,8 @@ fn node(arguments: &[&str]) -> (bool, String) {
 #[tokio::test(flavor = "multi_thread")]
 async fn invalid_configurations_and_files_are_refused() {
     let setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = setup.federation.seat("FR").unwrap().clone();
-    let config = seat.config();
+    let host = setup.federation.host("FR").unwrap().clone();
+    let config = host.config();
     let good = std::fs::read_to_string(&config).unwrap();
     let path = config.display().to_string();
     let (ok, said) = node(&["config", "check", "--config", &path]);
@@ -163,7 +163,7 @@ async fn invalid_configurations_and_files_are_refused() {
     std::fs::write(&config, &good).unwrap();
     let (ok, said) = {
         use std::os::unix::fs::PermissionsExt as _;
-        let key = seat.folder.join("signing-decision.key");
+        let key = host.folder.join("signing-decision.key");
         std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o644)).unwrap();
         let result = node(&["config", "check", "--config", &path]);
         std::fs::set_permissions(&key, std::fs::Permissions::from_mode(0o600)).unwrap();
@@ -178,8 +178,8 @@ async fn a_policy_changed_by_hand_and_another_genesis_keep_a_node_from_serving()
     let policy =
         setup.file("DE.cedar", "permit (principal == Party::\"DE\", action, resource) when { resource.tier <= 2 };\n");
     setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
-    let seat = setup.federation.seat("FR").unwrap().clone();
-    let applied = seat.folder.join("policies").join("DE.cedar");
+    let host = setup.federation.host("FR").unwrap().clone();
+    let applied = host.folder.join("policies").join("DE.cedar");
     let approved = std::fs::read_to_string(&applied).unwrap();
     setup.federation.stop(0, Duration::from_secs(20)).await;
 
@@ -195,17 +195,17 @@ async fn a_policy_changed_by_hand_and_another_genesis_keep_a_node_from_serving()
     std::fs::write(&applied, &approved).unwrap();
 
     // Another genesis: the store says which federation it belongs to.
-    let genesis = std::fs::read_to_string(seat.folder.join("genesis.json")).unwrap();
-    std::fs::write(seat.folder.join("genesis.json"), genesis.replace("Test Partnership", "Other Partnership")).unwrap();
+    let genesis = std::fs::read_to_string(host.folder.join("genesis.json")).unwrap();
+    std::fs::write(host.folder.join("genesis.json"), genesis.replace("Test Partnership", "Other Partnership")).unwrap();
     setup.federation.spawn(0).unwrap();
     let error = setup.federation.wait_serving(0, PATIENCE).await.unwrap_err().to_string();
     assert!(error.contains("federation") && error.contains("genesis"), "{error}");
     // With an empty store it starts, and its peers tell it that it belongs to another federation.
-    std::fs::rename(seat.folder.join("data"), seat.folder.join("data.old")).unwrap();
+    std::fs::rename(host.folder.join("data"), host.folder.join("data.old")).unwrap();
     std::fs::remove_file(&applied).unwrap();
     setup.federation.spawn(0).unwrap();
     let waited = setup.federation.wait_serving(0, Duration::from_secs(6)).await;
-    let log = std::fs::read_to_string(seat.log()).unwrap();
+    let log = std::fs::read_to_string(host.log()).unwrap();
     assert!(waited.is_err(), "{log}");
     let waited = waited.unwrap_err().to_string();
     assert!(waited.contains("did not serve"), "{waited}");
@@ -214,9 +214,9 @@ async fn a_policy_changed_by_hand_and_another_genesis_keep_a_node_from_serving()
     // The others were not affected.
     setup.ok("DE", Role::Operator, &["list", "status"]).await;
 
-    std::fs::write(seat.folder.join("genesis.json"), genesis).unwrap();
-    std::fs::remove_dir_all(seat.folder.join("data")).unwrap();
-    std::fs::rename(seat.folder.join("data.old"), seat.folder.join("data")).unwrap();
+    std::fs::write(host.folder.join("genesis.json"), genesis).unwrap();
+    std::fs::remove_dir_all(host.folder.join("data")).unwrap();
+    std::fs::rename(host.folder.join("data.old"), host.folder.join("data")).unwrap();
     setup.federation.spawn(0).unwrap();
     setup.federation.wait_serving(0, PATIENCE).await.unwrap();
     setup.ok("FR", Role::Policy, &["policy", "show", "--party", "DE"]).await;

@@ -196,7 +196,7 @@ async fn answers_to_outsiders(setup: &Setup, proposal: &str) -> Vec<(PathBuf, Ve
         let answer = setup.run("GB", Role::Operator, arguments).await;
         said.push((format!("GB {arguments:?}").into(), (answer.out + &answer.err).into_bytes()));
     }
-    let fr = setup.federation.seat("FR").unwrap();
+    let fr = setup.federation.host("FR").unwrap();
     for member in ["DE", "GB"] {
         let path = certificate(&setup.federation, member, Role::Node, "node-1");
         let channel = dial(&setup.federation, &fr.peer, fr.member, &path).await.unwrap();
@@ -221,7 +221,7 @@ async fn answers_to_outsiders(setup: &Setup, proposal: &str) -> Vec<(PathBuf, Ve
 
 async fn health(setup: &Setup, member: &str) -> Vec<u8> {
     use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
-    let mut line = tokio::net::TcpStream::connect(&setup.federation.seat(member).unwrap().health).await.unwrap();
+    let mut line = tokio::net::TcpStream::connect(&setup.federation.host(member).unwrap().health).await.unwrap();
     // Also its answer to a plain HTTP request for metrics.
     line.write_all(b"GET /metrics HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n").await.unwrap();
     let mut said = Vec::new();
@@ -231,7 +231,7 @@ async fn health(setup: &Setup, member: &str) -> Vec<u8> {
 
 /// Searches every file of every node, and the files that the `comity` command keeps.
 fn nowhere_in_files(setup: &Setup, secret: &Canary, when: &str) {
-    let mut folders: Vec<PathBuf> = setup.federation.seats.iter().map(|seat| seat.folder.clone()).collect();
+    let mut folders: Vec<PathBuf> = setup.federation.hosts.iter().map(|host| host.folder.clone()).collect();
     folders.push(setup.federation.folder.join("state"));
     for folder in folders {
         let seen = secret.sightings_in(&folder).unwrap();
@@ -261,22 +261,22 @@ async fn what_is_secret_turns_up_nowhere() {
     let ballot = publish(&setup, &known).await;
     let places = known.sightings_in(&setup.federation.folder).unwrap();
     for member in MEMBERS {
-        let folder = setup.federation.seat(member).unwrap().folder.clone();
+        let folder = setup.federation.host(member).unwrap().folder.clone();
         let seen = |name: &str| {
             places.iter().any(|s| s.place.starts_with(&folder) && s.place.to_string_lossy().contains(name))
         };
         assert!(seen("consensus.db"), "the public part of {ballot} is not seen at {member}: {places:#?}");
     }
-    let applied = setup.federation.seat("FR").unwrap().folder.clone();
+    let applied = setup.federation.host("FR").unwrap().folder.clone();
     assert!(places.iter().any(|s| s.place.starts_with(&applied) && s.place.ends_with("DE.cedar")), "{places:#?}");
-    let log = std::fs::read_to_string(setup.federation.seat("FR").unwrap().log()).unwrap();
+    let log = std::fs::read_to_string(setup.federation.host("FR").unwrap().log()).unwrap();
     assert!(log.contains("TRACE") && log.contains("sqlx"), "the nodes are not talkative");
 
     nowhere(&setup, &secret, &proposal, "while all is shared").await;
     setup.ok("FR", Role::Admin, &["node", "rotate-store-key"]).await;
     // A killed node leaves its write-ahead log on disk.
-    for seat in 0..MEMBERS.len() {
-        setup.federation.kill(seat);
+    for host in 0..MEMBERS.len() {
+        setup.federation.kill(host);
     }
     nowhere_in_files(&setup, &secret, "once killed");
     setup.federation.start(PATIENCE).await.unwrap();
@@ -287,8 +287,8 @@ async fn what_is_secret_turns_up_nowhere() {
     let all = |s: &Value| s["parties"].as_array().unwrap().iter().all(|p| p["standing"] == "destroyed");
     setup.runner.until("both answers", &fr, &["recall", "status", &proposal], all).await.unwrap();
     nowhere(&setup, &secret, &proposal, "once recalled").await;
-    for seat in 0..MEMBERS.len() {
-        setup.federation.stop(seat, Duration::from_secs(20)).await;
+    for host in 0..MEMBERS.len() {
+        setup.federation.stop(host, Duration::from_secs(20)).await;
     }
     nowhere_in_files(&setup, &secret, "once stopped");
 }
@@ -311,7 +311,7 @@ async fn publish(setup: &Setup, known: &Canary) -> String {
 
 /// The wrapped key and the sealed text of a copy, as they are on disk.
 async fn sealed(federation: &Federation, member: &str, record: &str) -> Option<(Vec<u8>, Vec<u8>)> {
-    let path = federation.seat(member).unwrap().folder.join("data").join("national.db");
+    let path = federation.host(member).unwrap().folder.join("data").join("national.db");
     let pool = SqlitePool::connect_with(SqliteConnectOptions::new().filename(path).read_only(true)).await.unwrap();
     let query = sqlx::query("SELECT seal_key, item FROM copy WHERE record = $1").bind(record.to_owned());
     let row = query.fetch_optional(&pool).await.unwrap();
@@ -349,7 +349,7 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
         setup.runner.until("the copy", &context, &["proposal", "show", &drafted], |_| true).await.unwrap();
         records.push(drafted);
     }
-    let data = setup.federation.seat("DE").unwrap().folder.join("data");
+    let data = setup.federation.host("DE").unwrap().folder.join("data");
     let mut before = Vec::new();
     for record in &records {
         let (key, text) = sealed(&setup.federation, "DE", record).await.unwrap();
@@ -375,7 +375,7 @@ async fn a_recall_leaves_neither_key_nor_text_behind() {
     let (key, piece) = &before[1];
     assert!(any_file_contains(&data, key) && any_file_contains(&data, piece), "what is kept is there still");
     // The record does not come back, neither by itself nor from an earlier copy of the database.
-    let de = setup.seat_of("DE");
+    let de = setup.host_of("DE");
     setup.federation.stop(de, Duration::from_secs(20)).await;
     assert!(!any_file_contains(&data, &before[0].0) && !any_file_contains(&data, &before[0].1));
     let store = comity_tests::stores::open(&setup.federation, "DE".parse::<MemberId>().unwrap()).await.unwrap();

@@ -53,22 +53,22 @@ async fn a_renewed_certificate_with_dns_names_is_loaded_while_the_node_runs() {
     let dir = setup.federation.folder.display().to_string();
     let issue = ["pki", "issue", "--member", "FR", "--role", "node", "--name", "node-1", "--dir", &dir, "--dns", NAME];
     setup.ok("FR", Admin, &issue).await;
-    let seat = setup.federation.seat("FR").unwrap().clone();
-    let config = fs::read_to_string(seat.config()).unwrap();
+    let host = setup.federation.host("FR").unwrap().clone();
+    let config = fs::read_to_string(host.config()).unwrap();
     let with_names = "\n[operator.dns]\ncertificate = \"server-node-1.pem\"\nkey = \"server-node-1.key\"\n";
-    fs::write(seat.config(), config + with_names).unwrap();
+    fs::write(host.config(), config + with_names).unwrap();
     setup.federation.start(PATIENCE).await.unwrap();
     let process = setup.federation.process_id(0);
-    let certificate = seat.folder.join("server-node-1.pem");
+    let certificate = host.folder.join("server-node-1.pem");
     let first = leaf_of(&certificate);
-    assert_eq!(shown_to_a_standard_client(&seat.folder, &seat.operator).await, first);
+    assert_eq!(shown_to_a_standard_client(&host.folder, &host.operator).await, first);
 
     setup.ok("FR", Admin, &[&issue[..], &["--force", "--yes"]].concat()).await;
     let second = leaf_of(&certificate);
     assert_ne!(first, second);
     let begin = Instant::now();
-    while shown_to_a_standard_client(&seat.folder, &seat.operator).await != second {
-        assert!(begin.elapsed() < PATIENCE, "{}", fs::read_to_string(seat.log()).unwrap());
+    while shown_to_a_standard_client(&host.folder, &host.operator).await != second {
+        assert!(begin.elapsed() < PATIENCE, "{}", fs::read_to_string(host.log()).unwrap());
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
     assert_eq!(setup.federation.process_id(0), process);
@@ -77,7 +77,7 @@ async fn a_renewed_certificate_with_dns_names_is_loaded_while_the_node_runs() {
 #[tokio::test(flavor = "multi_thread")]
 async fn people_are_told_how_to_renew_their_certificate_before_it_ends() {
     let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
-    let folder = setup.federation.seat("FR").unwrap().folder.clone();
+    let folder = setup.federation.host("FR").unwrap().folder.clone();
     let told = setup.run("FR", Admin, &["node", "status"]).await;
     assert!(told.exit == Exit::Ok && !told.err.contains("your certificate"), "{}", told.err);
     // The certificate is valid for a week, of which a little more than a day is left.
@@ -93,20 +93,20 @@ async fn people_are_told_how_to_renew_their_certificate_before_it_ends() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_answers_no_other_user_of_its_machine() {
     let setup = Setup::start(&["FR", "DE"], "quorum(1/2)").await;
-    let seat = setup.federation.seat("FR").unwrap().clone();
-    if fs::metadata(&seat.folder).unwrap().uid() != 0 {
+    let host = setup.federation.host("FR").unwrap().clone();
+    if fs::metadata(&host.folder).unwrap().uid() != 0 {
         eprintln!("skipped: only root can ask as another user");
         return;
     }
     // The other user may run the program and read the configuration.
     let own = setup.file_at("comity-under-test");
     fs::copy(program(), &own).unwrap();
-    for folder in [&setup.federation.folder, &seat.folder] {
+    for folder in [&setup.federation.folder, &host.folder] {
         fs::set_permissions(folder, Permissions::from_mode(0o755)).unwrap();
     }
     let ask = |user: u32| {
         let mut command = Command::new(&own);
-        command.args([NODE_PROCESS, "status", "--config"]).arg(seat.config()).uid(user).gid(user).current_dir("/");
+        command.args([NODE_PROCESS, "status", "--config"]).arg(host.config()).uid(user).gid(user).current_dir("/");
         command.output().unwrap()
     };
     let (root, other) = (ask(0), ask(NOBODY));

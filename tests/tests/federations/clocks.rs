@@ -19,7 +19,7 @@ use tonic_health::pb::health_check_response::ServingStatus;
 use tonic_health::pb::health_client::HealthClient;
 
 async fn is_healthy(setup: &Setup, member: &str, part: &str) -> Option<bool> {
-    let address = format!("http://{}", setup.federation.seat(member).unwrap().health);
+    let address = format!("http://{}", setup.federation.host(member).unwrap().health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.ok()?;
     let answer = HealthClient::new(channel).check(HealthCheckRequest { service: part.to_owned() }).await.ok()?;
     Some(answer.into_inner().status() == ServingStatus::Serving)
@@ -51,10 +51,10 @@ async fn all_nodes_warn_of_a_clock_that_is_a_day_ahead() {
     for member in ["FR", "DE"] {
         assert_eq!(is_healthy(&setup, member, "").await, Some(true), "{member}");
     }
-    let seat = setup.seat_of("FR");
-    setup.federation.stop(seat, Duration::from_secs(15)).await;
-    setup.federation.set_program(seat, clock.node(&program()));
-    setup.federation.spawn(seat).unwrap();
+    let host = setup.host_of("FR");
+    setup.federation.stop(host, Duration::from_secs(15)).await;
+    setup.federation.set_program(host, clock.node(&program()));
+    setup.federation.spawn(host).unwrap();
     // The wrong clock causes warnings, but the node is not cut off.
     let own = warning(&setup, "FR", "CLOCK_WRONG").await;
     assert!(own.contains("this node's clock is 24 h ahead of those of most other members' nodes"), "{own}");
@@ -88,8 +88,8 @@ async fn a_majority_that_pushes_list_time_ahead_is_reported_by_the_others() {
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let tomorrow = Timestamp::from_jiff(jiff::Timestamp::now() + jiff::SignedDuration::from_hours(24));
     for liar in ["FR", "DE"] {
-        let seat = setup.federation.seat(liar).unwrap();
-        attest_support(&setup.federation, seat, ListState::SUPPORTED_RULES, tomorrow).await.unwrap();
+        let host = setup.federation.host(liar).unwrap();
+        attest_support(&setup.federation, host, ListState::SUPPORTED_RULES, tomorrow).await.unwrap();
     }
     let said = warning(&setup, "CA", "LIST_TIME_AHEAD").await;
     assert!(said.starts_with("list time is 24 h ahead of this node's clock"), "{said}");

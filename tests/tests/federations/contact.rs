@@ -57,10 +57,10 @@ async fn under_version_one_a_change_of_contact_is_refused_before_approval() {
     setup.refused(Exit::Conflict, "FR", Admin, &contact, &words).await;
 
     // Under version 1, a lost node can only be replaced by ballot, too.
-    let (invite, seat) = (setup.file_at("invite.json").display().to_string(), setup.federation.seat("FR").unwrap());
+    let (invite, host) = (setup.file_at("invite.json").display().to_string(), setup.federation.host("FR").unwrap());
     setup.agreed("DE").await;
     setup.ok("DE", Admin, &["member", "invite", "-O", &invite]).await;
-    let (key, folder) = (seat.folder.join("signing-recovery.key"), setup.file_at("anew"));
+    let (key, folder) = (host.folder.join("signing-recovery.key"), setup.file_at("anew"));
     let (key, dir, name) =
         (key.display().to_string(), folder.display().to_string(), setup.federation.genesis.federation().to_string());
     let replace = ["member", "replace-node", &invite, "--member", "FR", "--federation", &name, "--recovery-key", &key];

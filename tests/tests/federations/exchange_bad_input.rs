@@ -75,23 +75,23 @@ pub(crate) struct Stream {
 
 impl Partner {
     pub(crate) async fn of(federation: &Federation, code: &str) -> Self {
-        let fr = federation.seat("FR").unwrap();
+        let fr = federation.host("FR").unwrap();
         let path = certificate(federation, code, Role::Node, "node-1");
         Self::over(federation, code, dial(federation, &fr.peer, fr.member, &path).await.unwrap())
     }
 
     /// A partner that buffers only a little data until it reads.
     async fn narrow(federation: &Federation, code: &str) -> Self {
-        let fr = federation.seat("FR").unwrap();
+        let fr = federation.host("FR").unwrap();
         let path = certificate(federation, code, Role::Node, "node-1");
         Self::over(federation, code, dial_narrowly(federation, &fr.peer, fr.member, &path).await.unwrap())
     }
 
     fn over(federation: &Federation, code: &str, channel: Channel) -> Self {
-        let seat = federation.seat(code).unwrap();
+        let host = federation.host(code).unwrap();
         Self {
             member: member(code),
-            key: SigningKeyFile::load(&seat.folder.join("signing-node.key")).unwrap().signing_key().clone(),
+            key: SigningKeyFile::load(&host.folder.join("signing-node.key")).unwrap().signing_key().clone(),
             federation: federation.genesis.federation(),
             client: PeerServiceClient::new(channel).max_decoding_message_size(MESSAGE_MAX_BYTES),
         }
@@ -226,11 +226,11 @@ async fn start(settings: &str, records: usize) -> (Setup, Vec<RecordId>) {
         policy: READS,
     };
     let ids = initial_data.put(&setup.federation).await.unwrap();
-    for seat in [0, 3, 4] {
-        setup.federation.spawn(seat).unwrap();
+    for host in [0, 3, 4] {
+        setup.federation.spawn(host).unwrap();
     }
-    for seat in [0, 3, 4] {
-        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    for host in [0, 3, 4] {
+        setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     }
     (setup, ids)
 }
@@ -532,7 +532,7 @@ async fn unknown_fields_in_a_message_give_no_access() {
     let (setup, ids) = start("", 1).await;
     let de = Partner::of(&setup.federation, "DE").await;
     let path = certificate(&setup.federation, "DE", Role::Node, "node-1");
-    let fr = setup.federation.seat("FR").unwrap();
+    let fr = setup.federation.host("FR").unwrap();
     let channel = dial(&setup.federation, &fr.peer, fr.member, &path).await.unwrap();
     let say = async |first: later::Request| {
         let mut grpc = tonic::client::Grpc::new(channel.clone());

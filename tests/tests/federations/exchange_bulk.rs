@@ -43,7 +43,7 @@ impl Setup {
             initial_data.tier = *tier;
             ids.push(initial_data.put(&federation).await.unwrap().into_iter().collect());
         }
-        let mut config = Config::load(&federation.seat("FR").unwrap().config(), std::iter::empty()).unwrap();
+        let mut config = Config::load(&federation.host("FR").unwrap().config(), std::iter::empty()).unwrap();
         config.exchange.answer_tick_ms = 0;
         Self { opened: open(&config).await.unwrap(), partner, ids, sent: 0, _folder: folder }
     }

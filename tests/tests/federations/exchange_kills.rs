@@ -23,7 +23,7 @@ use comity_store::outbox::{Numbered, ReleasedChange};
 use comity_store::records::{RecordState, StoredRecord};
 use comity_tests::freeze::Frozen;
 use comity_tests::initial_data::{InitialData, incident};
-use comity_tests::seed::{Dice, Seed};
+use comity_tests::seed::{Seed, SeededRandom};
 use comity_tests::staff::Staff;
 use comity_tests::stores;
 use serde_json::Value;
@@ -79,23 +79,23 @@ struct Acknowledged {
 async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
     let kills = std::env::var("COMITY_KILLS").map_or(KILLS, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
-    let mut dice = seed.dice("exchange kills");
+    let mut random = seed.random("exchange kills");
     let (mut setup, net, records) = start().await;
     let staff = Staff::of(&setup.federation, "FR".parse().unwrap()).unwrap();
     let over = Arc::new(AtomicBool::new(false));
-    let changes = tokio::spawn(change(staff.clone(), records, seed.dice("changes"), Arc::clone(&over)));
+    let changes = tokio::spawn(change(staff.clone(), records, seed.random("changes"), Arc::clone(&over)));
 
     let mut killed = 0;
     while killed < kills {
-        tokio::time::sleep(Duration::from_millis(dice.below(900) as u64)).await;
-        killed += cause_fault(&mut setup, &net, &mut dice).await;
+        tokio::time::sleep(Duration::from_millis(random.below(900) as u64)).await;
+        killed += cause_fault(&mut setup, &net, &mut random).await;
     }
     net.mend();
     setup.federation.start(PATIENCE).await.unwrap();
     over.store(true, Ordering::Relaxed);
     let acknowledged = changes.await.unwrap();
     // A last policy and a last record. When these have arrived, everything before them has, too.
-    let (last_policy, ..) = POLICIES[dice.below(POLICIES.len())];
+    let (last_policy, ..) = POLICIES[random.below(POLICIES.len())];
     let de: MemberId = "DE".parse().unwrap();
     until_ok("the last policy", async || staff.apply_policy(de, last_policy).await).await;
     until_ok("the last record", async || share_new(&staff, Tier::Restricted).await.map(drop)).await;
@@ -107,8 +107,8 @@ async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
     for member in ["FR", "DE"] {
         setup.ok(member, Role::Auditor, &["audit", "verify"]).await;
     }
-    for seat in [FR, DE] {
-        setup.federation.stop(seat, Duration::from_secs(20)).await;
+    for host in [FR, DE] {
+        setup.federation.stop(host, Duration::from_secs(20)).await;
     }
     let sender = stores::open(&setup.federation, "FR".parse().unwrap()).await.unwrap();
     let receiver = stores::open(&setup.federation, de).await.unwrap();
@@ -132,8 +132,8 @@ async fn start() -> (Setup, Net, Vec<RecordId>) {
         let initial_data = InitialData { member, records: RECORDS, bytes: 600, tier, parties, policy: POLICIES[0].0 };
         records.extend(initial_data.put(&setup.federation).await.unwrap());
     }
-    for seat in 0..3 {
-        setup.federation.spawn(seat).unwrap();
+    for host in 0..3 {
+        setup.federation.spawn(host).unwrap();
     }
     setup.federation.start(PATIENCE).await.unwrap();
     (setup, net, records)
@@ -141,45 +141,50 @@ async fn start() -> (Setup, Net, Vec<RecordId>) {
 
 /// One fault: one or both sides are killed and restarted, perhaps with the connection cut meanwhile, or one side is
 /// paused. Returns how many processes were killed.
-async fn cause_fault(setup: &mut Setup, net: &Net, dice: &mut Dice) -> usize {
-    let side = [FR, DE][dice.below(2)];
-    let victims: &[usize] = match dice.below(6) {
+async fn cause_fault(setup: &mut Setup, net: &Net, random: &mut SeededRandom) -> usize {
+    let side = [FR, DE][random.below(2)];
+    let victims: &[usize] = match random.below(6) {
         0 => {
             let frozen = Frozen::process(setup.federation.process_id(side).unwrap()).unwrap();
-            tokio::time::sleep(Duration::from_millis(dice.below(1_500) as u64)).await;
+            tokio::time::sleep(Duration::from_millis(random.below(1_500) as u64)).await;
             drop(frozen);
             return 0;
         }
         1 => &[FR, DE],
         _ => &[side],
     };
-    let cut = dice.once_in(3);
+    let cut = random.once_in(3);
     if cut {
         net.cut(FR, DE);
-        tokio::time::sleep(Duration::from_millis(dice.below(500) as u64)).await;
+        tokio::time::sleep(Duration::from_millis(random.below(500) as u64)).await;
     }
-    victims.iter().for_each(|seat| setup.federation.kill(*seat));
-    tokio::time::sleep(Duration::from_millis(dice.below(500) as u64)).await;
-    victims.iter().for_each(|seat| setup.federation.spawn(*seat).unwrap());
+    victims.iter().for_each(|host| setup.federation.kill(*host));
+    tokio::time::sleep(Duration::from_millis(random.below(500) as u64)).await;
+    victims.iter().for_each(|host| setup.federation.spawn(*host).unwrap());
     net.mend();
     // One time in four, the next kill hits a node that is still starting.
-    if !dice.once_in(4) {
-        for seat in victims {
-            setup.federation.wait_serving(*seat, PATIENCE).await.unwrap();
+    if !random.once_in(4) {
+        for host in victims {
+            setup.federation.wait_serving(*host, PATIENCE).await.unwrap();
         }
     }
     victims.len()
 }
 
 /// FR's people keep changing records until `over` is set, whatever happens to their node.
-async fn change(staff: Staff, mut records: Vec<RecordId>, mut dice: Dice, over: Arc<AtomicBool>) -> Acknowledged {
+async fn change(
+    staff: Staff,
+    mut records: Vec<RecordId>,
+    mut random: SeededRandom,
+    over: Arc<AtomicBool>,
+) -> Acknowledged {
     let de = "DE".parse().unwrap();
     let mut done = Acknowledged::default();
     while !over.load(Ordering::Relaxed) {
-        let picked = dice.below(records.len());
-        let outcome = match dice.below(6) {
+        let picked = random.below(records.len());
+        let outcome = match random.below(6) {
             0 => {
-                let (policy, ..) = POLICIES[dice.below(POLICIES.len())];
+                let (policy, ..) = POLICIES[random.below(POLICIES.len())];
                 staff.apply_policy(de, policy).await
             }
             1 | 2 => {
@@ -188,7 +193,7 @@ async fn change(staff: Staff, mut records: Vec<RecordId>, mut dice: Dice, over: 
                 staff.withdraw(record).await.map(|()| done.withdrawn.extend([record]))
             }
             3 | 4 => revise(&staff, records[picked], &mut done).await,
-            _ => share_new(&staff, [Tier::Restricted, Tier::Confidential][dice.below(2)]).await.map(|record| {
+            _ => share_new(&staff, [Tier::Restricted, Tier::Confidential][random.below(2)]).await.map(|record| {
                 records.push(record);
                 done.drafted.insert(record);
             }),

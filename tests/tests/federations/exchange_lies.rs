@@ -17,7 +17,7 @@ use comity_identity::SigningKeyFile;
 use comity_proto::v1;
 use comity_proto::v1::exchange_response::Message as Answer;
 use comity_tests::liar::{Heard, Liar};
-use comity_tests::seed::Dice;
+use comity_tests::seed::SeededRandom;
 use comity_tests::staff::Staff;
 use ed25519_dalek::SigningKey;
 use serde_json::{Value, json};
@@ -28,7 +28,7 @@ const BRISK: &str = "[exchange]\nbackoff_max_ms = 500\n";
 struct FakeSender {
     key: SigningKey,
     federation: Hex32,
-    dice: Dice,
+    random: SeededRandom,
 }
 
 fn member(code: &str) -> MemberId {
@@ -36,18 +36,18 @@ fn member(code: &str) -> MemberId {
 }
 
 fn node_key(federation: &Federation, member: &str) -> SigningKey {
-    let path = federation.seat(member).unwrap().folder.join("signing-node.key");
+    let path = federation.host(member).unwrap().folder.join("signing-node.key");
     SigningKeyFile::load(&path).unwrap().signing_key().clone()
 }
 
 impl FakeSender {
     fn of(federation: &Federation) -> Self {
-        let (key, dice) = (node_key(federation, "FR"), Dice::fresh().unwrap());
-        Self { key, federation: federation.genesis.federation(), dice }
+        let (key, random) = (node_key(federation, "FR"), SeededRandom::fresh().unwrap());
+        Self { key, federation: federation.genesis.federation(), random }
     }
 
     fn id(&mut self, originator: &str) -> RecordId {
-        RecordId::new(member(originator), RecordKind::Incident, self.dice.bytes())
+        RecordId::new(member(originator), RecordKind::Incident, self.random.bytes())
     }
 
     /// A valid item for a record that DE may read, as JSON that a test can change.
@@ -57,14 +57,17 @@ impl FakeSender {
             "date": "2017-04-04", "place": "Somewhere",
         });
         let document = Document::from_json(RecordKind::Incident, document.to_string().as_bytes()).unwrap();
-        let salts = [Hex32(self.dice.bytes()), Hex32(self.dice.bytes())];
-        let views = Views::of(record, VersionId::new(self.dice.bytes()), &document, salts);
+        let salts = [Hex32(self.random.bytes()), Hex32(self.random.bytes())];
+        let views = Views::of(record, VersionId::new(self.random.bytes()), &document, salts);
         let documents = views.up_to(Action::Read, document.marking(), None, Vec::new());
         serde_json::to_value(PageItem { number, record, change: Change::Upsert(documents) }).unwrap()
     }
 
     fn sealed(&mut self, items: &[Value]) -> Vec<SealedItem> {
-        items.iter().map(|i| SealedItem { salt: Hex32(self.dice.bytes()), bytes: i.to_string().into_bytes() }).collect()
+        items
+            .iter()
+            .map(|i| SealedItem { salt: Hex32(self.random.bytes()), bytes: i.to_string().into_bytes() })
+            .collect()
     }
 
     /// The statement to sign for sealed items that begin at number 1.
@@ -237,11 +240,11 @@ fn lies(
 async fn start() -> (Setup, Liar) {
     let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
     let liar = Liar::in_place_of(&setup.federation, member("FR"), member("DE")).await.unwrap();
-    for seat in [1, 2] {
-        setup.federation.spawn(seat).unwrap();
+    for host in [1, 2] {
+        setup.federation.spawn(host).unwrap();
     }
-    for seat in [1, 2] {
-        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    for host in [1, 2] {
+        setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     }
     (setup, liar)
 }

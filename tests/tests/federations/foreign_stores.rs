@@ -11,8 +11,8 @@ const FR: usize = 0;
 const DE: usize = 1;
 const STOP: Duration = Duration::from_secs(20);
 
-fn data(setup: &Setup, seat: usize) -> PathBuf {
-    setup.federation.seats[seat].folder.join("data")
+fn data(setup: &Setup, host: usize) -> PathBuf {
+    setup.federation.hosts[host].folder.join("data")
 }
 
 /// Puts a database in the place of another, with what it has not taken over from its write-ahead log yet.
@@ -39,8 +39,8 @@ async fn refused(setup: &mut Setup, what: &str, words: &[&str]) {
 async fn a_folder_that_was_put_together_wrongly_is_refused_and_serves_again_once_it_is_right() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    for seat in [FR, DE] {
-        setup.federation.stop(seat, STOP).await;
+    for host in [FR, DE] {
+        setup.federation.stop(host, STOP).await;
     }
     let (own, other, kept) = (data(&setup, FR), data(&setup, DE), setup.file_at("kept"));
     fs::create_dir(&kept).unwrap();
@@ -64,11 +64,11 @@ async fn a_folder_that_was_put_together_wrongly_is_refused_and_serves_again_once
         put(&kept, &own, name);
     }
     // Without the key that opens it, a store is half a copy, too.
-    let key = setup.federation.seats[FR].folder.join("store.key");
+    let key = setup.federation.hosts[FR].folder.join("store.key");
     let bytes = fs::read(&key).unwrap();
     fs::remove_file(&key).unwrap();
     refused(&mut setup, "no key", &["store.key"]).await;
-    fs::copy(setup.federation.seats[DE].folder.join("store.key"), &key).unwrap();
+    fs::copy(setup.federation.hosts[DE].folder.join("store.key"), &key).unwrap();
     refused(&mut setup, "another member's key", &["store.key"]).await;
     fs::write(&key, bytes).unwrap();
     setup.federation.start(PATIENCE).await.unwrap();

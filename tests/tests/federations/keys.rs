@@ -9,7 +9,7 @@ use comity_core::Role::{Admin, Auditor, Operator};
 use comity_core::list::Choice;
 use comity_tests::commands::{Authors, commit};
 use comity_tests::federation::free_ports;
-use comity_tests::seed::Dice;
+use comity_tests::seed::SeededRandom;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
@@ -24,7 +24,7 @@ fn fresh_key(folder: &std::path::Path, purpose: &str) -> PathBuf {
 async fn keys_are_rotated_and_the_old_ones_decide_nothing() {
     let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let authors = Authors::of(&setup.federation).unwrap();
-    let folder = setup.federation.seat("FR").unwrap().folder.clone();
+    let folder = setup.federation.host("FR").unwrap().folder.clone();
     let dir = folder.display().to_string();
     setup.refused(Exit::Usage, "FR", Admin, &["member", "rotate-keys", "--dir", &dir], &["--decision"]).await;
     let kept = setup.federation.folder.join("before.checkpoint").display().to_string();
@@ -34,24 +34,24 @@ async fn keys_are_rotated_and_the_old_ones_decide_nothing() {
     setup.approved("FR", Admin, &rotate).await;
 
     // The new keys and the new address are put into the node's configuration.
-    let seat = setup.seat_of("FR");
-    setup.federation.stop(seat, Duration::from_secs(15)).await;
-    let config = setup.federation.seats[seat].config();
+    let host = setup.host_of("FR");
+    setup.federation.stop(host, Duration::from_secs(15)).await;
+    let config = setup.federation.hosts[host].config();
     let mut text = std::fs::read_to_string(&config).unwrap();
     for purpose in ["decision", "node"] {
         let name = fresh_key(&folder, purpose).file_name().unwrap().to_str().unwrap().to_owned();
         text = text.replace(&format!("signing-{purpose}.key"), &name);
     }
-    let before = std::mem::replace(&mut setup.federation.seats[seat].peer, endpoint.clone());
+    let before = std::mem::replace(&mut setup.federation.hosts[host].peer, endpoint.clone());
     std::fs::write(&config, text.replace(&before, &endpoint)).unwrap();
-    setup.federation.spawn(seat).unwrap();
-    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    setup.federation.spawn(host).unwrap();
+    setup.federation.wait_serving(host, PATIENCE).await.unwrap();
 
     let proposal = setup.draft_of("DE", "DOE, Ada", "The case for publication.").await;
     let ballot = setup.table("DE", &proposal).await;
     setup.ballot("FR", &ballot, |_| true).await;
     // A vote signed with the old decision key is committed and then refused by every node. The valid vote follows.
-    let old = authors.vote(0, ballot.parse().unwrap(), Choice::No, &mut Dice::fresh().unwrap()).unwrap();
+    let old = authors.vote(0, ballot.parse().unwrap(), Choice::No, &mut SeededRandom::fresh().unwrap()).unwrap();
     commit(&setup.federation, &old).await.unwrap();
     setup.vote("FR", &ballot).await;
     setup.vote("DE", &ballot).await;
@@ -76,7 +76,7 @@ async fn stolen_keys_are_revoked_at_once_and_replaced_by_ballot() {
     let entry = setup.listed("DE", &["DE", "FR"], "DOE, Ada").await;
     // The others have cosigned its access log, so a loss must be declared when its machine is lost.
     setup.ok("DE", Auditor, &["audit", "verify"]).await;
-    let de = setup.federation.seat("DE").unwrap().clone();
+    let de = setup.federation.host("DE").unwrap().clone();
     let recovery = de.folder.join("signing-recovery.key").display().to_string();
     let decision = de.folder.join("signing-decision.key").display().to_string();
     let revoke = ["member", "revoke-keys", "--decision", "--node", "--yes", "--recovery-key"];
@@ -95,8 +95,8 @@ async fn stolen_keys_are_revoked_at_once_and_replaced_by_ballot() {
 
     // The machine is lost, too. A ballot accepts new keys that were made elsewhere, and the member returns with a new
     // node.
-    let seat = setup.seat_of("DE");
-    setup.federation.kill(seat);
+    let host = setup.host_of("DE");
+    setup.federation.kill(host);
     let folder = setup.federation.folder.join("anew");
     let pki = ["pki", "init", "--member", "DE", "--endpoint", &de.peer, "--dir", folder.to_str().unwrap()];
     setup.ok("FR", Admin, &pki).await;
@@ -129,7 +129,7 @@ async fn stolen_keys_are_revoked_at_once_and_replaced_by_ballot() {
 async fn a_member_moves_to_another_authority_while_both_are_trusted() {
     let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let row = setup.federation.genesis.member("FR".parse().unwrap()).unwrap().clone();
-    let folder = setup.federation.seat("FR").unwrap().folder.clone();
+    let folder = setup.federation.host("FR").unwrap().folder.clone();
     let (old, next) = (folder.join("old-root.pem"), folder.join("next"));
     std::fs::write(&old, &row.roots_pem[0]).unwrap();
     let (old, dir) = (old.display().to_string(), next.display().to_string());
@@ -143,14 +143,14 @@ async fn a_member_moves_to_another_authority_while_both_are_trusted() {
     let shown = setup.ok("DE", Operator, &["member", "show", "FR"]).await;
     assert_eq!(shown["roots"].as_array().map(Vec::len), Some(2), "{shown}");
     // The node uses a certificate of the new authority, and the others accept it.
-    let seat = setup.seat_of("FR");
-    setup.federation.stop(seat, Duration::from_secs(15)).await;
+    let host = setup.host_of("FR");
+    setup.federation.stop(host, Duration::from_secs(15)).await;
     for ending in ["pem", "key"] {
         let name = format!("node-node-1.{ending}");
         std::fs::copy(next.join("fr").join(&name), folder.join(&name)).unwrap();
     }
-    setup.federation.spawn(seat).unwrap();
-    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    setup.federation.spawn(host).unwrap();
+    setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     // Its own people get an error that says so, and configure their CLI with the new authority.
     let unknown = ["--stale-ok", "list", "status"];
     setup.refused(Exit::NotAuthenticated, "FR", Operator, &unknown, &["not signed by it", "--member FILE"]).await;
@@ -161,7 +161,7 @@ async fn a_member_moves_to_another_authority_while_both_are_trusted() {
         false => format!("{line}\n"),
     };
     std::fs::write(&contexts, text.lines().map(with_member).collect::<String>()).unwrap();
-    let ca = setup.seat_of("CA");
+    let ca = setup.host_of("CA");
     // With one of the three members down, FR is needed for a quorum.
     setup.federation.stop(ca, Duration::from_secs(15)).await;
     let proposal = setup.draft_of("DE", "DOE, Ada", "The case for publication.").await;

@@ -29,7 +29,7 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
     setup.federation.start(PATIENCE).await.unwrap();
     renew(&mut setup, "DE").await;
     renew(&mut setup, "CA").await;
-    let fr = setup.seat_of("FR");
+    let fr = setup.host_of("FR");
     setup.federation.stop(fr, STOP).await;
     setup.federation.spawn(fr).unwrap();
     setup.federation.wait_serving(fr, PATIENCE).await.unwrap();
@@ -41,7 +41,7 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
     renew(&mut setup, "FR").await;
     let size = setup.log_size("FR").await;
     setup.witnessed("FR", size).await;
-    let data = setup.federation.seats[fr].folder.join("data");
+    let data = setup.federation.hosts[fr].folder.join("data");
     let forget = |names: &[&str]| names.iter().for_each(|name| drop(fs::remove_file(data.join(name))));
     let list = ["consensus.db", "consensus.db-wal", "consensus.db-shm", "checkpoints.db"];
     setup.federation.stop(fr, STOP).await;
@@ -53,7 +53,7 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
     setup.federation.stop(fr, STOP).await;
     forget(&list);
     forget(&["roster.json", "roster-row.json"]);
-    let config = setup.federation.seats[fr].config();
+    let config = setup.federation.hosts[fr].config();
     let checked =
         Command::new(program()).args([NODE_PROCESS, "config", "check", "--config"]).arg(&config).output().unwrap();
     let said = flat(&String::from_utf8(checked.stderr).unwrap());
@@ -61,7 +61,7 @@ async fn a_healthy_node_restarts_after_all_others_have_other_authorities_keys_an
 
     // Follow that advice.
     let exported = setup.export("DE", "exported.json", &["--commands"]).await;
-    fs::copy(exported, setup.federation.seats[fr].folder.join("list.json")).unwrap();
+    fs::copy(exported, setup.federation.hosts[fr].folder.join("list.json")).unwrap();
     let text = fs::read_to_string(&config).unwrap();
     fs::write(&config, format!("bootstrap = \"list.json\"\n{text}")).unwrap();
     setup.federation.spawn(fr).unwrap();
@@ -73,8 +73,8 @@ async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
     let mut setup =
         Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", "[access_log]\ncheckpoint_interval_s = 1\n");
     setup.federation.start(PATIENCE).await.unwrap();
-    let fr = setup.seat_of("FR");
-    let data = setup.federation.seats[fr].folder.join("data");
+    let fr = setup.host_of("FR");
+    let data = setup.federation.hosts[fr].folder.join("data");
     setup.approved("FR", Admin, &["member", "contact", "--email", "sanctions@fr.example"]).await;
     let kept = || fs::read_to_string(data.join("roster.json")).unwrap_or_default();
     until_status(&setup, "FR", |_| kept().contains("sanctions@fr.example")).await;
@@ -96,7 +96,7 @@ async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
     let told = until_status(&setup, "FR", |status| status["warnings"].to_string().contains("ROSTER_OF_GENESIS")).await;
     assert!(told["warnings"].to_string().contains("comity list export --commands"), "{told}");
     let begin = Instant::now();
-    let config = setup.federation.seats[fr].config();
+    let config = setup.federation.hosts[fr].config();
     loop {
         let asked = Command::new(program()).args([NODE_PROCESS, "status", "--config"]).arg(&config).output().unwrap();
         let said = String::from_utf8(asked.stdout).unwrap();
@@ -113,8 +113,8 @@ async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
 async fn a_damaged_or_foreign_roster_file_is_ignored_and_rewritten() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
-    let (fr, name) = (setup.seat_of("FR"), setup.federation.genesis.federation().to_string());
-    let file = setup.federation.seats[fr].folder.join("data").join("roster.json");
+    let (fr, name) = (setup.host_of("FR"), setup.federation.genesis.federation().to_string());
+    let file = setup.federation.hosts[fr].folder.join("data").join("roster.json");
     setup.federation.stop(fr, STOP).await;
     let whole = fs::read_to_string(&file).unwrap();
     assert!(whole.contains(&name), "{whole}");
@@ -126,7 +126,7 @@ async fn a_damaged_or_foreign_roster_file_is_ignored_and_rewritten() {
         fs::write(&file, written).unwrap();
         setup.federation.spawn(fr).unwrap();
         setup.federation.wait_serving(fr, PATIENCE).await.unwrap();
-        let log = fs::read_to_string(setup.federation.seats[fr].log()).unwrap();
+        let log = fs::read_to_string(setup.federation.hosts[fr].log()).unwrap();
         assert!(log.contains(says), "`{says}` in {log}");
         let begin = Instant::now();
         while !fs::read_to_string(&file).unwrap().contains(&name) {

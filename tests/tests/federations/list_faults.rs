@@ -46,14 +46,14 @@ async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.listed("DE", &["DE", "CA"], "DOE, Ada").await;
     setup.agreed("FR").await;
-    let data = setup.federation.seats[FR].folder.join("data");
+    let data = setup.federation.hosts[FR].folder.join("data");
     let log = write_ahead_log(&data);
     let synced = fs::read(&log).unwrap().len();
     let failing = Injected::into(setup.federation.process_id(FR).unwrap(), &log, "fsync,fdatasync:error=EIO").await;
     let begin = Instant::now();
     // The next decision is written to the log, but does not reach the disk.
     setup.listed("DE", &["DE", "CA"], "ROE, Rita").await;
-    while !fs::read_to_string(setup.federation.seats[FR].log()).unwrap().contains("consensus.db cannot be written") {
+    while !fs::read_to_string(setup.federation.hosts[FR].log()).unwrap().contains("consensus.db cannot be written") {
         assert!(begin.elapsed() < PATIENCE, "nothing was written to it");
         tokio::time::sleep(Duration::from_millis(50)).await;
     }

@@ -86,7 +86,7 @@ impl Drop for SmallDisk {
 }
 
 async fn health(setup: &Setup, part: &str) -> Option<ServingStatus> {
-    let address = format!("http://{}", setup.federation.seats[FR].health);
+    let address = format!("http://{}", setup.federation.hosts[FR].health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.ok()?;
     let answer = HealthClient::new(channel).check(HealthCheckRequest { service: part.to_owned() }).await.ok()?;
     ServingStatus::try_from(answer.into_inner().status).ok()
@@ -105,13 +105,13 @@ async fn until_health(setup: &Setup, part: &str, wanted: ServingStatus) {
 }
 
 fn tail(setup: &Setup) -> String {
-    let log = std::fs::read_to_string(setup.federation.seats[FR].log()).unwrap_or_default();
+    let log = std::fs::read_to_string(setup.federation.hosts[FR].log()).unwrap_or_default();
     let lines: Vec<&str> = log.lines().collect();
     lines[lines.len().saturating_sub(20)..].join("\n")
 }
 
 fn store_of(setup: &Setup) -> PathBuf {
-    setup.federation.seats[FR].folder.join("data").join("national.db")
+    setup.federation.hosts[FR].folder.join("data").join("national.db")
 }
 
 /// Checks that every call is refused during the fault, and that the node recovers by itself afterwards.
@@ -199,7 +199,7 @@ async fn a_log_whose_disk_is_full_answers_nothing_until_there_is_room() {
         eprintln!("skipped: no file system can be mounted");
         return;
     };
-    let data = setup.federation.seats[FR].folder.join("data");
+    let data = setup.federation.hosts[FR].folder.join("data");
     std::fs::create_dir_all(&data).unwrap();
     std::os::unix::fs::symlink(disk.0.join("national.db"), data.join("national.db")).unwrap();
     std::fs::File::create(disk.0.join("national.db")).unwrap();
@@ -289,7 +289,7 @@ async fn a_log_without_file_permissions_answers_nothing_until_they_are_back() {
     };
     let mut setup = Setup::run_by(&plan(&["FR", "DE", "CA"], "quorum(2/3)").unwrap(), program);
     // Use a separate folder, so that no other file becomes inaccessible.
-    let (data, own) = (setup.federation.seats[FR].folder.join("data"), setup.file_at("own"));
+    let (data, own) = (setup.federation.hosts[FR].folder.join("data"), setup.file_at("own"));
     std::fs::create_dir_all(&data).unwrap();
     std::fs::create_dir(&own).unwrap();
     std::fs::File::create(own.join("national.db")).unwrap();
@@ -408,8 +408,8 @@ async fn an_action_whose_answer_was_withheld_is_recorded_later() {
 }
 
 async fn channel(setup: &Setup, role: Role, name: &str) -> Channel {
-    let seat = &setup.federation.seats[FR];
-    dial(&setup.federation, &seat.operator, seat.member, &certificate(&setup.federation, "FR", role, name))
+    let host = &setup.federation.hosts[FR];
+    dial(&setup.federation, &host.operator, host.member, &certificate(&setup.federation, "FR", role, name))
         .await
         .unwrap()
 }

@@ -42,7 +42,7 @@ type Answered = Arc<BTreeMap<RecordId, AtomicU64>>;
 async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() {
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
-    let mut dice = seed.dice("log kills");
+    let mut random = seed.random("log kills");
     let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", BRISK);
     let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());
     let initial_data = InitialData {
@@ -66,7 +66,7 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
     people.spawn(share(Staff::of(&setup.federation, fr).unwrap(), de, Arc::clone(&over)));
     let mut longest = 0;
     for kill in 0..kills {
-        tokio::time::sleep(Duration::from_millis(100 + dice.below(500) as u64)).await;
+        tokio::time::sleep(Duration::from_millis(100 + random.below(500) as u64)).await;
         setup.federation.kill(FR);
         // Before the restart: every call that was answered so far must be on the disk.
         let answers: u64 = answered.values().map(|count| count.load(Ordering::SeqCst)).sum();
@@ -77,7 +77,7 @@ async fn whatever_was_answered_is_in_the_log_however_often_the_node_is_killed() 
         assert!(reads >= answers, "kill {kill} of {seed:?}: {answers} answers, {reads} recorded");
         setup.federation.spawn(FR).unwrap();
         // One time in four, the next kill hits a node that is still starting.
-        if !dice.once_in(4) {
+        if !random.once_in(4) {
             setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
         }
     }
@@ -163,7 +163,7 @@ fn pages(log: &[AccessRecord], action: &str) -> BTreeMap<(Hex32, u64), usize> {
 async fn leaves_on_disk(federation: &Federation) -> Vec<AccessRecord> {
     // Read a copy, so that the node finds its files as the kill left them.
     let folder = tempfile::tempdir().unwrap();
-    let data = federation.seats[FR].folder.join("data");
+    let data = federation.hosts[FR].folder.join("data");
     for name in ["national.db", "national.db-wal"] {
         if data.join(name).exists() {
             std::fs::copy(data.join(name), folder.path().join(name)).unwrap();

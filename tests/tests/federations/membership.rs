@@ -85,7 +85,7 @@ async fn a_state_joins_takes_part_is_suspended_readmitted_and_expelled() {
     assert_eq!(proven["voters"], serde_json::json!(["CA", "DE", "FR", "JP"]));
 
     // Suspended: its node's connections end in time, and its votes are refused.
-    let fr = setup.federation.seat("FR").unwrap();
+    let fr = setup.federation.host("FR").unwrap();
     let line = dial(&setup.federation, &fr.peer, fr.member, &jp.folder.join("node-node-1")).await.unwrap();
     assert!(is_answered(&line).await);
     let proposal = setup.draft_of("FR", "POE, Paul", "The case for publication.").await;

@@ -21,9 +21,9 @@ fn typed(folder: &Path, line: &str) -> (bool, String) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_joins_with_its_agreed_keys_from_an_invitation_that_has_them() {
     let mut setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
-    let (folder, de) = (setup.federation.folder.clone(), setup.federation.seat("DE").unwrap().clone());
-    let seat = setup.seat_of("DE");
-    setup.federation.kill(seat);
+    let (folder, de) = (setup.federation.folder.clone(), setup.federation.host("DE").unwrap().clone());
+    let host = setup.host_of("DE");
+    setup.federation.kill(host);
     let (made, said) = typed(&folder, &format!("pki init --member DE --endpoint {} --dir anew", de.peer));
     assert!(made, "{said}");
     let row = folder.join("anew/de/member.json").display().to_string();
@@ -53,7 +53,7 @@ async fn a_member_joins_with_its_agreed_keys_from_an_invitation_that_has_them() 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recipient_that_joins_again_keeps_its_node() {
     let setup = Setup::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
-    let (folder, opcw) = (setup.federation.folder.clone(), setup.federation.seat("OPCW").unwrap().clone());
+    let (folder, opcw) = (setup.federation.folder.clone(), setup.federation.host("OPCW").unwrap().clone());
     let row = setup.federation.genesis.member("OPCW".parse().unwrap()).unwrap();
     fs::write(opcw.folder.join("member.json"), canonical::to_vec(row)).unwrap();
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;

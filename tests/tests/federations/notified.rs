@@ -44,8 +44,8 @@ async fn until_notified(script: &Path, whom: &str, times: usize) -> Vec<String> 
 
 /// Adds `[notify]` to a member's configuration.
 fn notify(setup: &Setup, member: &str, how: &str, people: &[(&str, &str, &str)]) -> PathBuf {
-    let seat = setup.federation.seat(member).unwrap();
-    let mut text = fs::read_to_string(seat.config()).unwrap();
+    let host = setup.federation.host(member).unwrap();
+    let mut text = fs::read_to_string(host.config()).unwrap();
     text.push_str(&format!("\n[notify]\ninterval_s = 1\n{how}\n"));
     for (role, name, language) in people {
         let email = format!("{name}@{}.example", member.to_lowercase());
@@ -53,12 +53,12 @@ fn notify(setup: &Setup, member: &str, how: &str, people: &[(&str, &str, &str)])
             "[[notify.people]]\nrole = \"{role}\"\nname = \"{name}\"\nemail = \"{email}\"\nlanguage = \"{language}\"\n"
         ));
     }
-    fs::write(seat.config(), text).unwrap();
-    seat.folder.clone()
+    fs::write(host.config(), text).unwrap();
+    host.folder.clone()
 }
 
 fn node_command(setup: &Setup, member: &str, words: &[&str], more: &[&str]) -> Output {
-    let config = setup.federation.seat(member).unwrap().config();
+    let config = setup.federation.host(member).unwrap().config();
     Command::new(program()).arg(NODE_PROCESS).args(words).arg("--config").arg(config).args(more).output().unwrap()
 }
 

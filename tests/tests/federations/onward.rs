@@ -145,7 +145,7 @@ async fn a_recall_reaches_everybody_who_ever_received_it() {
         }
     }
     setup.ballot("FR", &ballot, |b| b["state"] == "adopted").await;
-    let australia = setup.seat_of("AU");
+    let australia = setup.host_of("AU");
     setup.federation.kill(australia);
 
     setup
@@ -181,7 +181,7 @@ async fn a_recall_reaches_everybody_who_ever_received_it() {
         setup
             .refused(Exit::NotFound, member, Role::Operator, &["--stale-ok", "proposal", "show", &proposal], &[])
             .await;
-        let data = setup.federation.seat(member).unwrap().folder.join("data");
+        let data = setup.federation.host(member).unwrap().folder.join("data");
         for name in ["national.db", "national.db-wal"] {
             let bytes = std::fs::read(data.join(name)).unwrap_or_default();
             assert!(!String::from_utf8_lossy(&bytes).contains("quiet title"), "{member} {name}");

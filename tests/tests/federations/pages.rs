@@ -10,8 +10,8 @@ use tonic::transport::Channel;
 
 fn channel(setup: &Setup) -> Channel {
     let (federation, member) = (&setup.federation, "FR".parse().unwrap());
-    let seat = federation.seat("FR").unwrap();
-    dial_lazily(federation, &seat.operator, member, &certificate(federation, "FR", Operator, "desk-1")).unwrap()
+    let host = federation.host("FR").unwrap();
+    dial_lazily(federation, &host.operator, member, &certificate(federation, "FR", Operator, "desk-1")).unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread")]

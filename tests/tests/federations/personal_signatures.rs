@@ -6,7 +6,7 @@ use comity_core::Role::{Admin, Approver, Operator};
 use comity_core::list::Choice;
 use comity_core::rule::BallotKind;
 use comity_tests::commands::{Authors, commit};
-use comity_tests::seed::Dice;
+use comity_tests::seed::SeededRandom;
 use serde_json::Value;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
@@ -19,7 +19,7 @@ struct Signer {
 impl Signer {
     /// Makes a key for the certificate of a role and name, and a context with both.
     async fn new(setup: &Setup, role: comity_core::Role, name: &str, key: &str) -> Self {
-        let folder = setup.federation.seat("FR").unwrap().folder.clone();
+        let folder = setup.federation.host("FR").unwrap().folder.clone();
         let key = folder.join(format!("{key}.key"));
         if !key.exists() {
             let made = ["pki", "person", "--name", name, "-O", key.to_str().unwrap()];
@@ -27,7 +27,7 @@ impl Signer {
         }
         let context = format!("signs-{role}-{name}-{}", key.file_stem().unwrap().to_str().unwrap());
         let file = |ending: &str| folder.join(format!("{role}-{name}.{ending}")).display().to_string();
-        let endpoint = setup.federation.seat("FR").unwrap().operator.clone();
+        let endpoint = setup.federation.host("FR").unwrap().operator.clone();
         let genesis = setup.federation.folder.join("genesis.json").display().to_string();
         let (certificate, certificate_key) = (file("pem"), file("key"));
         let add = [
@@ -70,7 +70,7 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
         Signer::new(&setup, Approver, "desk-2", "desk-2").await,
     );
     let ops_1 = Signer::new(&setup, Admin, "ops-1", "ops-1").await;
-    let fr = |name: &str| setup.federation.seat("FR").unwrap().folder.join(name).display().to_string();
+    let fr = |name: &str| setup.federation.host("FR").unwrap().folder.join(name).display().to_string();
 
     // Nobody is enrolled yet, so signatures cannot be required.
     let require = ["member", "require-signatures", "on"];
@@ -139,7 +139,7 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
     // A vote signed only with the member's decision key is committed and then refused by every node. An accepted `no`
     // would end the ballot.
     let authors = Authors::of(&setup.federation).unwrap();
-    let alone = authors.vote(0, ballot.parse().unwrap(), Choice::No, &mut Dice::fresh().unwrap()).unwrap();
+    let alone = authors.vote(0, ballot.parse().unwrap(), Choice::No, &mut SeededRandom::fresh().unwrap()).unwrap();
     commit(&setup.federation, &alone).await.unwrap();
     for member in MEMBERS {
         let shown = setup.ok(member, Operator, &["ballot", "show", &ballot]).await;

@@ -30,13 +30,13 @@ async fn a_node_on_postgres_shares_audits_and_comes_back_after_a_kill() {
         .await
         .unwrap();
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = setup.seat_of("FR");
+    let host = setup.host_of("FR");
     let join = if url.contains('?') { '&' } else { '?' };
     let setting = format!("\n[store]\nurl = \"{url}{join}options=-c%20search_path%3D{name}\"\n");
-    let config = setup.federation.seats[seat].config();
+    let config = setup.federation.hosts[host].config();
     std::fs::OpenOptions::new().append(true).open(config).unwrap().write_all(setting.as_bytes()).unwrap();
     setup.federation.start(crate::support::PATIENCE).await.unwrap();
-    assert!(!setup.federation.seats[seat].folder.join("data").join("national.db").exists());
+    assert!(!setup.federation.hosts[host].folder.join("data").join("national.db").exists());
 
     let policy = setup.file("de.cedar", READS);
     setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &policy]).await;
@@ -52,9 +52,9 @@ async fn a_node_on_postgres_shares_audits_and_comes_back_after_a_kill() {
         assert!(!String::from_utf8_lossy(&document).contains("quiet title"), "it is sealed there, too");
     }
 
-    setup.federation.kill(seat);
-    setup.federation.spawn(seat).unwrap();
-    setup.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap();
+    setup.federation.kill(host);
+    setup.federation.spawn(host).unwrap();
+    setup.federation.wait_serving(host, crate::support::PATIENCE).await.unwrap();
     setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
     setup.ok("FR", Role::Admin, &["node", "rotate-store-key"]).await;
     setup.ok("FR", Role::Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
@@ -67,7 +67,7 @@ async fn a_node_on_postgres_shares_audits_and_comes_back_after_a_kill() {
 }
 
 async fn is_healthy(setup: &Setup, member: &str) -> bool {
-    let address = format!("http://{}", setup.federation.seat(member).unwrap().health);
+    let address = format!("http://{}", setup.federation.host(member).unwrap().health);
     let Ok(channel) = Endpoint::from_shared(address).unwrap().connect().await else { return false };
     let answer = HealthClient::new(channel).check(HealthCheckRequest::default()).await;
     answer.is_ok_and(|answer| answer.into_inner().status() == ServingStatus::Serving)
@@ -81,9 +81,9 @@ async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
     }
     let server = Server::new().unwrap();
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = setup.seat_of("FR");
-    put_store(&setup.federation.seats[seat].config(), &server.url()).unwrap();
-    setup.federation.spawn(seat).unwrap();
+    let host = setup.host_of("FR");
+    put_store(&setup.federation.hosts[host].config(), &server.url()).unwrap();
+    setup.federation.spawn(host).unwrap();
     setup.until_local_status("FR", "waits for      the national store's server (store.url), which is away").await;
     server.start().unwrap();
     setup.federation.start(crate::support::PATIENCE).await.unwrap();
@@ -128,8 +128,8 @@ async fn a_pooler_works_with_sessions_and_other_modes_are_reported() {
     let server = Server::new().unwrap();
     server.start().unwrap();
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = setup.seat_of("FR");
-    let config = setup.federation.seats[seat].config();
+    let host = setup.host_of("FR");
+    let config = setup.federation.hosts[host].config();
     const IGNORE: &str = "ignore_startup_parameters = extra_float_digits";
     for (settings, says) in [
         ("pool_mode = session", "set ignore_startup_parameters = extra_float_digits"),
@@ -138,8 +138,8 @@ async fn a_pooler_works_with_sessions_and_other_modes_are_reported() {
     ] {
         let pooler = Pooler::start(&server, settings).unwrap();
         put_store(&config, &pooler.url()).unwrap();
-        setup.federation.spawn(seat).unwrap();
-        let refused = setup.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap_err().to_string();
+        setup.federation.spawn(host).unwrap();
+        let refused = setup.federation.wait_serving(host, crate::support::PATIENCE).await.unwrap_err().to_string();
         assert!(refused.contains(says), "{settings}: {refused}");
     }
     let pooler = Pooler::start(&server, &format!("pool_mode = session\n{IGNORE}")).unwrap();
@@ -161,21 +161,21 @@ async fn a_node_keeps_its_records_through_a_pooler_with_sessions_and_refuses_one
     sqlx::raw_sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public").execute(&mut shell).await.unwrap();
     shell.close().await.unwrap();
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
-    let seat = setup.seat_of("FR");
-    let config = setup.federation.seats[seat].config();
+    let host = setup.host_of("FR");
+    let config = setup.federation.hosts[host].config();
     let (server, _) = url.rsplit_once('/').unwrap();
     for database in ["by_transaction", "by_statement"] {
         put_store(&config, &format!("{server}/{database}")).unwrap();
-        setup.federation.spawn(seat).unwrap();
-        let refused = setup.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap_err().to_string();
+        setup.federation.spawn(host).unwrap();
+        let refused = setup.federation.wait_serving(host, crate::support::PATIENCE).await.unwrap_err().to_string();
         assert!(refused.contains("set pool_mode = session"), "{database}: {refused}");
     }
     put_store(&config, &url).unwrap();
     setup.federation.start(crate::support::PATIENCE).await.unwrap();
     let proposal = setup.draft("FR", &[]).await;
-    setup.federation.kill(seat);
-    setup.federation.spawn(seat).unwrap();
-    setup.federation.wait_serving(seat, crate::support::PATIENCE).await.unwrap();
+    setup.federation.kill(host);
+    setup.federation.spawn(host).unwrap();
+    setup.federation.wait_serving(host, crate::support::PATIENCE).await.unwrap();
     setup.ok("FR", Role::Operator, &["proposal", "show", &proposal]).await;
     setup.ok("FR", Role::Auditor, &["audit", "verify"]).await;
 }

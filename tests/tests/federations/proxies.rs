@@ -56,9 +56,9 @@ fn own_certificate() -> TlsAcceptor {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_proxy_in_the_place_of_a_node_is_reported() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let seat = setup.seat_of("DE");
-    let address = setup.federation.seats[seat].peer.clone();
-    setup.federation.stop(seat, Duration::from_secs(20)).await;
+    let host = setup.host_of("DE");
+    let address = setup.federation.hosts[host].peer.clone();
+    setup.federation.stop(host, Duration::from_secs(20)).await;
     let admin = setup.context("FR", Role::Admin);
     for (tls, words) in [(None, "does not speak TLS"), (Some(own_certificate()), "certificate")] {
         let proxy = answer_at(&address, tls).await;

@@ -16,8 +16,8 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     let entry = setup.listed("FR", &["FR", "DE", "CA"], "DOE, Ada").await;
     let proposal = setup.draft_of("FR", "ROE, Rita", "The case for publication.").await;
     let asked = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
-    for seat in 2..4 {
-        setup.federation.kill(seat);
+    for host in 2..4 {
+        setup.federation.kill(host);
     }
     // A leader that is cut off needs some time to notice it.
     let begin = Instant::now();
@@ -50,8 +50,8 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     setup.refused(Exit::Conflict, "FR", Approver, &no, &["APPROVAL_UNDERWAY", "may still take effect"]).await;
 
     // With a quorum again, the approval is still waiting, and is carried out once.
-    for seat in 2..4 {
-        setup.federation.spawn(seat).unwrap();
+    for host in 2..4 {
+        setup.federation.spawn(host).unwrap();
     }
     setup.federation.wait_serving(2, PATIENCE).await.unwrap();
     let approver = setup.context("FR", Approver);
@@ -78,22 +78,22 @@ async fn a_lost_leader_causes_a_short_delay_and_nothing_is_done_twice() {
         let asked = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
         let id = asked["id"].as_str().unwrap();
         let led = leader(&setup.federation).await.unwrap();
-        let seat = setup.seat_of(led.as_str());
+        let host = setup.host_of(led.as_str());
         let approve = ["approve", "yes", id];
         if led.as_str() == "FR" {
             // The caller's own node is the leader. It hands over the leadership, and is back before the call.
-            setup.federation.stop(seat, Duration::from_secs(15)).await;
+            setup.federation.stop(host, Duration::from_secs(15)).await;
         } else {
-            setup.federation.kill(seat);
+            setup.federation.kill(host);
         }
-        setup.federation.spawn(seat).unwrap();
+        setup.federation.spawn(host).unwrap();
         if led.as_str() == "FR" {
-            setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+            setup.federation.wait_serving(host, PATIENCE).await.unwrap();
         }
         // One attempt is enough: the node finds the next leader itself.
         let answer = setup.run("FR", Approver, &approve).await;
         assert_eq!(answer.exit, Exit::Ok, "led by {led}: {}", answer.err);
-        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        setup.federation.wait_serving(host, PATIENCE).await.unwrap();
         assert_eq!(ballots_of(&setup, "DE", &proposal).await, 1);
     }
 }

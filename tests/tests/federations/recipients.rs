@@ -101,12 +101,12 @@ async fn a_recipient_receives_what_members_release_and_gives_it_back() {
 
     // After a kill and a restart, it receives what was released meanwhile.
     let mut setup = setup;
-    let seat = setup.seat_of("OPCW");
-    setup.federation.kill(seat);
+    let host = setup.host_of("OPCW");
+    setup.federation.kill(host);
     let second = setup.draft("FR", &["OPCW"]).await;
     setup.approved("FR", Operator, &["proposal", "share", &second, "--with", "OPCW"]).await;
-    setup.federation.spawn(seat).unwrap();
-    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    setup.federation.spawn(host).unwrap();
+    setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     held(&setup, "OPCW", "proposal", &second).await;
     held(&setup, "OPCW", "evidence", &evidence).await;
 
@@ -166,7 +166,7 @@ async fn a_recipients_people_decide_nothing_and_read_no_list() {
     let file = setup.federation.folder.join("nothing.json").display().to_string();
     setup.refused(Exit::Conflict, "OPCW", Operator, &["list", "export", "-O", &file], &says).await;
     setup.refused(Exit::Conflict, "OPCW", Admin, &["member", "invite", "-O", &file], &says).await;
-    let folder = setup.federation.seat("OPCW").unwrap().folder.clone();
+    let folder = setup.federation.host("OPCW").unwrap().folder.clone();
     let keys = folder.display().to_string();
     let rotate = ["member", "rotate-keys", "--endpoint", "opcw.example:1", "--dir", &keys];
     let rotated = setup.run("OPCW", Admin, &rotate).await;

@@ -245,9 +245,9 @@ async fn another_members_record_id_is_refused_by_every_call_and_reveals_nothing(
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let (staff, copy, hidden) = with_foreign(&setup).await;
     let before = waiting(&staff).await;
-    let seat = setup.federation.seat("FR").unwrap();
+    let host = setup.federation.host("FR").unwrap();
     let runner = certificate(&setup.federation, "FR", Role::Operator, "desk-1");
-    let channel = dial(&setup.federation, &seat.operator, seat.member, &runner).await.unwrap();
+    let channel = dial(&setup.federation, &host.operator, host.member, &runner).await.unwrap();
     let (releases, recalls) = (ReleaseServiceClient::new(channel.clone()), RecallServiceClient::new(channel));
     let etag = "00".repeat(16);
     let reading = ["GetRecord", "ExplainRelease"];

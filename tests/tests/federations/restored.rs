@@ -80,8 +80,8 @@ pub(crate) async fn until_held(setup: &Setup, expected: &Ids) {
     }
 }
 
-pub(crate) fn data(setup: &Setup, seat: usize) -> PathBuf {
-    setup.federation.seats[seat].folder.join("data")
+pub(crate) fn data(setup: &Setup, host: usize) -> PathBuf {
+    setup.federation.hosts[host].folder.join("data")
 }
 
 pub(crate) fn copy(from: &Path, to: &Path, names: &[&str]) {
@@ -95,33 +95,33 @@ pub(crate) fn copy(from: &Path, to: &Path, names: &[&str]) {
 }
 
 /// Copies a member's national store, while its node is stopped.
-pub(crate) async fn copied(setup: &mut Setup, seat: usize, name: &str) -> PathBuf {
-    setup.federation.stop(seat, STOP).await;
+pub(crate) async fn copied(setup: &mut Setup, host: usize, name: &str) -> PathBuf {
+    setup.federation.stop(host, STOP).await;
     let folder = setup.file_at(name);
-    copy(&data(setup, seat), &folder, &DATABASE);
-    setup.federation.spawn(seat).unwrap();
-    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    copy(&data(setup, host), &folder, &DATABASE);
+    setup.federation.spawn(host).unwrap();
+    setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     folder
 }
 
 /// Replaces the national stores of members with copies, all at once, and declares what their access logs lost. If a
 /// folder does not exist, the member is left without a store.
 pub(crate) async fn put_back(setup: &mut Setup, copies: &[(usize, &PathBuf)]) {
-    let name = |setup: &Setup, seat: usize| setup.federation.seats[seat].member.to_string();
-    for (seat, folder) in copies {
-        setup.federation.stop(*seat, STOP).await;
-        copy(folder, &data(setup, *seat), &DATABASE);
+    let name = |setup: &Setup, host: usize| setup.federation.hosts[host].member.to_string();
+    for (host, folder) in copies {
+        setup.federation.stop(*host, STOP).await;
+        copy(folder, &data(setup, *host), &DATABASE);
         // The policies that are approved in the store are written again at the start.
-        fs::remove_dir_all(setup.federation.seats[*seat].folder.join("policies")).ok();
+        fs::remove_dir_all(setup.federation.hosts[*host].folder.join("policies")).ok();
     }
-    for (seat, _) in copies {
-        setup.federation.spawn(*seat).unwrap();
+    for (host, _) in copies {
+        setup.federation.spawn(*host).unwrap();
     }
-    for (seat, _) in copies {
-        declare(setup, &name(setup, *seat)).await;
+    for (host, _) in copies {
+        declare(setup, &name(setup, *host)).await;
     }
-    for (seat, _) in copies {
-        setup.federation.wait_serving(*seat, PATIENCE).await.unwrap();
+    for (host, _) in copies {
+        setup.federation.wait_serving(*host, PATIENCE).await.unwrap();
     }
 }
 

@@ -26,7 +26,7 @@ const BRISK: &str = "\n[exchange]\nbackoff_max_ms = 500\nreceipt_timeout_ms = 10
 const DAY: Duration = Duration::from_secs(86_400);
 
 fn folder(setup: &Setup, member: &str) -> PathBuf {
-    setup.federation.seat(member).unwrap().folder.clone()
+    setup.federation.host(member).unwrap().folder.clone()
 }
 
 /// Issues a certificate for a member's node that ends after `ends_after`, and writes it into a folder.
@@ -46,11 +46,11 @@ fn hash_of(folder: &Path) -> [u8; 32] {
 async fn shown(setup: &Setup, member: &str) -> [u8; 32] {
     let path = certificate(&setup.federation, member, Admin, "ops-1");
     let own = Credentials::load(&path.with_extension("pem"), &path.with_extension("key")).unwrap();
-    let seat = setup.federation.seat(member).unwrap();
+    let host = setup.federation.host(member).unwrap();
     let trust = trust_of(&setup.federation).unwrap();
     let limits = ConnectorLimits::default();
-    let connector = MemberConnector::new(&own, trust, Expectation::node_of(seat.member), limits).unwrap();
-    let stream = connector.connect(&seat.operator).await.unwrap();
+    let connector = MemberConnector::new(&own, trust, Expectation::node_of(host.member), limits).unwrap();
+    let stream = connector.connect(&host.operator).await.unwrap();
     sha256(&stream.get_ref().1.peer_certificates().unwrap()[0])
 }
 
@@ -63,7 +63,7 @@ async fn until_shown(setup: &Setup, member: &str, wanted: [u8; 32]) {
 }
 
 fn log(setup: &Setup, member: &str) -> String {
-    fs::read_to_string(setup.federation.seat(member).unwrap().log()).unwrap()
+    fs::read_to_string(setup.federation.host(member).unwrap().log()).unwrap()
 }
 
 /// Waits until a member's administrators are warned of this, in these words.
@@ -85,7 +85,7 @@ async fn not_warned(setup: &Setup, member: &str) {
 }
 
 async fn health(setup: &Setup, member: &str, part: &str) -> Option<bool> {
-    let address = format!("http://{}", setup.federation.seat(member).unwrap().health);
+    let address = format!("http://{}", setup.federation.host(member).unwrap().health);
     let channel = Endpoint::from_shared(address).unwrap().connect().await.ok()?;
     let answer = HealthClient::new(channel).check(HealthCheckRequest { service: part.to_owned() }).await.ok()?;
     Some(answer.into_inner().status() == ServingStatus::Serving)
@@ -100,14 +100,14 @@ async fn until_health(setup: &Setup, member: &str, part: &str, wanted: bool) {
 }
 
 fn send_sighup(setup: &Setup, member: &str) {
-    let process = setup.federation.process_id(setup.seat_of(member)).unwrap();
+    let process = setup.federation.process_id(setup.host_of(member)).unwrap();
     assert!(Command::new("kill").args(["-HUP", &process.to_string()]).status().unwrap().success());
 }
 
 /// Asks a member's node on its own machine.
 fn run_local_status(setup: &Setup, member: &str, more: &[&str]) -> Output {
     let mut command = Command::new(program());
-    command.args([NODE_PROCESS, "status", "--config"]).arg(setup.federation.seat(member).unwrap().config());
+    command.args([NODE_PROCESS, "status", "--config"]).arg(setup.federation.host(member).unwrap().config());
     command.args(more).output().unwrap()
 }
 
@@ -180,9 +180,9 @@ async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported
 async fn a_node_whose_certificate_has_ended_answers_only_locally_until_it_is_renewed() {
     let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
     // A connection lasts until the certificate that it began with ends, or until its maximum age.
-    for seat in &setup.federation.seats {
-        let config = fs::read_to_string(seat.config()).unwrap();
-        fs::write(seat.config(), config.replace("[peer]\n", "[peer]\nconnection_age_max_s = 5\n")).unwrap();
+    for host in &setup.federation.hosts {
+        let config = fs::read_to_string(host.config()).unwrap();
+        fs::write(host.config(), config.replace("[peer]\n", "[peer]\nconnection_age_max_s = 5\n")).unwrap();
     }
     setup.federation.start(PATIENCE).await.unwrap();
     let (fr, process) = (folder(&setup, "FR"), setup.federation.process_id(0));
@@ -276,9 +276,9 @@ async fn a_recipient_loads_a_newer_roster_while_it_runs() {
     let mut setup = Setup::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let older = setup.export("FR", "older.json", &["--commands"]).await;
-    let seat = setup.seat_of("OPCW");
-    setup.federation.stop(seat, Duration::from_secs(20)).await;
-    let (config, list) = (setup.federation.seats[seat].config(), folder(&setup, "OPCW").join("list.json"));
+    let host = setup.host_of("OPCW");
+    setup.federation.stop(host, Duration::from_secs(20)).await;
+    let (config, list) = (setup.federation.hosts[host].config(), folder(&setup, "OPCW").join("list.json"));
     fs::copy(&older, &list).unwrap();
     let text = fs::read_to_string(&config).unwrap();
     fs::write(&config, format!("bootstrap = \"list.json\"\n{text}{BRISK}")).unwrap();
@@ -296,7 +296,7 @@ async fn a_recipient_loads_a_newer_roster_while_it_runs() {
     setup.runner.until("the proposal", &reader, &list_all, holds).await.unwrap();
 
     // With its old roster it does not learn of a withdrawal, and both sides say so.
-    let of_fr = setup.federation.seat("FR").unwrap().config();
+    let of_fr = setup.federation.host("FR").unwrap().config();
     fs::write(&of_fr, fs::read_to_string(&of_fr).unwrap() + BRISK).unwrap();
     renew(&mut setup, "FR").await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
@@ -304,11 +304,11 @@ async fn a_recipient_loads_a_newer_roster_while_it_runs() {
     warned(&setup, "OPCW", "CHANGES_NOT_FETCHED", &["FR's changes", "comity member join"]).await;
     let newer = setup.export("FR", "newer.json", &["--commands"]).await;
     // Without DE it serves only once it trusts FR again.
-    let de = setup.seat_of("DE");
-    for stopped in [de, seat] {
+    let de = setup.host_of("DE");
+    for stopped in [de, host] {
         setup.federation.stop(stopped, Duration::from_secs(20)).await;
     }
-    setup.federation.spawn(seat).unwrap();
+    setup.federation.spawn(host).unwrap();
     let opcw = setup.context("OPCW", Admin);
     setup.runner.until("waiting", &opcw, &["node", "status"], |status| status["standing"] == "waiting").await.unwrap();
     fs::copy(&newer, &list).unwrap();

@@ -149,7 +149,7 @@ async fn updates_continue_despite_a_stalled_connection_or_a_node_that_is_behind(
     // The folder is ahead of the node, as after a restored backup.
     let index = fs::read_to_string(dir.join("index.json")).unwrap();
     fs::write(dir.join("index.json"), index.replacen("\"size\": 1,", "\"size\": 999,", 1)).unwrap();
-    let node = setup.federation.seat("CA").unwrap().operator.clone();
+    let node = setup.federation.host("CA").unwrap().operator.clone();
     let way = StallingProxy::to(node.clone()).await;
     let contexts = fs::read_to_string(setup.federation.contexts()).unwrap().replace(&node, &way.address);
     let contexts = setup.file("contexts-of-another-way.toml", &contexts);

@@ -91,8 +91,8 @@ async fn the_suggested_next_command_works_after_each_refusal() {
 
     // Too few members' nodes reach one another.
     for member in ["DE", "CA"] {
-        let seat = setup.seat_of(member);
-        setup.federation.kill(seat);
+        let host = setup.host_of(member);
+        setup.federation.kill(host);
     }
     let begin = Instant::now();
     let said = loop {
@@ -106,8 +106,8 @@ async fn the_suggested_next_command_works_after_each_refusal() {
     follow(&setup, Operator, &said, None);
 
     // The access log cannot be written, so every call is refused, even `node status`.
-    let seat = setup.federation.seat("FR").unwrap().folder.clone();
-    let store = seat.join("data").join("national.db");
+    let host = setup.federation.host("FR").unwrap().folder.clone();
+    let store = host.join("data").join("national.db");
     let aside = store.with_extension("aside");
     std::fs::rename(&store, &aside).unwrap();
     for (role, arguments) in
@@ -115,7 +115,7 @@ async fn the_suggested_next_command_works_after_each_refusal() {
     {
         let said = refused(&setup, "FR", role, arguments).await;
         assert!(said.contains("ACCESS_LOG_UNAVAILABLE"), "{said}");
-        let found = follow(&setup, role, &said, Some(&seat.join("node.toml")));
+        let found = follow(&setup, role, &said, Some(&host.join("node.toml")));
         assert!(found.contains("nobody is answered"), "{found}");
     }
     std::fs::rename(&aside, &store).unwrap();

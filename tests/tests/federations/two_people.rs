@@ -76,7 +76,7 @@ async fn a_record_is_released_only_if_two_people_and_the_policy_allow_it() {
         ("CA", ["quiet title", "DOE, Ada", "What we think", "nobody may know"].as_slice()),
         ("DE", &["nobody may know"]),
     ] {
-        let data = setup.federation.seat(member).unwrap().folder.join("data");
+        let data = setup.federation.host(member).unwrap().folder.join("data");
         for file in std::fs::read_dir(data).unwrap() {
             let path = file.unwrap().path();
             let bytes = std::fs::read(&path).unwrap();
@@ -120,14 +120,14 @@ async fn nobody_approves_their_own_request() {
     let id = asked["id"].as_str().unwrap();
     // An operator may not approve. The same person may not approve with an approver's role either.
     setup.refused(Exit::RoleMayNot, "FR", Role::Operator, &["approve", "yes", id], &["approver"]).await;
-    let same = setup.federation.seat("FR").unwrap().context(Role::Approver, "desk-1");
+    let same = setup.federation.host("FR").unwrap().context(Role::Approver, "desk-1");
     let answer = setup.runner.run(&same, &["approve", "yes", id]).await;
     assert_eq!(answer.exit, Exit::RoleMayNot, "{}", answer.err);
     assert!(answer.err.contains("same person"), "{}", answer.err);
     // Another member's approver cannot even connect.
     let foreign = setup.federation.folder.join("contexts.toml");
     let text = std::fs::read_to_string(&foreign).unwrap();
-    let fr = &setup.federation.seat("FR").unwrap().operator;
+    let fr = &setup.federation.host("FR").unwrap().operator;
     let extra = format!(
         "\n[context.intruder]\nendpoint = \"{fr}\"\ncertificate = \"de/approver-desk-2.pem\"\nkey = \"de/approver-desk-2.key\"\ngenesis = \"genesis.json\"\n"
     );

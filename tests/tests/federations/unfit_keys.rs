@@ -23,7 +23,7 @@ fn checked(config: &Path) -> Option<String> {
 
 /// Checks that both `config check` and the start refuse the configuration, with all of these words.
 async fn refused(setup: &mut Setup, what: &str, words: &[&str]) {
-    let config = setup.federation.seats[FR].config();
+    let config = setup.federation.hosts[FR].config();
     let by_check = checked(&config).unwrap_or_else(|| panic!("{what}: `config check` passes"));
     setup.federation.spawn(FR).unwrap();
     let by_start = setup.federation.wait_serving(FR, PATIENCE).await.unwrap_err().to_string();
@@ -38,10 +38,10 @@ async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     setup.federation.stop(FR, Duration::from_secs(20)).await;
-    let config = setup.federation.seats[FR].config();
+    let config = setup.federation.hosts[FR].config();
     let right = fs::read_to_string(&config).unwrap();
     assert_eq!(checked(&config), None);
-    let stranger = setup.federation.seats[FR].folder.join("stranger.key");
+    let stranger = setup.federation.hosts[FR].folder.join("stranger.key");
     SigningKeyFile::generate().unwrap().save(&stranger, false).unwrap();
     let exchanged = right
         .replace("node = \"signing-node.key\"", "node = \"signing-decision.key\"")
@@ -65,7 +65,7 @@ async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
     // A certificate with this node's name, from another federation's authority.
     let (now, domain) = (Timestamp::from_jiff(jiff::Timestamp::now()), "fr.comity.example".parse().unwrap());
     let other = Authority::create("FR".parse().unwrap(), &domain, now, 30).unwrap();
-    let elsewhere = setup.federation.seats[FR].folder.join("other");
+    let elsewhere = setup.federation.hosts[FR].folder.join("other");
     fs::create_dir(&elsewhere).unwrap();
     other.issue(Role::Node, "node-1", now, Duration::from_secs(86_400)).unwrap().save(&elsewhere, false).unwrap();
     fs::write(&config, right.replace("\"node-node-1.", "\"other/node-node-1.")).unwrap();
@@ -75,7 +75,7 @@ async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
 
     // The members agree on other keys. The node says that its own are not valid any more, and does not start with them
     // again.
-    let dir = setup.federation.seats[FR].folder.display().to_string();
+    let dir = setup.federation.hosts[FR].folder.display().to_string();
     setup.approved("FR", Admin, &["member", "rotate-keys", "--decision", "--dir", &dir]).await;
     let replaced = |status: &serde_json::Value| status["warnings"].to_string().contains("KEYS_REPLACED");
     let admin = setup.context("FR", Admin);

@@ -21,7 +21,7 @@ async fn a_watch_shows_every_leaf_once_despite_restarts() {
     setup.listed("DE", &VOTERS, "ROE, Rita").await;
 
     // The watched node is stopped during the watch, and restarted later.
-    let ca = setup.seat_of("CA");
+    let ca = setup.host_of("CA");
     setup.federation.kill(ca);
     setup.listed("FR", &VOTERS, "POE, Paul").await;
     setup.federation.spawn(ca).unwrap();
@@ -31,11 +31,11 @@ async fn a_watch_shows_every_leaf_once_despite_restarts() {
     // The leader is killed, too, unless it is one of the voters, which are needed for the ballot.
     let led = leader(&setup.federation).await.unwrap();
     if !VOTERS.contains(&led.as_str()) {
-        let seat = setup.seat_of(led.as_str());
-        setup.federation.kill(seat);
+        let host = setup.host_of(led.as_str());
+        setup.federation.kill(host);
         setup.listed("FR", &VOTERS, "NOE, Nora").await;
-        setup.federation.spawn(seat).unwrap();
-        setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        setup.federation.spawn(host).unwrap();
+        setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     } else {
         setup.listed("FR", &VOTERS, "NOE, Nora").await;
     }

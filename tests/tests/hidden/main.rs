@@ -151,7 +151,7 @@ async fn what_is_hidden_changes_nothing_that_a_partner_hears() {
     let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
     let without_hidden = collect_replies(&mut setup, false).await;
     for gone in ["data", "policies", "store.key"] {
-        let path = setup.federation.seats[0].folder.join(gone);
+        let path = setup.federation.hosts[0].folder.join(gone);
         if path.is_dir() { std::fs::remove_dir_all(path).unwrap() } else { std::fs::remove_file(path).unwrap() }
     }
     let with_hidden = collect_replies(&mut setup, true).await;

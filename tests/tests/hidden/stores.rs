@@ -10,7 +10,7 @@ use comity_demo::federation::Federation;
 use comity_store::policies::NewPolicy;
 use comity_store::records::{NewRecord, NewShare, StoredShare};
 use comity_store::{KeyFile, NationalStore, StoreLocation};
-use comity_tests::seed::Dice;
+use comity_tests::seed::SeededRandom;
 use serde_json::{Value, json};
 
 /// More records than fit into two pages.
@@ -40,15 +40,15 @@ struct Writer {
 
 /// Fills France's store, while its node is down.
 pub async fn fill_store(federation: &Federation, with_hidden: bool) -> Ids {
-    let seat = federation.seat("FR").unwrap();
-    let data = seat.folder.join("data");
+    let host = federation.host("FR").unwrap();
+    let data = host.folder.join("data");
     std::fs::create_dir_all(&data).unwrap();
-    std::fs::create_dir_all(seat.folder.join("policies")).unwrap();
+    std::fs::create_dir_all(host.folder.join("policies")).unwrap();
     let store = NationalStore::open(
         &StoreLocation::File(data.join("national.db")),
-        KeyFile::at(seat.folder.join("store.key")),
+        KeyFile::at(host.folder.join("store.key")),
         data.join("erasures"),
-        seat.member,
+        host.member,
         federation.genesis.federation(),
     )
     .await
@@ -84,7 +84,7 @@ fn incident(title: &str, tier: &str, to: &[&str]) -> Value {
 
 impl Writer {
     async fn fill(&self, with_hidden: bool) -> Ids {
-        let (mut open, mut hidden) = (Dice::new(1), Dice::new(2));
+        let (mut open, mut hidden) = (SeededRandom::new(1), SeededRandom::new(2));
         let mut recalled_elsewhere = Vec::new();
         let mut visible = Vec::new();
         for n in 0..VISIBLE {
@@ -117,7 +117,7 @@ impl Writer {
     }
 
     /// Evidence that Germany sees, about a record that it sees and, in one of the stores, one that it does not.
-    async fn point_to(&self, dice: &mut Dice, seen: RecordId, unseen: Option<RecordId>, n: usize) {
+    async fn point_to(&self, random: &mut SeededRandom, seen: RecordId, unseen: Option<RecordId>, n: usize) {
         let links: Vec<RecordId> = std::iter::once(seen).chain(unseen).collect();
         let document = json!({
             "title": format!("Evidence {n}"),
@@ -125,47 +125,47 @@ impl Writer {
             "material": "audio",
             "links": links,
         });
-        let record = self.write(dice, RecordKind::Evidence, document).await;
+        let record = self.write(random, RecordKind::Evidence, document).await;
         self.share(record, "DE", None).await;
     }
 
     /// One record of each kind that Germany must not learn of. Returns one that Canada is shown.
-    async fn hide(&self, dice: &mut Dice, n: usize) -> RecordId {
+    async fn hide(&self, random: &mut SeededRandom, n: usize) -> RecordId {
         let title = |what: &str| format!("{what} {n}");
         let kind = RecordKind::Incident;
-        self.write(dice, kind, incident(&title("Nobody's"), "restricted", &[])).await;
-        self.write(dice, kind, incident(&title("Not shared"), "restricted", &["DE"])).await;
-        let not_releasable = self.write(dice, kind, incident(&title("Not releasable"), "restricted", &["CA"])).await;
+        self.write(random, kind, incident(&title("Nobody's"), "restricted", &[])).await;
+        self.write(random, kind, incident(&title("Not shared"), "restricted", &["DE"])).await;
+        let not_releasable = self.write(random, kind, incident(&title("Not releasable"), "restricted", &["CA"])).await;
         self.share(not_releasable, "DE", None).await;
-        let denied = self.write(dice, kind, incident(&title("Denied"), "secret", &["DE"])).await;
+        let denied = self.write(random, kind, incident(&title("Denied"), "secret", &["DE"])).await;
         self.share(denied, "DE", None).await;
-        let above = self.write(dice, kind, incident(&title("Above the ceiling"), "top_secret", &["DE"])).await;
+        let above = self.write(random, kind, incident(&title("Above the ceiling"), "top_secret", &["DE"])).await;
         self.share(above, "DE", None).await;
-        let withdrawn = self.write(dice, kind, incident(&title("Withdrawn"), "restricted", &["DE"])).await;
+        let withdrawn = self.write(random, kind, incident(&title("Withdrawn"), "restricted", &["DE"])).await;
         self.share(withdrawn, "DE", None).await;
         self.store.records().withdraw(withdrawn.0, self.at).await.unwrap();
-        let ended = self.write(dice, kind, incident(&title("Ended"), "restricted", &["DE"])).await;
+        let ended = self.write(random, kind, incident(&title("Ended"), "restricted", &["DE"])).await;
         self.share(ended, "DE", Some(self.at)).await;
         let opinion = json!({
             "marking": { "tier": "restricted", "releasable_to": ["CA"] },
-            "about": RecordId::new("CA".parse().unwrap(), RecordKind::Proposal, dice.bytes()),
+            "about": RecordId::new("CA".parse().unwrap(), RecordKind::Proposal, random.bytes()),
             "stance": "support",
         });
-        let opinion = self.write(dice, RecordKind::Opinion, opinion).await;
+        let opinion = self.write(random, RecordKind::Opinion, opinion).await;
         self.share(opinion, "DE", None).await;
-        let elsewhere = self.write(dice, kind, incident(&title("Canada's"), "restricted", &["CA"])).await;
+        let elsewhere = self.write(random, kind, incident(&title("Canada's"), "restricted", &["CA"])).await;
         self.share(elsewhere, "CA", None).await;
         elsewhere.0
     }
 
-    async fn write(&self, dice: &mut Dice, kind: RecordKind, document: Value) -> (RecordId, VersionId) {
+    async fn write(&self, random: &mut SeededRandom, kind: RecordKind, document: Value) -> (RecordId, VersionId) {
         let new = NewRecord {
-            id: RecordId::new(self.store.member(), kind, dice.bytes()),
-            version: VersionId::new(dice.bytes()),
+            id: RecordId::new(self.store.member(), kind, random.bytes()),
+            version: VersionId::new(random.bytes()),
             document: Document::from_json(kind, document.to_string().as_bytes()).unwrap(),
             author: self.author.clone(),
             at: self.at,
-            salts: [Hex32(dice.bytes()), Hex32(dice.bytes())],
+            salts: [Hex32(random.bytes()), Hex32(random.bytes())],
             request_id: None,
         };
         let row = self.store.records().create(new).await.unwrap();

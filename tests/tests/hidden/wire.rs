@@ -132,10 +132,10 @@ impl Peer {
     /// Waits until France's node listens.
     pub async fn of(setup: &Setup, member: &str) -> Self {
         let federation = &setup.federation;
-        let seat = federation.seat(FR).unwrap();
+        let host = federation.host(FR).unwrap();
         let path = certificate(federation, member, Role::Node, "node-1");
-        let channel = dial_lazily(federation, &seat.peer, seat.member, &path).unwrap();
-        let keys = federation.seat(member).unwrap().folder.join("signing-node.key");
+        let channel = dial_lazily(federation, &host.peer, host.member, &path).unwrap();
+        let keys = federation.host(member).unwrap().folder.join("signing-node.key");
         let peer = Self {
             client: PeerServiceClient::new(channel).max_decoding_message_size(8 << 20),
             member: member.parse().unwrap(),

@@ -19,7 +19,7 @@ use comity_demo::net::Net;
 use comity_tests::commands::Authors;
 use comity_tests::connection::{Answer, NodeConnection};
 use comity_tests::freeze::Frozen;
-use comity_tests::seed::{Dice, Seed};
+use comity_tests::seed::{Seed, SeededRandom};
 use model::{Ballot, History};
 use support::{PATIENCE, Setup, distance_percent};
 use tokio::task::JoinSet;
@@ -59,20 +59,20 @@ async fn assert_linearizable(ballots: usize, distance_percent: u32) {
     let office = Arc::new(Office {
         authors: Authors::of(&setup.federation).unwrap(),
         connections: NodeConnection::to_all(&setup.federation).unwrap(),
-        voters: setup.federation.seats.iter().map(|seat| Voter::of(&setup.federation, seat)).collect(),
+        voters: setup.federation.hosts.iter().map(|host| Voter::of(&setup.federation, host)).collect(),
     });
     let mut streams = JoinSet::new();
     for stream in 0..STREAMS {
-        let (office, dice) = (Arc::clone(&office), seed.dice(&format!("stream {stream}")));
-        streams.spawn(office.decide_in_turn(ballots.div_ceil(STREAMS), dice));
+        let (office, random) = (Arc::clone(&office), seed.random(&format!("stream {stream}")));
+        streams.spawn(office.decide_in_turn(ballots.div_ceil(STREAMS), random));
     }
-    let mut dice = seed.dice("faults");
+    let mut random = seed.random("faults");
     let mut known = 0;
     while !streams.is_empty() {
         tokio::select! {
             Some(done) = streams.join_next() => known += done.unwrap(),
-            () = tokio::time::sleep(Duration::from_millis(200 + dice.below(800) as u64)) => {
-                cause_fault(&mut setup, &net, &mut dice).await;
+            () = tokio::time::sleep(Duration::from_millis(200 + random.below(800) as u64)) => {
+                cause_fault(&mut setup, &net, &mut random).await;
             }
         }
     }
@@ -81,24 +81,24 @@ async fn assert_linearizable(ballots: usize, distance_percent: u32) {
 }
 
 /// Causes one fault, and ends it.
-async fn cause_fault(setup: &mut Setup, net: &Net, dice: &mut Dice) {
-    let seat = dice.below(MEMBERS.len());
-    let length = Duration::from_millis(500 + dice.below(2_000) as u64);
-    match dice.below(3) {
+async fn cause_fault(setup: &mut Setup, net: &Net, random: &mut SeededRandom) {
+    let host = random.below(MEMBERS.len());
+    let length = Duration::from_millis(500 + random.below(2_000) as u64);
+    match random.below(3) {
         0 => {
-            net.isolate(&[seat]);
+            net.isolate(&[host]);
             tokio::time::sleep(length).await;
             net.mend();
         }
         1 => {
-            let frozen = Frozen::process(setup.federation.process_id(seat).unwrap()).unwrap();
+            let frozen = Frozen::process(setup.federation.process_id(host).unwrap()).unwrap();
             tokio::time::sleep(length).await;
             drop(frozen);
         }
         _ => {
-            setup.federation.kill(seat);
-            setup.federation.spawn(seat).unwrap();
-            setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+            setup.federation.kill(host);
+            setup.federation.spawn(host).unwrap();
+            setup.federation.wait_serving(host, PATIENCE).await.unwrap();
         }
     }
 }
@@ -112,11 +112,11 @@ struct Office {
 
 impl Office {
     /// Decides one ballot after another. Returns how many operations were checked.
-    async fn decide_in_turn(self: Arc<Self>, ballots: usize, mut dice: Dice) -> usize {
+    async fn decide_in_turn(self: Arc<Self>, ballots: usize, mut random: SeededRandom) -> usize {
         let mut known = 0;
         for _ in 0..ballots {
-            let ballot = self.table(&mut dice).await;
-            let history = self.decide(&ballot, &mut dice).await;
+            let ballot = self.table(&mut random).await;
+            let history = self.decide(&ballot, &mut random).await;
             assert!(history.is_linearizable(Ballot::tabled(MEMBERS.len(), NEEDED)), "no order explains {history:?}");
             known += history.known();
         }
@@ -124,10 +124,10 @@ impl Office {
     }
 
     /// Retries tabling until it is acknowledged. The history begins only then.
-    async fn table(&self, dice: &mut Dice) -> String {
-        let table = self.authors.table(dice.below(MEMBERS.len()), dice).unwrap();
+    async fn table(&self, random: &mut SeededRandom) -> String {
+        let table = self.authors.table(random.below(MEMBERS.len()), random).unwrap();
         loop {
-            let connection = &self.connections[dice.below(self.connections.len())];
+            let connection = &self.connections[random.below(self.connections.len())];
             if let Ok(Answer::Committed) = connection.hand_in(&table, Duration::from_secs(4)).await {
                 return table.ballot.to_string();
             }
@@ -136,24 +136,25 @@ impl Office {
     }
 
     /// All members vote at about the same time, while others read the ballot.
-    async fn decide(&self, ballot: &str, dice: &mut Dice) -> Arc<History> {
+    async fn decide(&self, ballot: &str, random: &mut SeededRandom) -> Arc<History> {
         let history = Arc::new(History::default());
         let mut people = JoinSet::new();
         for voter in &self.voters {
             let (mut voter, ballot, history) = (voter.clone(), ballot.to_owned(), Arc::clone(&history));
-            let (pause, yes) = (dice.below(100), !dice.once_in(4));
+            let (pause, yes) = (random.below(100), !random.once_in(4));
             people.spawn(async move {
                 tokio::time::sleep(Duration::from_millis(pause as u64)).await;
                 voter.vote(&ballot, yes, &history).await;
             });
         }
         for _ in 0..READERS {
-            let (ballot, history, mut dice) = (ballot.to_owned(), Arc::clone(&history), Dice::new(dice.number()));
+            let (ballot, history, mut random) =
+                (ballot.to_owned(), Arc::clone(&history), SeededRandom::new(random.number()));
             let voters = self.voters.clone();
             people.spawn(async move {
                 for _ in 0..LOOKS {
-                    tokio::time::sleep(Duration::from_millis(dice.below(60) as u64)).await;
-                    voters[dice.below(voters.len())].clone().look(&ballot, &history).await;
+                    tokio::time::sleep(Duration::from_millis(random.below(60) as u64)).await;
+                    voters[random.below(voters.len())].clone().look(&ballot, &history).await;
                 }
             });
         }

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use comity_core::Role;
-use comity_demo::federation::{Federation, Seat};
+use comity_demo::federation::{Federation, Host};
 use comity_proto::v1;
 use comity_proto::v1::approval_service_client::ApprovalServiceClient;
 use comity_proto::v1::ballot_service_client::BallotServiceClient;
@@ -29,13 +29,13 @@ pub struct Voter {
 }
 
 impl Voter {
-    pub fn of(federation: &Federation, seat: &Seat) -> Self {
+    pub fn of(federation: &Federation, host: &Host) -> Self {
         let channel = |role: Role, name: &str| {
-            let path = certificate(federation, seat.member.as_str(), role, name);
-            dial_lazily(federation, &seat.operator, seat.member, &path).unwrap()
+            let path = certificate(federation, host.member.as_str(), role, name);
+            dial_lazily(federation, &host.operator, host.member, &path).unwrap()
         };
         Self {
-            member: seat.member.to_string(),
+            member: host.member.to_string(),
             ballots: BallotServiceClient::new(channel(Role::Operator, "desk-1")),
             approvals: ApprovalServiceClient::new(channel(Role::Approver, "desk-2")),
         }

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use comity_cli::Exit;
 use comity_core::{MemberId, Role, Tier};
 use comity_tests::initial_data::incident;
-use comity_tests::seed::Dice;
+use comity_tests::seed::SeededRandom;
 use jiff::Timestamp;
 use serde_json::Value;
 
@@ -96,87 +96,87 @@ impl Coalition {
             gaps: vec![Vec::new(); MEMBERS.len()],
             begun: Timestamp::now(),
         };
-        for seat in 0..MEMBERS.len() {
-            coalition.apply_policies(seat).await;
+        for host in 0..MEMBERS.len() {
+            coalition.apply_policies(host).await;
         }
         coalition
     }
 
     /// Each partner may read what is shared with it.
-    async fn apply_policies(&self, seat: usize) {
+    async fn apply_policies(&self, host: usize) {
         let file = self.setup.file("reads.cedar", READS);
-        for partner in MEMBERS.iter().filter(|partner| **partner != MEMBERS[seat]) {
-            self.setup.approved(MEMBERS[seat], Role::Policy, &["policy", "apply", "--party", partner, &file]).await;
+        for partner in MEMBERS.iter().filter(|partner| **partner != MEMBERS[host]) {
+            self.setup.approved(MEMBERS[host], Role::Policy, &["policy", "apply", "--party", partner, &file]).await;
         }
     }
 
     /// A member shares two records with some partner, and sometimes withdraws one.
-    pub(crate) async fn work(&mut self, seat: usize, dice: &mut Dice) {
-        let member = MEMBERS[seat];
+    pub(crate) async fn work(&mut self, host: usize, random: &mut SeededRandom) {
+        let member = MEMBERS[host];
         for _ in 0..2 {
-            let partner = MEMBERS[(seat + 1 + dice.below(MEMBERS.len() - 1)) % MEMBERS.len()];
-            self.share(seat, partner).await;
+            let partner = MEMBERS[(host + 1 + random.below(MEMBERS.len() - 1)) % MEMBERS.len()];
+            self.share(host, partner).await;
         }
-        if dice.once_in(2) {
-            let at = dice.below(self.own[seat].len());
-            let id = self.own[seat].keys().nth(at).unwrap().clone();
+        if random.once_in(2) {
+            let at = random.below(self.own[host].len());
+            let id = self.own[host].keys().nth(at).unwrap().clone();
             self.setup.ok(member, Role::Operator, &["incident", "withdraw", &id, "--yes"]).await;
-            self.own[seat].remove(&id);
+            self.own[host].remove(&id);
         }
     }
 
     /// A member shares a record with each partner.
-    pub(crate) async fn share_with_each(&mut self, seat: usize) {
-        for partner in MEMBERS.iter().filter(|partner| **partner != MEMBERS[seat]) {
-            self.share(seat, partner).await;
+    pub(crate) async fn share_with_each(&mut self, host: usize) {
+        for partner in MEMBERS.iter().filter(|partner| **partner != MEMBERS[host]) {
+            self.share(host, partner).await;
         }
     }
 
-    async fn share(&mut self, seat: usize, partner: &str) {
-        let member = MEMBERS[seat];
+    async fn share(&mut self, host: usize, partner: &str) {
+        let member = MEMBERS[host];
         let parties = MEMBERS.iter().filter(|party| **party != member).map(|party| party.parse().unwrap());
         let parties: Vec<MemberId> = parties.collect();
         let file = self.setup.file("incident.json", &incident(Tier::Restricted, &parties, "What was seen."));
         let added = self.setup.ok(member, Role::Operator, &["incident", "add", "-f", &file]).await;
         let id = added["id"].as_str().unwrap().to_owned();
         self.setup.approved(member, Role::Operator, &["incident", "share", &id, "--with", partner]).await;
-        self.own[seat].insert(id, Ids::from([partner.to_owned()]));
+        self.own[host].insert(id, Ids::from([partner.to_owned()]));
     }
 
     /// Keeps a copy of a member's data folder.
-    pub(crate) async fn back_up(&mut self, seat: usize) {
-        self.setup.federation.stop(seat, STOP).await;
+    pub(crate) async fn back_up(&mut self, host: usize) {
+        self.setup.federation.stop(host, STOP).await;
         self.taken += 1;
         let folder = self.setup.file_at(&format!("copy-{}", self.taken));
-        copy_all(&self.data(seat), &folder);
-        let (own, at, node) = (self.own[seat].clone(), Timestamp::now(), self.replaced[seat]);
-        self.copies[seat].push(Copied { folder, own, at, node, renewed: self.renewed[seat] });
-        self.setup.federation.spawn(seat).unwrap();
-        self.setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+        copy_all(&self.data(host), &folder);
+        let (own, at, node) = (self.own[host].clone(), Timestamp::now(), self.replaced[host]);
+        self.copies[host].push(Copied { folder, own, at, node, renewed: self.renewed[host] });
+        self.setup.federation.spawn(host).unwrap();
+        self.setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     }
 
-    pub(crate) fn data(&self, seat: usize) -> PathBuf {
-        self.setup.federation.seats[seat].folder.join("data")
+    pub(crate) fn data(&self, host: usize) -> PathBuf {
+        self.setup.federation.hosts[host].folder.join("data")
     }
 
     /// Restores the stores of these members at the same time, each from one of its copies.
-    pub(crate) async fn put_back(&mut self, seats: &[usize], dice: &mut Dice) {
-        for seat in seats {
-            self.setup.federation.stop(*seat, STOP).await;
-            let copied = self.some_copy(*seat, dice);
-            self.restore(*seat, &copied);
+    pub(crate) async fn put_back(&mut self, hosts: &[usize], random: &mut SeededRandom) {
+        for host in hosts {
+            self.setup.federation.stop(*host, STOP).await;
+            let copied = self.some_copy(*host, random);
+            self.restore(*host, &copied);
         }
-        self.go_on(seats).await;
+        self.go_on(hosts).await;
     }
 
-    pub(crate) fn has_copy(&self, seat: usize) -> bool {
-        !self.copies[seat].is_empty()
+    pub(crate) fn has_copy(&self, host: usize) -> bool {
+        !self.copies[host].is_empty()
     }
 
     /// One of a member's copies, or no copy if none can be used any more.
-    pub(crate) fn some_copy(&self, seat: usize, dice: &mut Dice) -> Copied {
-        let at = dice.below(self.copies[seat].len());
-        self.copies[seat].get(at).cloned().unwrap_or_else(|| self.no_copy())
+    pub(crate) fn some_copy(&self, host: usize, random: &mut SeededRandom) -> Copied {
+        let at = random.below(self.copies[host].len());
+        self.copies[host].get(at).cloned().unwrap_or_else(|| self.no_copy())
     }
 
     fn no_copy(&self) -> Copied {
@@ -184,48 +184,48 @@ impl Coalition {
     }
 
     /// Deletes a member's store.
-    pub(crate) async fn delete(&mut self, seat: usize) {
-        self.setup.federation.stop(seat, STOP).await;
-        self.restore(seat, &self.no_copy());
-        self.go_on(&[seat]).await;
+    pub(crate) async fn delete(&mut self, host: usize) {
+        self.setup.federation.stop(host, STOP).await;
+        self.restore(host, &self.no_copy());
+        self.go_on(&[host]).await;
     }
 
     /// Replaces a member's national store with a copy, while its node is stopped.
-    pub(crate) fn restore(&mut self, seat: usize, copied: &Copied) {
-        copy(&copied.folder, &self.data(seat));
+    pub(crate) fn restore(&mut self, host: usize, copied: &Copied) {
+        copy(&copied.folder, &self.data(host));
         // The policies that are approved in the store are written again at the start.
-        let _ = fs::remove_dir_all(self.setup.federation.seats[seat].folder.join("policies"));
-        self.own[seat] = copied.own.clone();
-        self.gaps[seat].push((copied.at, Timestamp::now()));
+        let _ = fs::remove_dir_all(self.setup.federation.hosts[host].folder.join("policies"));
+        self.own[host] = copied.own.clone();
+        self.gaps[host].push((copied.at, Timestamp::now()));
     }
 
     /// Starts nodes. They serve once their people have declared the loss.
-    pub(crate) async fn go_on(&mut self, seats: &[usize]) {
-        for seat in seats {
-            self.setup.federation.spawn(*seat).unwrap();
+    pub(crate) async fn go_on(&mut self, hosts: &[usize]) {
+        for host in hosts {
+            self.setup.federation.spawn(*host).unwrap();
         }
-        for seat in seats {
-            self.declare(MEMBERS[*seat]).await;
+        for host in hosts {
+            self.declare(MEMBERS[*host]).await;
         }
-        for seat in seats {
-            self.until_serving(*seat).await;
-            let policies = self.setup.ok(MEMBERS[*seat], Role::Policy, &["policy", "list"]).await;
+        for host in hosts {
+            self.until_serving(*host).await;
+            let policies = self.setup.ok(MEMBERS[*host], Role::Policy, &["policy", "list"]).await;
             if policies["policies"].as_array().is_none_or(Vec::is_empty) {
-                self.apply_policies(*seat).await;
+                self.apply_policies(*host).await;
             }
         }
     }
 
     /// A member that answers late may have seen more than was declared. Then that is declared, too, after a restart if the node asks for one.
-    async fn until_serving(&mut self, seat: usize) {
-        let (member, begin) = (MEMBERS[seat], Instant::now());
-        while let Err(error) = self.setup.federation.wait_serving(seat, Duration::from_secs(5)).await {
+    async fn until_serving(&mut self, host: usize) {
+        let (member, begin) = (MEMBERS[host], Instant::now());
+        while let Err(error) = self.setup.federation.wait_serving(host, Duration::from_secs(5)).await {
             let status = self.setup.run(member, Role::Admin, &["node", "status"]).await;
             let said = format!("{member}: {error}\n{}{}", status.out, status.err);
             assert!(begin.elapsed() < PATIENCE, "{said}");
-            if self.setup.federation.process_id(seat).is_none() {
+            if self.setup.federation.process_id(host).is_none() {
                 assert!(said.contains("other members cosigned more than is known here"), "{said}");
-                self.setup.federation.spawn(seat).unwrap();
+                self.setup.federation.spawn(host).unwrap();
             }
             self.declare(member).await;
         }
@@ -252,36 +252,36 @@ impl Coalition {
     }
 
     /// A member's authority, node key and address are replaced.
-    pub(crate) async fn renew(&mut self, seat: usize) {
-        renew(&mut self.setup, MEMBERS[seat]).await;
-        self.renewed[seat] += 1;
+    pub(crate) async fn renew(&mut self, host: usize) {
+        renew(&mut self.setup, MEMBERS[host]).await;
+        self.renewed[host] += 1;
     }
 
     /// A node is killed and started again.
-    pub(crate) async fn kill(&mut self, seat: usize) {
-        self.setup.federation.kill(seat);
-        self.setup.federation.spawn(seat).unwrap();
-        self.setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    pub(crate) async fn kill(&mut self, host: usize) {
+        self.setup.federation.kill(host);
+        self.setup.federation.spawn(host).unwrap();
+        self.setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     }
 
     /// Recalls the records that members' stores have lost, until every partner holds exactly what policies and shares
     /// allow and no problem is reported.
     pub(crate) async fn settle(&mut self, after: &str) {
-        for (seat, member) in MEMBERS.iter().enumerate() {
+        for (host, member) in MEMBERS.iter().enumerate() {
             let begin = Instant::now();
-            let mut open = self.open(seat).await;
+            let mut open = self.open(host).await;
             while !open.is_empty() {
                 assert!(begin.elapsed() < PATIENCE, "{after}: of {member}: {}", open.join("; "));
-                self.recall_lost(seat).await;
-                self.share_again(seat).await;
+                self.recall_lost(host).await;
+                self.share_again(host).await;
                 tokio::time::sleep(Duration::from_millis(200)).await;
-                open = self.open(seat).await;
+                open = self.open(host).await;
             }
         }
     }
 
-    async fn recall_lost(&mut self, seat: usize) {
-        let member = MEMBERS[seat];
+    async fn recall_lost(&mut self, host: usize) {
+        let member = MEMBERS[host];
         let lost = listed(&self.answer(member, &["recall", "lost"]).await, "record");
         if lost.is_empty() {
             return;
@@ -296,28 +296,28 @@ impl Coalition {
         let Ok(asked) = serde_json::from_str::<Value>(&asked.out) else { return };
         self.setup.ok(member, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
         // What was recalled is not shared again by an older copy.
-        self.copies[seat].retain(|copied| copied.own.keys().all(|id| !lost.contains(id)));
+        self.copies[host].retain(|copied| copied.own.keys().all(|id| !lost.contains(id)));
     }
 
     /// Shares again everything that is shared in a restored copy and that partners do not hold.
-    async fn share_again(&self, seat: usize) {
-        let lost = self.answer(MEMBERS[seat], &["recall", "lost"]).await;
+    async fn share_again(&self, host: usize) {
+        let lost = self.answer(MEMBERS[host], &["recall", "lost"]).await;
         for share in lost["withheld"].as_array().into_iter().flatten() {
             for party in share["parties"].as_array().unwrap() {
                 let (id, party) = (share["record"].as_str().unwrap(), party.as_str().unwrap());
-                self.setup.approved(MEMBERS[seat], Role::Operator, &["incident", "share", id, "--with", party]).await;
+                self.setup.approved(MEMBERS[host], Role::Operator, &["incident", "share", id, "--with", party]).await;
             }
         }
     }
 
     /// The differences between what partners hold of a member's records and what they may hold.
-    async fn open(&self, seat: usize) -> Vec<String> {
+    async fn open(&self, host: usize) -> Vec<String> {
         let mut open = Vec::new();
-        for partner in MEMBERS.iter().filter(|partner| **partner != MEMBERS[seat]) {
-            let may = self.own[seat].iter().filter(|(_, shared)| shared.contains(*partner)).map(|(id, _)| id.clone());
+        for partner in MEMBERS.iter().filter(|partner| **partner != MEMBERS[host]) {
+            let may = self.own[host].iter().filter(|(_, shared)| shared.contains(*partner)).map(|(id, _)| id.clone());
             let (may, listed) =
                 (may.collect::<Ids>(), listed(&self.answer(partner, &["incident", "list"]).await, "id"));
-            let holds: Ids = listed.into_iter().filter(|id| id.starts_with(MEMBERS[seat])).collect();
+            let holds: Ids = listed.into_iter().filter(|id| id.starts_with(MEMBERS[host])).collect();
             if holds != may {
                 let (lacks, beyond) = (may.difference(&holds), holds.difference(&may));
                 let (lacks, beyond): (Vec<_>, Vec<_>) = (lacks.collect(), beyond.collect());

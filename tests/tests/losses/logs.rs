@@ -61,7 +61,7 @@ impl Coalition {
     /// Whether a member has lost its access log for the time at which its partner recorded an item.
     fn lost_at(&self, member: &str, item: &Value) -> bool {
         let at: Timestamp = item["time"].as_str().unwrap().parse().unwrap();
-        let seat = MEMBERS.iter().position(|other| *other == member).unwrap();
-        self.gaps[seat].iter().any(|(from, to)| *from - ON_ITS_WAY <= at && at <= *to + ON_ITS_WAY)
+        let host = MEMBERS.iter().position(|other| *other == member).unwrap();
+        self.gaps[host].iter().any(|(from, to)| *from - ON_ITS_WAY <= at && at <= *to + ON_ITS_WAY)
     }
 }

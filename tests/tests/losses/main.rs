@@ -16,7 +16,7 @@ mod support;
 use std::time::Duration;
 
 use coalition::{Coalition, MEMBERS};
-use comity_tests::seed::{Dice, Seed};
+use comity_tests::seed::{Seed, SeededRandom};
 use support::PATIENCE;
 
 /// The kinds of loss. Each happens once in a round.
@@ -53,65 +53,65 @@ const ROUND: [Loss; 8] = [
 /// The default for `COMITY_LOSSES`.
 const LOSSES: usize = 5;
 
-fn drawn_order(dice: &mut Dice) -> Vec<Loss> {
+fn drawn_order(random: &mut SeededRandom) -> Vec<Loss> {
     let mut left = ROUND.to_vec();
-    (0..ROUND.len()).map(|_| left.swap_remove(dice.below(left.len()))).collect()
+    (0..ROUND.len()).map(|_| left.swap_remove(random.below(left.len()))).collect()
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn whatever_is_lost_partners_hold_what_is_allowed() {
     let losses = std::env::var("COMITY_LOSSES").map_or(LOSSES, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
-    let mut dice = seed.dice("losses");
+    let mut random = seed.random("losses");
     let mut coalition = Coalition::start().await;
-    for seat in 0..MEMBERS.len() {
-        coalition.work(seat, &mut dice).await;
-        coalition.back_up(seat).await;
+    for host in 0..MEMBERS.len() {
+        coalition.work(host, &mut random).await;
+        coalition.back_up(host).await;
     }
     let mut order = Vec::new();
     for n in 0..losses {
         if order.is_empty() {
-            order = drawn_order(&mut dice);
+            order = drawn_order(&mut random);
         }
-        let (loss, seat) = (order.pop().unwrap(), dice.below(MEMBERS.len()));
-        let other = (seat + 1) % MEMBERS.len();
-        for seat in 0..MEMBERS.len() {
-            coalition.work(seat, &mut dice).await;
+        let (loss, host) = (order.pop().unwrap(), random.below(MEMBERS.len()));
+        let other = (host + 1) % MEMBERS.len();
+        for host in 0..MEMBERS.len() {
+            coalition.work(host, &mut random).await;
         }
-        eprintln!("loss {n}: {loss:?} at {}", MEMBERS[seat]);
+        eprintln!("loss {n}: {loss:?} at {}", MEMBERS[host]);
         match loss {
-            Loss::PutBack => coalition.put_back(&[seat], &mut dice).await,
-            Loss::BothPutBack => coalition.put_back(&[seat, other], &mut dice).await,
-            Loss::Deleted => coalition.delete(seat).await,
-            Loss::Renewed => coalition.renew(seat).await,
-            Loss::Killed => coalition.kill(seat).await,
-            Loss::CheckpointsDeleted => coalition.delete_checkpoints(seat).await,
-            Loss::ConsensusDeleted => coalition.replace_node(seat, None).await,
+            Loss::PutBack => coalition.put_back(&[host], &mut random).await,
+            Loss::BothPutBack => coalition.put_back(&[host, other], &mut random).await,
+            Loss::Deleted => coalition.delete(host).await,
+            Loss::Renewed => coalition.renew(host).await,
+            Loss::Killed => coalition.kill(host).await,
+            Loss::CheckpointsDeleted => coalition.delete_checkpoints(host).await,
+            Loss::ConsensusDeleted => coalition.replace_node(host, None).await,
             Loss::AllPutBack => {
                 // Earlier losses may have made every copy unusable, and without one nothing can be put back.
-                if !coalition.has_copy(seat) {
-                    coalition.back_up(seat).await;
-                    coalition.work(seat, &mut dice).await;
+                if !coalition.has_copy(host) {
+                    coalition.back_up(host).await;
+                    coalition.work(host, &mut random).await;
                 }
-                let copied = coalition.some_copy(seat, &mut dice);
-                coalition.replace_node(seat, Some(copied)).await;
+                let copied = coalition.some_copy(host, &mut random);
+                coalition.replace_node(host, Some(copied)).await;
             }
         }
         // Make more changes before the exchanges have caught up.
-        coalition.work(seat, &mut dice).await;
-        let after = format!("loss {n}, {loss:?} at {}", MEMBERS[seat]);
+        coalition.work(host, &mut random).await;
+        let after = format!("loss {n}, {loss:?} at {}", MEMBERS[host]);
         coalition.settle(&after).await;
         coalition.logs_agree(&after).await;
-        coalition.back_up(dice.below(MEMBERS.len())).await;
+        coalition.back_up(random.below(MEMBERS.len())).await;
     }
 
-    for seat in 0..MEMBERS.len() {
-        coalition.setup.federation.stop(seat, Duration::from_secs(20)).await;
+    for host in 0..MEMBERS.len() {
+        coalition.setup.federation.stop(host, Duration::from_secs(20)).await;
     }
     coalition.setup.federation.start(PATIENCE).await.unwrap();
     let matched = coalition.logs_agree("the restart").await;
-    for seat in 0..MEMBERS.len() {
-        coalition.share_with_each(seat).await;
+    for host in 0..MEMBERS.len() {
+        coalition.share_with_each(host).await;
     }
     coalition.settle("the end").await;
     let more = MEMBERS.len() as u64 * (MEMBERS.len() as u64 - 1);
@@ -121,15 +121,15 @@ async fn whatever_is_lost_partners_hold_what_is_allowed() {
 /// A store is restored from the same copy twice. The others cosign its log each time.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_is_cosigned_after_each_loss_that_it_declares() {
-    let mut dice = Dice::new(1);
+    let mut random = SeededRandom::new(1);
     let mut coalition = Coalition::start().await;
-    coalition.work(0, &mut dice).await;
+    coalition.work(0, &mut random).await;
     coalition.back_up(0).await;
     for _ in 0..3 {
-        coalition.work(0, &mut dice).await;
+        coalition.work(0, &mut random).await;
         let size = coalition.setup.log_size("FR").await;
         coalition.setup.witnessed("FR", size).await;
-        coalition.put_back(&[0], &mut dice).await;
+        coalition.put_back(&[0], &mut random).await;
     }
     let size = coalition.setup.log_size("FR").await;
     coalition.setup.witnessed("FR", size).await;
@@ -138,16 +138,16 @@ async fn a_log_is_cosigned_after_each_loss_that_it_declares() {
 /// A store was lost, and an earlier backup is found later. It has nothing of the history that the others saw last.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_is_cosigned_where_an_earlier_history_comes_back() {
-    let mut dice = Dice::new(2);
+    let mut random = SeededRandom::new(2);
     let mut coalition = Coalition::start().await;
-    coalition.work(0, &mut dice).await;
+    coalition.work(0, &mut random).await;
     coalition.back_up(0).await;
     coalition.delete(0).await;
     for _ in 0..2 {
-        coalition.work(0, &mut dice).await;
+        coalition.work(0, &mut random).await;
         let size = coalition.setup.log_size("FR").await;
         coalition.setup.witnessed("FR", size).await;
-        coalition.put_back(&[0], &mut dice).await;
+        coalition.put_back(&[0], &mut random).await;
     }
     let size = coalition.setup.log_size("FR").await;
     coalition.setup.witnessed("FR", size).await;

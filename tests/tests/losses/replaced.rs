@@ -24,61 +24,61 @@ fn remove(folder: &Path, begin: &str) {
 
 impl Coalition {
     /// Deletes the list checkpoints that a member's node signed. It computes them again.
-    pub(crate) async fn delete_checkpoints(&mut self, seat: usize) {
-        self.setup.federation.stop(seat, STOP).await;
-        remove(&self.data(seat), "checkpoints.db");
-        self.setup.federation.spawn(seat).unwrap();
-        self.setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    pub(crate) async fn delete_checkpoints(&mut self, host: usize) {
+        self.setup.federation.stop(host, STOP).await;
+        remove(&self.data(host), "checkpoints.db");
+        self.setup.federation.spawn(host).unwrap();
+        self.setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     }
 
     /// Restores the whole data folder from a copy, or without one deletes only `consensus.db`. The node then serves
     /// nothing, and is replaced with the recovery key.
-    pub(crate) async fn replace_node(&mut self, seat: usize, copied: Option<Copied>) {
-        let member = MEMBERS[seat];
+    pub(crate) async fn replace_node(&mut self, host: usize, copied: Option<Copied>) {
+        let member = MEMBERS[host];
         // An old file is detected only by what the others have cosigned since.
         let size = self.setup.log_size(member).await;
         self.setup.witnessed(member, size).await;
-        self.setup.federation.stop(seat, STOP).await;
+        self.setup.federation.stop(host, STOP).await;
         // A copy of a former node belongs to that node's keys, so it is not even started with the present ones.
-        let is_noticed = copied.as_ref().is_none_or(|copied| copied.node == self.replaced[seat]);
+        let is_noticed = copied.as_ref().is_none_or(|copied| copied.node == self.replaced[host]);
         match &copied {
             Some(copied) => {
-                copy_all(&copied.folder, &self.data(seat));
-                self.restore(seat, copied);
+                copy_all(&copied.folder, &self.data(host));
+                self.restore(host, copied);
             }
-            None => remove(&self.data(seat), "consensus.db"),
+            None => remove(&self.data(host), "consensus.db"),
         }
         if is_noticed {
             // The copy's roster lacks the node's present keys, or cannot be used to reach the others any more.
-            let has_other_keys = copied.is_some_and(|copied| copied.renewed != self.renewed[seat]);
-            if has_other_keys || !self.finds_put_back(seat, true).await {
-                self.give_newer_list(seat).await;
-                self.finds_put_back(seat, false).await;
+            let has_other_keys = copied.is_some_and(|copied| copied.renewed != self.renewed[host]);
+            if has_other_keys || !self.finds_put_back(host, true).await {
+                self.give_newer_list(host).await;
+                self.finds_put_back(host, false).await;
             }
         }
-        self.take_next_node(seat).await;
+        self.take_next_node(host).await;
         for begin in ["consensus.db", "checkpoints.db", "roster"] {
-            remove(&self.data(seat), begin);
+            remove(&self.data(host), begin);
         }
-        self.go_on(&[seat]).await;
+        self.go_on(&[host]).await;
     }
 
     /// Runs a node until it says `put-back`, or that it needs a newer list if it `may_ask`. Returns whether it said `put-back`.
-    async fn finds_put_back(&mut self, seat: usize, may_ask: bool) -> bool {
-        self.setup.federation.spawn(seat).unwrap();
+    async fn finds_put_back(&mut self, host: usize, may_ask: bool) -> bool {
+        self.setup.federation.spawn(host).unwrap();
         let is_put_back = |status: &Value| status["standing"] == "put-back";
         let asks = |status: &Value| may_ask && status["warnings"].to_string().contains("comity list export --commands");
-        let admin = self.setup.context(MEMBERS[seat], Admin);
+        let admin = self.setup.context(MEMBERS[host], Admin);
         let is_clear = |status: &Value| is_put_back(status) || asks(status);
         let said = self.setup.runner.until("put-back", &admin, &["node", "status"], is_clear).await.unwrap();
-        self.setup.federation.stop(seat, STOP).await;
+        self.setup.federation.stop(host, STOP).await;
         is_put_back(&said)
     }
 
     /// Names another member's list in a node's configuration.
-    async fn give_newer_list(&self, seat: usize) {
-        let list = self.setup.export(MEMBERS[(seat + 1) % MEMBERS.len()], "newer.json", &["--commands"]).await;
-        let place = &self.setup.federation.seats[seat];
+    async fn give_newer_list(&self, host: usize) {
+        let list = self.setup.export(MEMBERS[(host + 1) % MEMBERS.len()], "newer.json", &["--commands"]).await;
+        let place = &self.setup.federation.hosts[host];
         fs::copy(list, place.folder.join("newer.json")).unwrap();
         let former = fs::read_to_string(place.config()).unwrap();
         let kept: Vec<&str> = former.lines().filter(|line| !line.starts_with("bootstrap = ")).collect();
@@ -87,12 +87,12 @@ impl Coalition {
 
     /// The recovery key signs the replacement of the node, and another member submits it. The new node uses the folder
     /// of the former one.
-    async fn take_next_node(&mut self, seat: usize) {
-        let (member, other) = (MEMBERS[seat], MEMBERS[(seat + 1) % MEMBERS.len()]);
-        self.replaced[seat] += 1;
-        let number = self.replaced[seat];
+    async fn take_next_node(&mut self, host: usize) {
+        let (member, other) = (MEMBERS[host], MEMBERS[(host + 1) % MEMBERS.len()]);
+        self.replaced[host] += 1;
+        let number = self.replaced[host];
         let setup = &self.setup;
-        let place = setup.federation.seats[seat].clone();
+        let place = setup.federation.hosts[host].clone();
         let file = |path: &Path| path.display().to_string();
         let (own, recovery) = (file(&place.folder), file(&place.folder.join("signing-recovery.key")));
         let anew = setup.file_at(&format!("anew-{number}/{}", member.to_lowercase()));

@@ -31,7 +31,7 @@ impl Caller<'_> {
     }
 
     fn key_of(&self, member: &str, which: &str) -> SigningKey {
-        let folder = &self.fixture.setup.federation.seat(member).unwrap().folder;
+        let folder = &self.fixture.setup.federation.host(member).unwrap().folder;
         SigningKeyFile::load(&folder.join(format!("signing-{which}.key"))).unwrap().signing_key().clone()
     }
 

@@ -27,10 +27,10 @@ pub const NODE: &str = "matrix-1";
 /// Gives every party a certificate for the node of this name.
 pub fn issue_node_certificates(federation: &Federation) {
     let now = Timestamp::from_jiff(jiff::Timestamp::now());
-    for seat in &federation.seats {
-        let authority = Authority::load(&seat.folder).unwrap();
+    for host in &federation.hosts {
+        let authority = Authority::load(&host.folder).unwrap();
         let day = Duration::from_secs(24 * 3600);
-        authority.issue(Role::Node, NODE, now, day).unwrap().save(&seat.folder, false).unwrap();
+        authority.issue(Role::Node, NODE, now, day).unwrap().save(&host.folder, false).unwrap();
     }
 }
 
@@ -82,8 +82,8 @@ impl Journal {
     pub async fn compare(&self, federation: &mut Federation, callers: &[(Role, &str)]) -> Vec<String> {
         federation.shut_down(Duration::from_secs(20)).await;
         let (mut recorded, mut pages, mut wrong) = (BTreeMap::<Call, u64>::new(), BTreeSet::new(), Vec::new());
-        for seat in &federation.seats {
-            for record in stores::access_records(federation, seat.member).await.unwrap() {
+        for host in &federation.hosts {
+            for record in stores::access_records(federation, host.member).await.unwrap() {
                 let Some(who) = &record.who else { continue };
                 let ours = callers.contains(&(who.role(), who.name()));
                 if record.at < self.begun || !ours {
@@ -100,7 +100,7 @@ impl Journal {
                     continue;
                 }
                 let call = Call {
-                    at: seat.member.to_string(),
+                    at: host.member.to_string(),
                     who,
                     action: record.action,
                     outcome: record.outcome.as_str(),

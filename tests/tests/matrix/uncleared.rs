@@ -33,11 +33,11 @@ fn id(value: &Value) -> String {
 
 /// Issues a certificate in each role for a member's uncleared person, and gives that person a low clearance.
 async fn add_uncleared_person(fixture: &Fixture, member: &str) {
-    let seat = fixture.setup.federation.seat(member).unwrap();
-    let (authority, now) = (Authority::load(&seat.folder).unwrap(), Timestamp::from_jiff(jiff::Timestamp::now()));
+    let host = fixture.setup.federation.host(member).unwrap();
+    let (authority, now) = (Authority::load(&host.folder).unwrap(), Timestamp::from_jiff(jiff::Timestamp::now()));
     for (role, _) in PEOPLE {
         let day = Duration::from_secs(24 * 3600);
-        authority.issue(role, UNCLEARED, now, day).unwrap().save(&seat.folder, false).unwrap();
+        authority.issue(role, UNCLEARED, now, day).unwrap().save(&host.folder, false).unwrap();
     }
     let people = format!("default: {{tier: secret}}\npeople:\n  {UNCLEARED}: {{tier: official}}\n");
     let people = fixture.setup.file("novices.yaml", &people);

@@ -204,7 +204,7 @@ pub async fn channel_to(
     role: Role,
     name: &str,
 ) -> Result<Channel, String> {
-    let seat = federation.seat(to).unwrap();
-    let address = if operator_port { &seat.operator } else { &seat.peer };
-    dial(federation, address, seat.member, &certificate(federation, of, role, name)).await.map_err(|e| e.to_string())
+    let host = federation.host(to).unwrap();
+    let address = if operator_port { &host.operator } else { &host.peer };
+    dial(federation, address, host.member, &certificate(federation, of, role, name)).await.map_err(|e| e.to_string())
 }

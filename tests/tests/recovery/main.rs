@@ -73,9 +73,9 @@ impl Ministry {
         let kept = shared(&staff, 2).await;
         let (shell, yesterday) = (Shell::new(&setup), setup.file_at("yesterday"));
         setup.federation.stop(FR, STOP).await;
-        let seat = setup.federation.seats[FR].clone();
-        copy_folder(&seat.folder.join("data"), &yesterday);
-        for (from, name) in [(yesterday.as_path(), "national.db"), (seat.folder.as_path(), "store.key")] {
+        let host = setup.federation.hosts[FR].clone();
+        copy_folder(&host.folder.join("data"), &yesterday);
+        for (from, name) in [(yesterday.as_path(), "national.db"), (host.folder.as_path(), "store.key")] {
             fs::copy(from.join(name), shell.backup.join(name)).unwrap();
         }
         setup.federation.spawn(FR).unwrap();
@@ -89,7 +89,7 @@ impl Ministry {
     }
 
     fn data(&self) -> PathBuf {
-        self.setup.federation.seats[FR].folder.join("data")
+        self.setup.federation.hosts[FR].folder.join("data")
     }
 
     async fn stop(&mut self) {
@@ -110,7 +110,7 @@ impl Ministry {
 
     /// Runs commands as FR's people, at the node that the members now accept.
     fn next_desk(&self) -> CommandRunner {
-        CommandRunner::new(&self.setup.federation.seats[FR].folder.join("anew/fr"))
+        CommandRunner::new(&self.setup.federation.hosts[FR].folder.join("anew/fr"))
     }
 
     /// Checks that FR's node serves and has `records`, and that partners report `lost`, which can be recalled.
@@ -214,7 +214,7 @@ async fn everything_but_the_keys() {
 async fn everything_is_back_by(page: &str) -> Ministry {
     let mut fr = Ministry::at_work().await;
     fr.stop().await;
-    let folder = fr.setup.federation.seats[FR].folder.clone();
+    let folder = fr.setup.federation.hosts[FR].folder.clone();
     fs::remove_dir_all(&folder).unwrap();
     fs::create_dir(&folder).unwrap();
     fr.type_page(page).await;
@@ -242,16 +242,16 @@ async fn everything_and_the_recovery_key() {
 async fn the_key_of_an_authority() {
     let mut fr = Ministry::at_work().await;
     // The authority's folder, as `comity pki init` left it, without the key.
-    let seat = fr.setup.federation.seats[FR].folder.clone();
-    let pki = seat.join("pki/fr");
+    let host = fr.setup.federation.hosts[FR].folder.clone();
+    let pki = host.join("pki/fr");
     fs::create_dir_all(&pki).unwrap();
     let row = fr.setup.federation.genesis.member(member("FR")).unwrap().clone();
     fs::write(pki.join("member.json"), canonical::to_vec(&row)).unwrap();
     for name in ["ca.pem", "signing-node.key", "signing-decision.key", "signing-recovery.key"] {
-        fs::copy(seat.join(name), pki.join(name)).unwrap();
+        fs::copy(host.join(name), pki.join(name)).unwrap();
     }
     for name in ["ca.key", "ca.pem"] {
-        fs::remove_file(seat.join(name)).unwrap();
+        fs::remove_file(host.join(name)).unwrap();
     }
     fr.type_page("authority-key.md").await;
     let shown = fr.setup.ok("DE", Role::Operator, &["member", "show", "FR"]).await;

@@ -94,7 +94,7 @@ impl Shell {
             fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
         }
         let (safe, recovery_key) = (folder("safe"), "signing-recovery.key");
-        fs::copy(setup.federation.seat("FR").unwrap().folder.join(recovery_key), safe.join(recovery_key)).unwrap();
+        fs::copy(setup.federation.host("FR").unwrap().folder.join(recovery_key), safe.join(recovery_key)).unwrap();
         let (approval, ballot, nodes) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
         Self { programs, usb: folder("usb"), backup: folder("backup"), safe, approval, ballot, nodes }
     }
@@ -118,19 +118,19 @@ impl Shell {
 
     /// The command with this test's real values in place of the example values that the page shows.
     fn with_real_values(&self, setup: &Setup, typed: &Typed) -> String {
-        let seat = setup.federation.seat("FR").unwrap();
+        let host = setup.federation.host("FR").unwrap();
         let name = setup.federation.genesis.federation().to_string();
         let last = |ids: &BTreeMap<String, String>| ids.get(&typed.member).cloned().unwrap_or_default();
         let mut command = typed.command.clone();
         for (shown, here) in [
-            ("/var/lib/comity/data", seat.folder.join("data").display().to_string()),
-            ("/etc/comity", seat.folder.display().to_string()),
+            ("/var/lib/comity/data", host.folder.join("data").display().to_string()),
+            ("/etc/comity", host.folder.display().to_string()),
             ("/media/usb", self.usb.display().to_string()),
             ("/media/backup", self.backup.display().to_string()),
             ("/media/safe", self.safe.display().to_string()),
-            ("node.fr.example:7101", seat.peer.clone()),
-            ("0.0.0.0:7101", seat.peer.clone()),
-            ("127.0.0.1:7444", seat.operator.clone()),
+            ("node.fr.example:7101", host.peer.clone()),
+            ("0.0.0.0:7101", host.peer.clone()),
+            ("127.0.0.1:7444", host.operator.clone()),
             ("paris-1", "node-1".to_owned()),
             ("5d1e77a0", name[..8].to_owned()),
             ("A-7K3M9QXT", last(&self.approval)),
@@ -151,7 +151,7 @@ impl Shell {
 
     async fn run(&mut self, setup: &mut Setup, page: &str, typed: &Typed) {
         let command = self.with_real_values(setup, typed);
-        let fr = setup.seat_of("FR");
+        let fr = setup.host_of("FR");
         match command.as_str() {
             // What systemd does with the unit of `deploy`.
             "systemctl stop comity-node" => return setup.federation.stop(fr, STOP).await,
@@ -186,7 +186,7 @@ impl Shell {
 
     /// A shell for one person, in the folder of their member's node and with their context selected.
     fn shell(&self, setup: &Setup, typed: &Typed, command: &str) -> Command {
-        let seat = setup.federation.seat(&typed.member).unwrap();
+        let host = setup.federation.host(&typed.member).unwrap();
         let contexts = setup.file_at(&format!("{}-{}.toml", typed.member.to_lowercase(), typed.role));
         if !contexts.exists() {
             let all = fs::read_to_string(setup.federation.contexts()).unwrap();
@@ -196,7 +196,7 @@ impl Shell {
         }
         let path = format!("{}:{}", self.programs.display(), std::env::var("PATH").unwrap());
         let mut shell = Command::new("sh");
-        shell.args(["-c", command]).current_dir(&seat.folder).env("PATH", path);
+        shell.args(["-c", command]).current_dir(&host.folder).env("PATH", path);
         shell.env("COMITY_CONFIG", contexts).env("COMITY_STATE", setup.file_at("state")).stdin(Stdio::null());
         shell
     }

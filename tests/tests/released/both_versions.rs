@@ -46,8 +46,8 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         }
 
         // FR upgrades: today's node uses the folder of the old one.
-        let seat = setup.seat_of("FR");
-        setup.federation.set_program(seat, todays());
+        let host = setup.host_of("FR");
+        setup.federation.set_program(host, todays());
         restart(&mut setup, "FR").await;
         decide(&setup, "DE", "Decided after an upgrade").await;
         exchange(&setup, "DE", "FR").await;
@@ -103,8 +103,8 @@ impl Programs {
         plan.rules_version = 1;
         let mut setup = Setup::run_by(&plan, todays());
         for member in OLD {
-            let seat = setup.seat_of(member);
-            setup.federation.set_program(seat, NodeProgram { program: self.node.clone(), arguments: Vec::new() });
+            let host = setup.host_of(member);
+            setup.federation.set_program(host, NodeProgram { program: self.node.clone(), arguments: Vec::new() });
         }
         setup.federation.start(PATIENCE).await.unwrap();
         setup
@@ -194,8 +194,8 @@ async fn led_by(setup: &mut Setup, members: [&str; 2]) {
         }
         assert!(begin.elapsed() < 3 * PATIENCE, "none of {members:?} ever leads");
         for other in OLD.iter().chain(&NEW).filter(|member| !members.contains(member)) {
-            let seat = setup.seat_of(other);
-            setup.federation.stop(seat, STOP).await;
+            let host = setup.host_of(other);
+            setup.federation.stop(host, STOP).await;
         }
         setup.federation.start(PATIENCE).await.unwrap();
     }
@@ -205,8 +205,8 @@ async fn led_by(setup: &mut Setup, members: [&str; 2]) {
 pub(crate) async fn restart(setup: &mut Setup, member: &str) {
     let size = setup.log_size(member).await;
     setup.witnessed(member, size).await;
-    let seat = setup.seat_of(member);
-    setup.federation.stop(seat, STOP).await;
+    let host = setup.host_of(member);
+    setup.federation.stop(host, STOP).await;
     setup.federation.start(PATIENCE).await.unwrap();
     let serves = |status: &Value| status["standing"] == "serving" && status["unconfirmed_by"] == "";
     let admin = setup.context(member, Role::Admin);

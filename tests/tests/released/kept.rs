@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use comity_demo::federation::{Federation, Seat};
+use comity_demo::federation::{Federation, Host};
 use jiff::Timestamp;
 use serde_json::Value;
 
@@ -43,7 +43,7 @@ impl Kept {
         };
         let program = clock.node(&program());
         let mut federation = Federation::open(&root, program).unwrap();
-        let ports = take_ports(&federation.seats).await;
+        let ports = take_ports(&federation.hosts).await;
         federation.start(PATIENCE).await.unwrap();
         let kept = Self { federation, clock, _ports: ports, _folder: folder };
         kept.until_together().await;
@@ -70,14 +70,14 @@ impl Kept {
     /// Waits until every member's node answers its people and everything is agreed.
     async fn until_together(&self) {
         let begin = Instant::now();
-        for seat in &self.federation.seats {
-            let context = seat.context(comity_core::Role::Operator, "desk-1");
+        for host in &self.federation.hosts {
+            let context = host.context(comity_core::Role::Operator, "desk-1");
             loop {
                 let status = self.ask(&context, "list status");
                 if status.as_ref().is_ok_and(|s| s["publications"] == s["agreed_publications"]) {
                     break;
                 }
-                assert!(begin.elapsed() < PATIENCE, "{}'s node is not in step: {status:?}", seat.member);
+                assert!(begin.elapsed() < PATIENCE, "{}'s node is not in step: {status:?}", host.member);
                 tokio::time::sleep(Duration::from_millis(200)).await;
             }
         }
@@ -96,10 +96,10 @@ fn stopped(federation: &Path) -> Timestamp {
 
 /// Waits for the nodes' ports, which are in the genesis and so cannot change. The result keeps other runs of this test waiting: it has the
 /// same ports on another loopback address.
-async fn take_ports(seats: &[Seat]) -> Vec<TcpListener> {
+async fn take_ports(hosts: &[Host]) -> Vec<TcpListener> {
     let begin = Instant::now();
     let mut turns = Vec::new();
-    for address in seats.iter().flat_map(|seat| [&seat.peer, &seat.operator, &seat.health]) {
+    for address in hosts.iter().flat_map(|host| [&host.peer, &host.operator, &host.health]) {
         let port = address.rsplit(':').next().unwrap();
         turns.push(listen(&format!("127.0.0.2:{port}"), begin).await);
         // Close it at once, because the node needs the port.

@@ -50,10 +50,10 @@ async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue
         setup.refused(Exit::Conflict, "CA", Operator, &RAISE, &words).await;
 
         // FR installs this version. DE cannot be reached. After its suspension it does not prevent the change.
-        let (fr, de) = (setup.seat_of("FR"), setup.seat_of("DE"));
+        let (fr, de) = (setup.host_of("FR"), setup.host_of("DE"));
         setup.federation.set_program(fr, todays());
         restart(&mut setup, "FR").await;
-        attest_support(&setup.federation, &setup.federation.seats[fr], 2, in_minutes(3)).await.unwrap();
+        attest_support(&setup.federation, &setup.federation.hosts[fr], 2, in_minutes(3)).await.unwrap();
         setup.federation.stop(de, STOP).await;
         carried(&setup, &["member", "suspend", "DE", "--statement", "Its node is away."], &LEFT).await;
         let proposal = setup.draft_of("CA", "Tabled under version 1", "The case for publication.").await;
@@ -94,18 +94,18 @@ async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue
 /// DE returns with its old node, which says what it needs and does not start again. Today's node then uses the same folder.
 async fn back_with_an_old_node(setup: &mut Setup) {
     carried(setup, &["member", "readmit", "DE", "--statement", "Its node is back."], &LEFT).await;
-    let seat = setup.seat_of("DE");
-    setup.federation.spawn(seat).unwrap();
-    let (log, begin) = (setup.federation.seats[seat].log(), Instant::now());
+    let host = setup.host_of("DE");
+    setup.federation.spawn(host).unwrap();
+    let (log, begin) = (setup.federation.hosts[host].log(), Instant::now());
     while !fs::read_to_string(&log).unwrap().contains(NEEDED) {
         assert!(begin.elapsed() < PATIENCE, "{}", fs::read_to_string(&log).unwrap());
         tokio::time::sleep(Duration::from_millis(200)).await;
     }
-    setup.federation.stop(seat, STOP).await;
-    let data = setup.federation.seats[seat].folder.join("data");
+    setup.federation.stop(host, STOP).await;
+    let data = setup.federation.hosts[host].folder.join("data");
     let refuse_to_start = async |setup: &mut Setup| {
-        setup.federation.spawn(seat).unwrap();
-        let ended = setup.federation.wait_serving(seat, PATIENCE).await.unwrap_err().to_string();
+        setup.federation.spawn(host).unwrap();
+        let ended = setup.federation.wait_serving(host, PATIENCE).await.unwrap_err().to_string();
         assert!(ended.contains(NEEDED), "{ended}");
     };
     let before = rows(&data).await;
@@ -115,9 +115,9 @@ async fn back_with_an_old_node(setup: &mut Setup) {
         let changed: Vec<_> = before.keys().filter(|table| after.get(*table) != before.get(*table)).collect();
         assert!(changed.is_empty() && after.len() == before.len(), "{changed:?}");
     }
-    setup.federation.set_program(seat, todays());
-    setup.federation.spawn(seat).unwrap();
-    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    setup.federation.set_program(host, todays());
+    setup.federation.spawn(host).unwrap();
+    setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     let status = setup.agreed("DE").await;
     assert_eq!(status["rules_version"], 2, "{status}");
 }

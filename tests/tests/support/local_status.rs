@@ -10,7 +10,7 @@ use super::{PATIENCE, Setup, program};
 impl Setup {
     pub(crate) fn local_status(&self, member: &str) -> String {
         let mut command = Command::new(program());
-        command.args([NODE_PROCESS, "status", "--config"]).arg(self.federation.seat(member).unwrap().config());
+        command.args([NODE_PROCESS, "status", "--config"]).arg(self.federation.host(member).unwrap().config());
         String::from_utf8(command.output().unwrap().stdout).unwrap()
     }
 

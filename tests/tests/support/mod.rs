@@ -105,9 +105,9 @@ impl Setup {
         Self { runner: CommandRunner::new(&federation.folder), federation, _folder: folder }
     }
 
-    /// The index of a member in the federation's `seats`.
-    pub fn seat_of(&self, member: &str) -> usize {
-        self.federation.seats.iter().position(|seat| seat.member.as_str() == member).unwrap()
+    /// The index of a member in the federation's `hosts`.
+    pub fn host_of(&self, member: &str) -> usize {
+        self.federation.hosts.iter().position(|host| host.member.as_str() == member).unwrap()
     }
 
     /// Lets list time pass until an instant.
@@ -210,7 +210,7 @@ impl Setup {
             Role::Admin => "ops-1",
             Role::Node => "node-1",
         };
-        self.federation.seat(member).unwrap().context(role, name)
+        self.federation.host(member).unwrap().context(role, name)
     }
 
     /// Runs a command as the member's person with this role.

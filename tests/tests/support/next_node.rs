@@ -15,11 +15,11 @@ const TAKEN: [&str; 3] = ["national.db", "national.db-wal", "erasures"];
 
 /// DE and CA replace the keys of a member. Its new node starts with the records of the copy.
 pub async fn next_node(setup: &mut Setup, member: &'static str, older: &Path) -> Joined {
-    let number = setup.seat_of(member);
+    let number = setup.host_of(member);
     setup.federation.stop(number, STOP).await;
-    let seat = setup.federation.seats[number].clone();
+    let host = setup.federation.hosts[number].clone();
     let folder = setup.file_at("anew");
-    let pki = ["pki", "init", "--member", member, "--endpoint", &seat.peer, "--dir", folder.to_str().unwrap()];
+    let pki = ["pki", "init", "--member", member, "--endpoint", &host.peer, "--dir", folder.to_str().unwrap()];
     setup.ok("DE", Role::Admin, &pki).await;
     let made = folder.join(member.to_lowercase());
     let row = made.join("member.json").display().to_string();
@@ -39,8 +39,8 @@ pub async fn next_node(setup: &mut Setup, member: &'static str, older: &Path) ->
         fs::copy(older.join(name), data.join(name)).unwrap();
     }
     // The key that encrypts the store.
-    fs::copy(seat.folder.join("store.key"), made.join("store.key")).unwrap();
-    let joined = Joined::start_at(setup, member, &invite, &format!("anew/{}", member.to_lowercase()), &seat.peer);
+    fs::copy(host.folder.join("store.key"), made.join("store.key")).unwrap();
+    let joined = Joined::start_at(setup, member, &invite, &format!("anew/{}", member.to_lowercase()), &host.peer);
     joined.declare_loss().await;
     joined
 }

@@ -16,8 +16,8 @@ const PEOPLE: [(&str, &str); 5] =
 
 /// Replaces all three. The member's node and people then use them.
 pub async fn renew(setup: &mut Setup, member: &str) {
-    let seat = setup.seat_of(member);
-    let folder = setup.federation.seats[seat].folder.clone();
+    let host = setup.host_of(member);
+    let folder = setup.federation.hosts[host].folder.clone();
     let row_file = folder.join("member.json");
     if !row_file.exists() {
         let row = setup.federation.genesis.member(member.parse().unwrap()).unwrap().clone();
@@ -30,15 +30,15 @@ pub async fn renew(setup: &mut Setup, member: &str) {
     let before: Vec<String> = node_keys(&folder);
     let rotate = ["member", "rotate-keys", "--node", "--root", &root, "--endpoint", &endpoint, "--dir", &own];
     setup.approved(member, Admin, &rotate).await;
-    setup.federation.stop(seat, STOP).await;
+    setup.federation.stop(host, STOP).await;
     for (role, name) in [("node", "node-1")].into_iter().chain(PEOPLE) {
         let issue =
             ["pki", "issue", "--member", member, "--role", role, "--name", name, "--dir", &dir, "--force", "--yes"];
         setup.ok(member, Admin, &issue).await;
     }
     let fresh = node_keys(&folder).into_iter().find(|name| !before.contains(name)).unwrap();
-    let config = setup.federation.seats[seat].config();
-    let former = std::mem::replace(&mut setup.federation.seats[seat].peer, endpoint.clone());
+    let config = setup.federation.hosts[host].config();
+    let former = std::mem::replace(&mut setup.federation.hosts[host].peer, endpoint.clone());
     let text = fs::read_to_string(&config).unwrap().replace(&former, &endpoint);
     let line = |line: &str| match line.starts_with("node = ") {
         true => format!("node = \"{fresh}\"\n"),
@@ -55,8 +55,8 @@ pub async fn renew(setup: &mut Setup, member: &str) {
         };
         fs::write(&contexts, text.lines().map(line).collect::<String>()).unwrap();
     }
-    setup.federation.spawn(seat).unwrap();
-    setup.federation.wait_serving(seat, PATIENCE).await.unwrap();
+    setup.federation.spawn(host).unwrap();
+    setup.federation.wait_serving(host, PATIENCE).await.unwrap();
 }
 
 fn node_keys(folder: &std::path::Path) -> Vec<String> {

@@ -27,20 +27,20 @@ struct Node {
 }
 
 impl Callers {
-    /// Adds a node by its configuration. It becomes the next seat.
+    /// Adds a node by its configuration. It becomes the next host.
     pub(super) fn add(&self, config: &Path) {
         let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
         nodes.push(Node { config: config.to_owned(), processes: Vec::new() });
     }
 
-    /// The seat of the node that opened a connection. `None` if the caller is not a node.
-    pub(super) fn seat(&self, accepted: &TcpStream) -> io::Result<Option<usize>> {
+    /// The host of the node that opened a connection. `None` if the caller is not a node.
+    pub(super) fn host(&self, accepted: &TcpStream) -> io::Result<Option<usize>> {
         let Some(inode) = inode(accepted.peer_addr()?, accepted.local_addr()?)? else { return Ok(None) };
         let end = format!("socket:[{inode}]");
         let mut nodes = self.nodes.lock().unwrap_or_else(PoisonError::into_inner);
         let calls = |node: &Node| node.processes.iter().any(|process| holds(*process, &end));
-        if let Some(seat) = nodes.iter().position(calls) {
-            return Ok(Some(seat));
+        if let Some(host) = nodes.iter().position(calls) {
+            return Ok(Some(host));
         }
         // The node may have been started since the last search.
         find(&mut nodes)?;
@@ -97,10 +97,10 @@ mod tests {
         let (accepted, _) = listener.accept().await.unwrap();
         let callers = Callers::default();
         callers.add(Path::new("/no/such/node.toml"));
-        assert_eq!(callers.seat(&accepted).unwrap(), None);
+        assert_eq!(callers.host(&accepted).unwrap(), None);
         // The command line of this process has its own path.
         callers.add(Path::new(&std::env::args_os().next().unwrap()));
-        assert_eq!(callers.seat(&accepted).unwrap(), Some(1));
+        assert_eq!(callers.host(&accepted).unwrap(), Some(1));
         drop(dialled);
     }
 }

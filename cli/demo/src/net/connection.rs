@@ -55,8 +55,8 @@ impl Proxy {
 
     /// Copies data in both directions until the connection ends or is broken.
     async fn carry(self, caller: TcpStream) -> io::Result<()> {
-        let Some(from) = self.callers.seat(&caller)? else {
-            return self.connect(caller, None, None, Dice::new(0, &[])).await;
+        let Some(from) = self.callers.host(&caller)? else {
+            return self.connect(caller, None, None, SeededRandom::new(0, &[])).await;
         };
         let number = {
             let mut opened = self.opened.lock().unwrap_or_else(PoisonError::into_inner);
@@ -65,14 +65,14 @@ impl Proxy {
             *number
         };
         let seed = self.lines.borrow().chance.seed;
-        let dice = |part| Dice::new(seed, &[from as u64, self.to as u64, number, part]);
+        let random = |part| SeededRandom::new(seed, &[from as u64, self.to as u64, number, part]);
         let opened = (from, self.to);
         let (there, back) = (Way { opened, sent: opened }, Way { opened, sent: (self.to, from) });
         let mut lines = self.lines.clone();
         let refused = lines.wait_for(|lines| lines.refused.contains(&opened));
-        let broken = broken_by_chance(self.lines.clone(), dice(0));
+        let broken = broken_by_chance(self.lines.clone(), random(0));
         tokio::select! {
-            ended = self.connect(caller, Some(there), Some(back), dice(1)) => ended,
+            ended = self.connect(caller, Some(there), Some(back), random(1)) => ended,
             _ = refused => Ok(()),
             () = broken => Ok(()),
         }
@@ -83,7 +83,7 @@ impl Proxy {
         caller: TcpStream,
         there: Option<Way>,
         back: Option<Way>,
-        mut dice: Dice,
+        mut random: SeededRandom,
     ) -> io::Result<()> {
         let mut lines = self.lines.clone();
         let open = lines.wait_for(|lines| lines.is_open(there) && lines.is_open(back)).await;
@@ -97,9 +97,9 @@ impl Proxy {
         node.set_nodelay(true)?;
         let (from_caller, to_caller) = caller.into_split();
         let (from_node, to_node) = node.into_split();
-        let other = Dice(dice.number());
+        let other = SeededRandom(random.number());
         tokio::try_join!(
-            Direction { way: there, lines: self.lines.clone() }.carry(from_caller, to_node, dice),
+            Direction { way: there, lines: self.lines.clone() }.carry(from_caller, to_node, random),
             Direction { way: back, lines: self.lines.clone() }.carry(from_node, to_caller, other),
         )?;
         Ok(())
@@ -107,12 +107,12 @@ impl Proxy {
 }
 
 /// Returns when the connection is to be broken at random.
-async fn broken_by_chance(lines: watch::Receiver<Lines>, mut dice: Dice) {
+async fn broken_by_chance(lines: watch::Receiver<Lines>, mut random: SeededRandom) {
     // Not all connections at the same moment.
-    sleep(CHANCE_INTERVAL.mul_f64((dice.number() % 1000) as f64 / 1000.0)).await;
+    sleep(CHANCE_INTERVAL.mul_f64((random.number() % 1000) as f64 / 1000.0)).await;
     loop {
         let Chance { broken_one_in, .. } = lines.borrow().chance;
-        if dice.once_in(broken_one_in) {
+        if random.once_in(broken_one_in) {
             return;
         }
         sleep(CHANCE_INTERVAL).await;
@@ -145,9 +145,9 @@ struct Direction {
 
 impl Direction {
     /// Copies data from one end to the other.
-    async fn carry(self, from: OwnedReadHalf, to: OwnedWriteHalf, dice: Dice) -> io::Result<()> {
+    async fn carry(self, from: OwnedReadHalf, to: OwnedWriteHalf, random: SeededRandom) -> io::Result<()> {
         let (sent, arriving) = mpsc::unbounded_channel();
-        tokio::try_join!(self.take(from, sent, dice), self.give(arriving, to))?;
+        tokio::try_join!(self.take(from, sent, random), self.give(arriving, to))?;
         Ok(())
     }
 
@@ -156,7 +156,7 @@ impl Direction {
         &self,
         mut from: OwnedReadHalf,
         sent: mpsc::UnboundedSender<Piece>,
-        mut dice: Dice,
+        mut random: SeededRandom,
     ) -> io::Result<()> {
         let room = Arc::new(Semaphore::new(ON_ITS_WAY_MAX_BYTES));
         let mut buffer = vec![0; PIECE_MAX_BYTES];
@@ -178,7 +178,7 @@ impl Direction {
                 (lines.delay(self.way), lines.chance.lost_one_in)
             };
             let mut arrives = Instant::now() + delay;
-            if self.way.is_some() && dice.once_in(lost_one_in) {
+            if self.way.is_some() && random.once_in(lost_one_in) {
                 arrives += 2 * delay + SENT_AGAIN_AFTER;
             }
             // Data never overtakes earlier data.
@@ -218,16 +218,16 @@ impl Direction {
 
 /// SplitMix64: random numbers that can be repeated.
 #[derive(Debug, Clone)]
-struct Dice(u64);
+struct SeededRandom(u64);
 
-impl Dice {
+impl SeededRandom {
     /// The same words give the same numbers.
     fn new(seed: u64, words: &[u64]) -> Self {
-        let mut dice = Self(seed);
+        let mut random = Self(seed);
         for word in words {
-            dice = Self(dice.number() ^ *word);
+            random = Self(random.number() ^ *word);
         }
-        dice
+        random
     }
 
     fn number(&mut self) -> u64 {

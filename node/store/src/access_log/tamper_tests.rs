@@ -41,9 +41,9 @@ fn access(n: u64) -> AccessRecord {
 }
 
 /// A generator of random numbers that gives the same ones for the same seed: splitmix64.
-struct Dice(u64);
+struct SeededRandom(u64);
 
-impl Dice {
+impl SeededRandom {
     fn next(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let z = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -205,14 +205,14 @@ impl Shell {
     }
 
     /// Changes one bit of a value. An empty value gets one byte.
-    async fn flip(&mut self, table: &str, key: &str, n: u64, column: &str, text: bool, dice: &mut Dice) {
+    async fn flip(&mut self, table: &str, key: &str, n: u64, column: &str, text: bool, random: &mut SeededRandom) {
         let value = self.bytes(format!("SELECT CAST({column} AS BLOB) FROM {table} WHERE {key} = {n}")).await;
         let mut value = value.unwrap_or_default();
         if value.is_empty() {
             value.push(b'x');
         } else {
-            let at = dice.below(value.len() as u64) as usize;
-            value[at] ^= 1 << dice.below(6);
+            let at = random.below(value.len() as u64) as usize;
+            value[at] ^= 1 << random.below(6);
         }
         let value: String = value.iter().map(|byte| format!("{byte:02x}")).collect();
         let value = if text { format!("CAST(x'{value}' AS TEXT)") } else { format!("x'{value}'") };
@@ -226,26 +226,26 @@ impl Shell {
         }
     }
 
-    async fn change(&mut self, dice: &mut Dice) -> Change {
-        let (n, other) = (dice.below(LEAVES), dice.below(LEAVES));
+    async fn change(&mut self, random: &mut SeededRandom) -> Change {
+        let (n, other) = (random.below(LEAVES), random.below(LEAVES));
         // Each leaf was written alone, together with its hashes.
         let (index, another) = (Frontier::stored_before(n), Frontier::stored_before(other));
-        let (size, other_size) = (SIGNED[dice.below(6) as usize], SIGNED[dice.below(6) as usize]);
+        let (size, other_size) = (SIGNED[random.below(6) as usize], SIGNED[random.below(6) as usize]);
         // Runs have 16 leaves, so the last leaves are in none.
         let run = n.min(LEAVES - LEAVES % RUN - 1) / RUN * RUN;
         let found = |what: String| {
             let in_run = (run..run + RUN).map(leaf).chain([format!("numbered {run},")]);
             Change::found(what, &in_run.collect::<Vec<_>>())
         };
-        match dice.below(19) {
+        match random.below(19) {
             0..=2 => {
-                let column = ["salt", "record", "annex"][dice.below(3) as usize];
-                self.flip("access_leaf", "n", n, column, false, dice).await;
+                let column = ["salt", "record", "annex"][random.below(3) as usize];
+                self.flip("access_leaf", "n", n, column, false, random).await;
                 Change::found(format!("{column} of leaf {n}"), &[leaf(n)])
             }
             3 => {
-                let column = ["earliest", "latest", "stop"][dice.below(3) as usize];
-                let by = 1 + dice.below(9);
+                let column = ["earliest", "latest", "stop"][random.below(3) as usize];
+                let by = 1 + random.below(9);
                 self.run(format!("UPDATE access_run SET {column} = {column} + {by} WHERE first = {run}")).await;
                 let next = [leaf(run + RUN), leaf(run + RUN + by), format!("numbered {},", run + RUN + by)];
                 let mut change = found(format!("{column} of run {run}"));
@@ -259,7 +259,7 @@ impl Shell {
                 if is_last { Change::harmless(what, "the last run is made anew from its leaves") } else { found(what) }
             }
             5 => {
-                self.flip("access_hash", "idx", index, "hashes", false, dice).await;
+                self.flip("access_hash", "idx", index, "hashes", false, random).await;
                 Change::found(format!("a hash of leaf {n}"), &of_hashes(n))
             }
             6 => {
@@ -274,7 +274,7 @@ impl Shell {
                 )
             }
             8 => {
-                self.flip("access_key", "key = CAST('tR-all' AS BLOB) AND run", run, "leaves", false, dice).await;
+                self.flip("access_key", "key = CAST('tR-all' AS BLOB) AND run", run, "leaves", false, random).await;
                 found(format!("who touched something in run {run}"))
             }
             9 => {
@@ -283,7 +283,7 @@ impl Shell {
             }
             10 => {
                 let at = [format!("{run}"), format!("{}", run + 1), format!("-{}", n + 1)];
-                let at = &at[dice.below(3) as usize];
+                let at = &at[random.below(3) as usize];
                 let values = format!("({at}, CAST('tR-other' AS BLOB), x'0001')");
                 self.run(format!("INSERT INTO access_key (run, key, leaves) VALUES {values}")).await;
                 let mut change = found(format!("something touched in {at}"));
@@ -305,7 +305,7 @@ impl Shell {
             }
             13 => {
                 let at = [format!("{LEAVES}"), format!("-{}", n + 1)];
-                let at = &at[dice.below(2) as usize];
+                let at = &at[random.below(2) as usize];
                 let columns = "salt, record, annex";
                 self.run(format!(
                     "INSERT INTO access_leaf (n, {columns}) SELECT {at}, {columns} FROM access_leaf WHERE n = {n}"
@@ -317,11 +317,11 @@ impl Shell {
                 )
             }
             14 => {
-                self.flip("access_checkpoint", "size", size, "note", false, dice).await;
+                self.flip("access_checkpoint", "size", size, "note", false, random).await;
                 Change::found(format!("checkpoint at {size}"), &checkpoint(size))
             }
             15 => {
-                if size == other_size || dice.below(2) == 0 {
+                if size == other_size || random.below(2) == 0 {
                     self.run(format!("DELETE FROM access_checkpoint WHERE size = {size}")).await;
                     let why = "the log still has that root, and whoever holds the checkpoint still has it";
                     return Change::harmless(format!("checkpoint at {size} removed"), why);
@@ -341,13 +341,13 @@ impl Shell {
                 found(what)
             }
             17 => {
-                let when = ["AFTER INSERT ON access_leaf", "AFTER UPDATE ON store_lease"][dice.below(2) as usize];
+                let when = ["AFTER INSERT ON access_leaf", "AFTER UPDATE ON store_lease"][random.below(2) as usize];
                 let hides = format!("DELETE FROM access_key WHERE run = {run}");
                 self.run(format!("CREATE TRIGGER helpful_{run} {when} BEGIN {hides}; END")).await;
                 Change::found(format!("a trigger {when}"), &[format!("`helpful_{run}`")])
             }
             _ => {
-                let keep = LEAVES - 1 - dice.below(40);
+                let keep = LEAVES - 1 - random.below(40);
                 self.run(format!("DELETE FROM access_key WHERE run + {RUN} > {keep}")).await;
                 self.run(format!("DELETE FROM access_run WHERE stop > {keep}")).await;
                 self.run(format!("DELETE FROM access_leaf WHERE n >= {keep}")).await;
@@ -370,12 +370,12 @@ async fn a_change_at_a_thousand_random_places_is_found_or_harmless() {
     }
     let original = Original::new().await;
     let seed = std::env::var("COMITY_SEED").map_or(2_026, |seed| seed.parse().unwrap());
-    let (mut dice, mut harmless) = (Dice(seed), 0);
+    let (mut random, mut harmless) = (SeededRandom(seed), 0);
     let places = tries(PLACES);
     for place in 0..places {
         let (folder, path) = original.test.closed_copy();
         let mut shell = Shell::open(&path).await;
-        let change = shell.change(&mut dice).await;
+        let change = shell.change(&mut random).await;
         shell.0.close().await.unwrap();
         let what = format!("place {place} of seed {seed}: {}", change.what);
         match (look(&folder).await, change.harmless) {
@@ -400,13 +400,13 @@ async fn a_changed_byte_of_the_file_is_found_or_harmless() {
     }
     let original = Original::new().await;
     let seed = std::env::var("COMITY_SEED").map_or(2_027, |seed| seed.parse().unwrap());
-    let (mut dice, mut found, mut harmless) = (Dice(seed), 0, 0);
+    let (mut random, mut found, mut harmless) = (SeededRandom(seed), 0, 0);
     let places = tries(BYTES);
     for place in 0..places {
         let (folder, path) = original.test.closed_copy();
         let mut bytes = std::fs::read(&path).unwrap();
-        let at = dice.below(bytes.len() as u64) as usize;
-        bytes[at] ^= 1 << dice.below(8);
+        let at = random.below(bytes.len() as u64) as usize;
+        bytes[at] ^= 1 << random.below(8);
         std::fs::write(&path, bytes).unwrap();
         let what = format!("place {place} of seed {seed}: byte {at}");
         match look(&folder).await {

@@ -14,13 +14,13 @@ pub(super) fn next(world: &mut World, machine: usize, list: &ListState) -> Optio
     let serial = world.ledger.serial();
     let clock = world.machines[machine].clock;
     let voters = world.machines.len();
-    let dice = &mut world.machines[machine].dice;
+    let random = &mut world.machines[machine].random;
     let open: Vec<BallotId> = list.open_ballots().map(|ballot| ballot.id).collect();
-    let other = dice.pick(&others).copied()?;
-    match dice.between(0, 9) {
+    let other = random.pick(&others).copied()?;
+    match random.between(0, 9) {
         // Another member's vote, signed with this one's key.
         0 => {
-            let command = world.federation.vote_command(other, dice.pick(&open).copied()?, Choice::Yes, None, serial);
+            let command = world.federation.vote_command(other, random.pick(&open).copied()?, Choice::Yes, None, serial);
             Some(signed_by(world, own, &command))
         }
         // Tables another member's proposal.
@@ -43,42 +43,42 @@ pub(super) fn next(world: &mut World, machine: usize, list: &ListState) -> Optio
         4 => {
             let voted = list.open_ballots().filter(|ballot| ballot.votes.contains_key(&own));
             let voted: Vec<BallotId> = voted.map(|ballot| ballot.id).collect();
-            let choice = choose(dice.between(0, 99));
-            let command = world.federation.vote_command(own, dice.pick(&voted).copied()?, choice, None, serial);
+            let choice = choose(random.between(0, 99));
+            let command = world.federation.vote_command(own, random.pick(&voted).copied()?, choice, None, serial);
             world.keychain.sign(list, &command, None, 2)
         }
         // A vote from another federation.
         5 => {
             let another = Federation::ruled(voters, "quorum(1/5)");
-            let command = another.vote_command(own, dice.pick(&open).copied()?, Choice::Yes, None, serial);
+            let command = another.vote_command(own, random.pick(&open).copied()?, Choice::Yes, None, serial);
             world.keychain.sign(list, &command, None, 2)
         }
         // A command id that was used before.
         6 => {
-            let used_serial = dice.between(1, serial);
+            let used_serial = random.between(1, serial);
             let command =
-                world.federation.vote_command(own, dice.pick(&open).copied()?, Choice::Yes, None, used_serial);
+                world.federation.vote_command(own, random.pick(&open).copied()?, Choice::Yes, None, used_serial);
             world.keychain.sign(list, &command, None, 2)
         }
         // A second replacement of the same vote.
         7 => {
             let replaced = list.open_ballots().flat_map(|ballot| ballot.replaced.iter().map(|r| (ballot.id, r)));
             let own_ones = replaced.filter(|(_, r)| r.member == own).map(|(id, r)| (id, r.replaced));
-            let (ballot, replaced) = dice.pick(&own_ones.collect::<Vec<_>>()).copied()?;
-            let choice = choose(dice.between(0, 99));
+            let (ballot, replaced) = random.pick(&own_ones.collect::<Vec<_>>()).copied()?;
+            let choice = choose(random.between(0, 99));
             let command = world.federation.vote_command(own, ballot, choice, Some(replaced), serial);
             world.keychain.sign(list, &command, None, 2)
         }
         // Its own vote, without the people who must sign.
         8 => {
-            let command = world.federation.vote_command(own, dice.pick(&open).copied()?, Choice::Yes, None, serial);
+            let command = world.federation.vote_command(own, random.pick(&open).copied()?, Choice::Yes, None, serial);
             world.keychain.sign(list, &command, None, 0)
         }
         // Somebody's command, altered after it was signed.
         _ => {
             let commands = world.ledger.commands();
-            let mut submission = dice.pick(commands)?.submission.clone();
-            let at = dice.between(0, submission.envelope.len() as u64 - 1) as usize;
+            let mut submission = random.pick(commands)?.submission.clone();
+            let at = random.between(0, submission.envelope.len() as u64 - 1) as usize;
             submission.envelope[at] ^= 1;
             Some(submission)
         }

@@ -28,23 +28,23 @@ fn pick(world: &mut World, machine: usize, member: MemberId, list: &ListState, s
     let listed: Vec<EntryId> = listed.map(|entry| entry.id.clone()).collect();
     if let Some(standing) = list.roster().iter().find(|standing| standing.decision_revoked)
         && changes_membership
-        && world.machines[machine].dice.percent(40)
+        && world.machines[machine].random.percent(40)
     {
         return Some(replace(world, standing));
     }
-    if world.plan.rates.raises_version && list.rules_version() == 1 && world.machines[machine].dice.percent(20) {
+    if world.plan.rates.raises_version && list.rules_version() == 1 && world.machines[machine].random.percent(20) {
         return Some(Motion::RaiseVersion { version: 2 });
     }
-    let dice = &mut world.machines[machine].dice;
-    let roll = dice.between(0, 99);
-    let (one, other) = (dice.pick(&listed).cloned(), dice.pick(&listed).cloned());
+    let random = &mut world.machines[machine].random;
+    let roll = random.between(0, 99);
+    let (one, other) = (random.pick(&listed).cloned(), random.pick(&listed).cloned());
     Some(match (roll, one, other) {
         (0..12, Some(entry), _) => Motion::Amend { entry, proposal },
-        (12..26, Some(entry), _) => Motion::Delist { entry, ground: *dice.pick(&Ground::ALL)? },
+        (12..26, Some(entry), _) => Motion::Delist { entry, ground: *random.pick(&Ground::ALL)? },
         (26..34, Some(entry), Some(into)) if entry != into => Motion::Merge { entry, into },
         (34..40, ..) => {
             let kinds = [BallotKind::List, BallotKind::Amend, BallotKind::Delist, BallotKind::Merge];
-            Motion::ChangeRule { kind: *dice.pick(&kinds)?, rule: rule(dice) }
+            Motion::ChangeRule { kind: *random.pick(&kinds)?, rule: rule(random) }
         }
         (40..62, ..) if changes_membership => return roster(world, machine, member, list),
         _ => Motion::List { proposal },
@@ -59,15 +59,15 @@ fn roster(world: &mut World, machine: usize, member: MemberId, list: &ListState)
     let others: Vec<MemberId> = voters.iter().copied().filter(|voter| *voter != member).collect();
     let suspended = list.roster().iter().find(|standing| standing.status == MemberStatus::Suspended);
     let n = world.machines.len() - 1;
-    let dice = &mut world.machines[machine].dice;
-    match dice.between(0, 9) {
+    let random = &mut world.machines[machine].random;
+    match random.between(0, 9) {
         0..3 if list.roster().get(newcomer).is_none() => {
             Some(Motion::Admit { member: Box::new(RosterMember { ..roster_member(n, newcomer) }) })
         }
         3..6 if suspended.is_some() => Some(Motion::Readmit { target: suspended?.row.member }),
         _ if voters.len().saturating_sub(leaving) <= VOTERS_MIN => None,
-        6..9 => Some(Motion::Suspend { target: dice.pick(&others).copied()? }),
-        9 => Some(Motion::Expel { target: dice.pick(&others).copied()? }),
+        6..9 => Some(Motion::Suspend { target: random.pick(&others).copied()? }),
+        9 => Some(Motion::Expel { target: random.pick(&others).copied()? }),
         _ => None,
     }
 }

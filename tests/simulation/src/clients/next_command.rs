@@ -23,7 +23,7 @@ pub(super) fn next(world: &Shared, machine: usize, consensus: &Consensus) -> Opt
     if let Some(replaced) = consensus.read(|list| without_ballot::replace_node(world, list)) {
         return Some(replaced);
     }
-    let roll = world.machines[machine].dice.between(0, 99);
+    let roll = world.machines[machine].random.between(0, 99);
     match roll {
         0..12 => earlier_command(world, machine),
         12..32 if lies => consensus.read(|list| lies::next(world, machine, list)),
@@ -31,7 +31,7 @@ pub(super) fn next(world: &Shared, machine: usize, consensus: &Consensus) -> Opt
         32..40 => consensus.read(|list| {
             let banned = list.roster().iter().filter(|standing| !standing.is_voter());
             let banned: Vec<MemberId> = banned.map(|standing| standing.row.member).collect();
-            let excluded_member = world.machines[machine].dice.pick(&banned).copied()?;
+            let excluded_member = world.machines[machine].random.pick(&banned).copied()?;
             usual(world, machine, excluded_member, list)
         }),
         _ => consensus.read(|list| usual(world, machine, member, list)),
@@ -41,7 +41,7 @@ pub(super) fn next(world: &Shared, machine: usize, consensus: &Consensus) -> Opt
 /// Any member's earlier command, whether it was accepted, refused or lost.
 fn earlier_command(world: &mut World, machine: usize) -> Option<Submission> {
     let commands = world.ledger.commands();
-    world.machines[machine].dice.pick(commands).map(|command| command.submission.clone())
+    world.machines[machine].random.pick(commands).map(|command| command.submission.clone())
 }
 
 /// At the end all members vote for one ballot. They retry until the vote is in the list, because a timeout does not
@@ -66,7 +66,7 @@ fn last_ballot(world: &mut World, machine: usize, member: MemberId, list: &ListS
 
 /// A member's usual, mostly honest command.
 fn usual(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Submission> {
-    let command = match world.machines[machine].dice.between(0, 99) {
+    let command = match world.machines[machine].random.between(0, 99) {
         0..55 => decide(world, machine, member, list),
         55..75 => None,
         75..87 => without_ballot::next(world, machine, member, list),
@@ -74,7 +74,7 @@ fn usual(world: &mut World, machine: usize, member: MemberId, list: &ListState) 
     };
     if let Some(command) = command {
         // Sometimes only one person signs instead of two.
-        let people = if world.machines[machine].dice.percent(15) { 1 } else { 2 };
+        let people = if world.machines[machine].random.percent(15) { 1 } else { 2 };
         return world.keychain.sign(list, &command, None, people);
     }
     if list.open_ballots().count() >= OPEN_MAX {
@@ -95,9 +95,9 @@ fn decide(world: &mut World, machine: usize, member: MemberId, list: &ListState)
     };
     let waiting: Vec<&Ballot> = list.open_ballots().filter(waits).collect();
     let serial = world.ledger.serial();
-    let dice = &mut world.machines[machine].dice;
-    let ballot = *dice.pick(&waiting)?;
-    let (id, roll) = (ballot.id, dice.between(0, 99));
+    let random = &mut world.machines[machine].random;
+    let ballot = *random.pick(&waiting)?;
+    let (id, roll) = (ballot.id, random.between(0, 99));
     let federation = &world.federation;
     let vote = |choice| federation.vote_command(member, id, choice, None, serial);
     let say = |say: Say| say.command(federation.genesis.federation(), comity_core::testing::command_id(serial), member);
@@ -121,19 +121,19 @@ fn is_ignored(ballot: BallotId, member: MemberId, percent: u64) -> bool {
 fn reconsider(world: &mut World, machine: usize, member: MemberId, list: &ListState) -> Option<Command> {
     let open: Vec<&Ballot> = list.open_ballots().collect();
     let serial = world.ledger.serial();
-    let dice = &mut world.machines[machine].dice;
+    let random = &mut world.machines[machine].random;
     let federation = &world.federation;
     let say = |say: Say| say.command(federation.genesis.federation(), comity_core::testing::command_id(serial), member);
-    let ballot = *dice.pick(&open)?;
+    let ballot = *random.pick(&open)?;
     let held = ballot.silence().and_then(|silence| silence.standing_holds().next());
-    match (dice.between(0, 9), held) {
+    match (random.between(0, 9), held) {
         (0..7, Some((holder, _))) if holder == member => Some(say(Say::Lift(ballot.id))),
         (0..7, Some((holder, _))) => Some(say(Say::Extend(ballot.id, holder))),
         (0, None) if ballot.proposer == member => Some(federation.withdraw_command(member, ballot.id, serial)),
         (7, _) if ballot.silence().is_some() => Some(say(Say::Hold(ballot.id))),
         _ => {
             let standing = ballot.votes.get(&member)?.command;
-            let choice = choose(dice.between(0, 99));
+            let choice = choose(random.between(0, 99));
             Some(federation.vote_command(member, ballot.id, choice, Some(standing), serial))
         }
     }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::cut::Cut;
-use crate::dice::Dice;
+use crate::random::SeededRandom;
 
 /// Longer than any simulation.
 const PERMANENT_MS: u64 = 3_600_000;
@@ -30,14 +30,18 @@ enum LeaderLinks {
 }
 
 /// Chooses the links to cut and their patterns. The other links keep working.
-pub(super) fn draw(dice: &mut Dice, machines: usize, leader: Option<usize>) -> BTreeMap<(usize, usize), CutPattern> {
-    let majority = majority(dice, machines, leader);
+pub(super) fn draw(
+    random: &mut SeededRandom,
+    machines: usize,
+    leader: Option<usize>,
+) -> BTreeMap<(usize, usize), CutPattern> {
+    let majority = majority(random, machines, leader);
     let leader = leader.filter(|leader| !majority.contains(leader));
     let leader_links = [LeaderLinks::Usual, LeaderLinks::ReachesOne, LeaderLinks::Alike];
-    let leader_links = dice.pick(&leader_links).copied().filter(|_| leader.is_some()).unwrap_or(LeaderLinks::Usual);
-    let reached = dice.pick(&majority.iter().copied().collect::<Vec<_>>()).copied();
-    let (alike, outward) = (draw_pattern(dice), dice.percent(50));
-    let up_percent = *dice.pick(&[0, 20, 50]).unwrap_or(&0);
+    let leader_links = random.pick(&leader_links).copied().filter(|_| leader.is_some()).unwrap_or(LeaderLinks::Usual);
+    let reached = random.pick(&majority.iter().copied().collect::<Vec<_>>()).copied();
+    let (alike, outward) = (draw_pattern(random), random.percent(50));
+    let up_percent = *random.pick(&[0, 20, 50]).unwrap_or(&0);
     let mut patterns = BTreeMap::new();
     for a in 0..machines {
         for b in a + 1..machines {
@@ -54,9 +58,9 @@ pub(super) fn draw(dice: &mut Dice, machines: usize, leader: Option<usize>) -> B
                 (LeaderLinks::Alike, Some(leader)) => {
                     patterns.insert(if outward { (leader, other) } else { (other, leader) }, alike);
                 }
-                _ if dice.percent(up_percent) => {}
+                _ if random.percent(up_percent) => {}
                 _ => {
-                    patterns.insert(if dice.percent(50) { (a, b) } else { (b, a) }, draw_pattern(dice));
+                    patterns.insert(if random.percent(50) { (a, b) } else { (b, a) }, draw_pattern(random));
                 }
             }
         }
@@ -64,23 +68,23 @@ pub(super) fn draw(dice: &mut Dice, machines: usize, leader: Option<usize>) -> B
     patterns
 }
 
-fn draw_pattern(dice: &mut Dice) -> CutPattern {
-    let cut = *dice.pick(&[Cut::Both, Cut::OneWay, Cut::Refused, Cut::Stalled]).unwrap_or(&Cut::Both);
-    if dice.percent(50) {
+fn draw_pattern(random: &mut SeededRandom) -> CutPattern {
+    let cut = *random.pick(&[Cut::Both, Cut::OneWay, Cut::Refused, Cut::Stalled]).unwrap_or(&Cut::Both);
+    if random.percent(50) {
         return CutPattern { cut, cut_ms: PERMANENT_MS, up_ms: 0 };
     }
-    CutPattern { cut, cut_ms: dice.between(100, 8_000), up_ms: dice.between(100, 8_000) }
+    CutPattern { cut, cut_ms: random.between(100, 8_000), up_ms: random.between(100, 8_000) }
 }
 
 /// The smallest majority of the machines, usually without the leader.
-fn majority(dice: &mut Dice, machines: usize, leader: Option<usize>) -> BTreeSet<usize> {
+fn majority(random: &mut SeededRandom, machines: usize, leader: Option<usize>) -> BTreeSet<usize> {
     let mut rest: Vec<usize> = (0..machines).collect();
-    if let Some(leader) = leader.filter(|_| dice.percent(75)) {
+    if let Some(leader) = leader.filter(|_| random.percent(75)) {
         rest.retain(|machine| *machine != leader);
     }
     let mut majority = BTreeSet::new();
     while majority.len() < machines / 2 + 1 && !rest.is_empty() {
-        majority.insert(rest.swap_remove(dice.between(0, rest.len() as u64 - 1) as usize));
+        majority.insert(rest.swap_remove(random.between(0, rest.len() as u64 - 1) as usize));
     }
     majority
 }

@@ -11,6 +11,6 @@ pub(super) const PATIENCE: Duration = Duration::from_secs(120);
 
 /// The process ids of the sender and the receiver.
 pub(super) fn pids(federation: &Federation) -> Result<(u32, u32), Problem> {
-    let pid = |seat| federation.process_id(seat).ok_or("a node is not running");
+    let pid = |host| federation.process_id(host).ok_or("a node is not running");
     Ok((pid(0)?, pid(1)?))
 }

@@ -21,8 +21,8 @@ const STOP: Duration = Duration::from_secs(20);
 const POLL: Duration = Duration::from_millis(200);
 const DATABASE: [&str; 3] = ["national.db", "national.db-wal", "national.db-shm"];
 
-fn data(federation: &Federation, seat: usize) -> Result<PathBuf, Problem> {
-    Ok(federation.seats.get(seat).ok_or("no seat")?.folder.join("data"))
+fn data(federation: &Federation, host: usize) -> Result<PathBuf, Problem> {
+    Ok(federation.hosts.get(host).ok_or("no host")?.folder.join("data"))
 }
 
 /// Copies the sender's store. The receiver's is still empty.
@@ -47,11 +47,11 @@ fn replace(from: &Path, to: &Path) -> Result<(), Problem> {
 
 /// Measures both, from the moment when the restored node serves.
 pub(super) async fn measure(federation: &mut Federation, before: &Path, records: usize) -> Result<Vec<Row>, Problem> {
-    for seat in 0..3 {
-        federation.spawn(seat)?;
+    for host in 0..3 {
+        federation.spawn(host)?;
     }
-    for seat in 0..3 {
-        federation.wait_serving(seat, PATIENCE).await?;
+    for host in 0..3 {
+        federation.wait_serving(host, PATIENCE).await?;
     }
     let receiver = after_loss(federation, RECEIVER, Path::new("/nonexistent"), records).await?;
     let sender = after_loss(federation, SENDER, before, records).await?;
@@ -59,12 +59,12 @@ pub(super) async fn measure(federation: &mut Federation, before: &Path, records:
     Ok(vec![receiver, sender])
 }
 
-async fn after_loss(federation: &mut Federation, seat: usize, copy: &Path, records: usize) -> Result<Row, Problem> {
-    federation.stop(seat, STOP).await;
-    replace(copy, &data(federation, seat)?)?;
-    federation.spawn(seat)?;
+async fn after_loss(federation: &mut Federation, host: usize, copy: &Path, records: usize) -> Result<Row, Problem> {
+    federation.stop(host, STOP).await;
+    replace(copy, &data(federation, host)?)?;
+    federation.spawn(host)?;
     let runner = CommandRunner::new(&federation.folder);
-    declare_loss(federation, &runner, seat).await?;
+    declare_loss(federation, &runner, host).await?;
     let (sender_pid, receiver_pid) = pids(federation)?;
     let cpu_before = cpu_seconds(sender_pid) + cpu_seconds(receiver_pid);
     let begin = Instant::now();
@@ -76,7 +76,7 @@ async fn after_loss(federation: &mut Federation, seat: usize, copy: &Path, recor
     }
     let seconds = begin.elapsed().as_secs_f64();
     let cpu = cpu_seconds(sender_pid) + cpu_seconds(receiver_pid) - cpu_before;
-    let whose = if seat == SENDER { "sender" } else { "receiver" };
+    let whose = if host == SENDER { "sender" } else { "receiver" };
     note(&format!("after the {whose}'s store was put back: CPU of both {cpu:.1} s in {seconds:.1} s"));
     Ok(Row {
         bench: "exchange",
@@ -92,14 +92,14 @@ async fn after_loss(federation: &mut Federation, seat: usize, copy: &Path, recor
     })
 }
 
-fn context(federation: &Federation, seat: usize, role: Role, name: &str) -> Result<String, Problem> {
-    Ok(federation.seats.get(seat).ok_or("no seat")?.context(role, name))
+fn context(federation: &Federation, host: usize, role: Role, name: &str) -> Result<String, Problem> {
+    Ok(federation.hosts.get(host).ok_or("no host")?.context(role, name))
 }
 
 /// Two people declare the loss of the access log, and the node serves.
-async fn declare_loss(federation: &mut Federation, runner: &CommandRunner, seat: usize) -> Result<(), Problem> {
-    let admin = context(federation, seat, Role::Admin, "ops-1")?;
-    let approver = context(federation, seat, Role::Approver, "desk-2")?;
+async fn declare_loss(federation: &mut Federation, runner: &CommandRunner, host: usize) -> Result<(), Problem> {
+    let admin = context(federation, host, Role::Admin, "ops-1")?;
+    let approver = context(federation, host, Role::Approver, "desk-2")?;
     let begin = Instant::now();
     let restore = ["node", "restore", "--declare-loss", "--reason", "a benchmark", "--yes"];
     loop {
@@ -116,13 +116,13 @@ async fn declare_loss(federation: &mut Federation, runner: &CommandRunner, seat:
         }
         tokio::time::sleep(POLL).await;
     }
-    Ok(federation.wait_serving(seat, PATIENCE).await?)
+    Ok(federation.wait_serving(host, PATIENCE).await?)
 }
 
 /// Whether the receiver has all records, the sender knows this, and nothing is being sent.
 async fn is_in_sync(federation: &Federation, runner: &CommandRunner, records: usize) -> Result<bool, Problem> {
-    let status = async |seat: usize, of: &str| -> Result<(Value, Value), Problem> {
-        let status = runner.json(&context(federation, seat, Role::Admin, "ops-1")?, &["node", "status"]).await?;
+    let status = async |host: usize, of: &str| -> Result<(Value, Value), Problem> {
+        let status = runner.json(&context(federation, host, Role::Admin, "ops-1")?, &["node", "status"]).await?;
         let peers = status.get("peers").and_then(Value::as_array).into_iter().flatten();
         let peer = peers.into_iter().find(|peer| peer.get("member").is_some_and(|member| member == of)).cloned();
         Ok((status.get("warnings").cloned().unwrap_or_default(), peer.unwrap_or_default()))

@@ -14,7 +14,7 @@ use sqlx::{ConnectOptions as _, Connection as _, Row as _};
 use crate::Problem;
 use crate::bench::report::note;
 use crate::commands::Authors;
-use crate::seed::Dice;
+use crate::seed::SeededRandom;
 use crate::signed::Signed;
 
 /// Rows written at a time.
@@ -24,20 +24,20 @@ const PATIENCE: Duration = Duration::from_secs(60);
 
 /// Writes entries into the databases of some nodes, three commands for each. The nodes must never have run. Returns how many commands they
 /// have.
-pub(super) async fn load(federation: &mut Federation, seats: &[usize], entries: u64) -> Result<u64, Problem> {
+pub(super) async fn load(federation: &mut Federation, hosts: &[usize], entries: u64) -> Result<u64, Problem> {
     let mut databases = Vec::new();
-    for seat in seats {
-        databases.push(empty(federation, *seat).await?);
+    for host in hosts {
+        databases.push(empty(federation, *host).await?);
     }
     let authors = Authors::of(federation)?;
-    let mut dice = Dice::fresh()?;
+    let mut random = SeededRandom::fresh()?;
     let mut leaf = 0i64;
     let mut listed = 0;
     while listed < entries {
         let batch = BATCH_ENTRIES.min(entries - listed);
         let mut commands = Vec::new();
         for turn in (0usize..).take(usize::try_from(batch)?) {
-            commands.extend(entry(&authors, turn, &mut dice)?);
+            commands.extend(entry(&authors, turn, &mut random)?);
         }
         for database in &mut databases {
             write(database, leaf, &commands).await?;
@@ -48,7 +48,7 @@ pub(super) async fn load(federation: &mut Federation, seats: &[usize], entries: 
     }
     // The commands come before the only log entry, the membership. Each node wrote that entry itself, so all get the entry of one node, as
     // after an election.
-    let elected = databases.first_mut().ok_or("no seats")?;
+    let elected = databases.first_mut().ok_or("no hosts")?;
     let elected: i64 = sqlx::query("SELECT leader FROM raft_log WHERE idx = 0").fetch_one(elected).await?.try_get(0)?;
     for mut database in databases {
         sqlx::query("INSERT INTO purged SELECT 1, term, $2, idx, $1, term, $2, idx, body FROM raft_log WHERE idx = 0")
@@ -63,9 +63,9 @@ pub(super) async fn load(federation: &mut Federation, seats: &[usize], entries: 
 }
 
 /// A database with only the membership in its log. The node itself writes it while it runs alone and so cannot decide anything.
-async fn empty(federation: &mut Federation, seat: usize) -> Result<SqliteConnection, Problem> {
-    federation.spawn(seat)?;
-    let folder = federation.seats.get(seat).ok_or("no seat")?.folder.join("data");
+async fn empty(federation: &mut Federation, host: usize) -> Result<SqliteConnection, Problem> {
+    federation.spawn(host)?;
+    let folder = federation.hosts.get(host).ok_or("no host")?.folder.join("data");
     let begin = Instant::now();
     while !begun(&folder.join("consensus.db")).await {
         if begin.elapsed() > PATIENCE {
@@ -73,7 +73,7 @@ async fn empty(federation: &mut Federation, seat: usize) -> Result<SqliteConnect
         }
         tokio::time::sleep(POLL).await;
     }
-    federation.kill(seat);
+    federation.kill(host);
     // An incomplete fixture is thrown away, so nothing needs to be synced before the end.
     let options = options(&folder.join("consensus.db")).synchronous(SqliteSynchronous::Off);
     let mut database = options.connect().await?;
@@ -99,10 +99,10 @@ async fn begun(path: &Path) -> bool {
 }
 
 /// One entry: tables and votes twice.
-fn entry(authors: &Authors, turn: usize, dice: &mut Dice) -> Result<[Signed; 3], Problem> {
-    let table = authors.table(turn, dice).ok_or("no members")?;
+fn entry(authors: &Authors, turn: usize, random: &mut SeededRandom) -> Result<[Signed; 3], Problem> {
+    let table = authors.table(turn, random).ok_or("no members")?;
     let ballot = table.ballot;
-    let mut vote = |n| authors.vote(n, ballot, Choice::Yes, dice).ok_or("no members");
+    let mut vote = |n| authors.vote(n, ballot, Choice::Yes, random).ok_or("no members");
     let votes = (vote(turn)?, vote(turn + 1)?);
     Ok([table, votes.0, votes.1])
 }

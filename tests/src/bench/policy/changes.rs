@@ -159,8 +159,8 @@ impl StockedNode {
         };
         let begin = Instant::now();
         let ids = initial_data.put(&federation).await?;
-        let seat = federation.seat("FR").ok_or("no seat")?;
-        let opened = open(&Config::load(&seat.config(), std::iter::empty())?).await?;
+        let host = federation.host("FR").ok_or("no host")?;
+        let opened = open(&Config::load(&host.config(), std::iter::empty())?).await?;
         let mut field = Self { node: Arc::clone(&opened.node), opened, partner, ids, sent: 0, _folder: folder };
         let pulled = field.pull(begin).await?;
         if pulled.items != records {

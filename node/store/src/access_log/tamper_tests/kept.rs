@@ -42,31 +42,31 @@ fn declaration(incarnation: u64) -> AccessRecord {
 }
 
 /// Changes a row. Returns which messages are right.
-async fn change(shell: &mut Shell, dice: &mut Dice) -> Change {
+async fn change(shell: &mut Shell, random: &mut SeededRandom) -> Change {
     // If the row already exists, nothing would change.
-    let free = |dice: &mut Dice, taken: &[u64]| loop {
-        let n = dice.below(LEAVES + 50);
+    let free = |random: &mut SeededRandom, taken: &[u64]| loop {
+        let n = random.below(LEAVES + 50);
         if !taken.contains(&n) {
             return n;
         }
     };
-    let (first, end) = SEGMENTS[dice.below(4) as usize];
-    let (number, leaf) = OPENED[dice.below(4) as usize];
+    let (first, end) = SEGMENTS[random.below(4) as usize];
+    let (number, leaf) = OPENED[random.below(4) as usize];
     let segment = |first: u64| format!("leaves from {first} on");
     // Leaves that began an incarnation are never archived, so the next one would be missing.
     let missing = |n: u64| format!("leaf {} is missing", n + u64::from(OPENED.iter().any(|(_, opens)| *opens == n)));
     let incarnation = |number: u64| format!("incarnation {number} ");
-    match dice.below(11) {
+    match random.below(11) {
         0 => {
-            shell.flip("access_segment", "first", first, "file", true, dice).await;
+            shell.flip("access_segment", "first", first, "file", true, random).await;
             Change::found(format!("file of segment {first}"), &[segment(first)])
         }
         1 => {
-            shell.flip("access_segment", "first", first, "digest", false, dice).await;
+            shell.flip("access_segment", "first", first, "digest", false, random).await;
             Change::found(format!("digest of segment {first}"), &[segment(first)])
         }
         2 => {
-            let other = free(dice, &[end]);
+            let other = free(random, &[end]);
             shell.run(format!("UPDATE access_segment SET stop = {other} WHERE first = {first}")).await;
             Change::found(
                 format!("end of segment {first} is {other}"),
@@ -74,7 +74,7 @@ async fn change(shell: &mut Shell, dice: &mut Dice) -> Change {
             )
         }
         3 => {
-            let other = free(dice, &SEGMENTS.map(|(first, _)| first));
+            let other = free(random, &SEGMENTS.map(|(first, _)| first));
             shell.run(format!("UPDATE access_segment SET first = {other} WHERE first = {first}")).await;
             let next = SEGMENTS.iter().find(|segment| segment.0 > first).map_or(other, |next| next.0);
             Change::found(
@@ -87,7 +87,7 @@ async fn change(shell: &mut Shell, dice: &mut Dice) -> Change {
             Change::found(format!("segment {first} removed"), &[segment(end), missing(first)])
         }
         5 => {
-            let (other, stop) = (free(dice, &SEGMENTS.map(|(first, _)| first)), dice.below(LEAVES));
+            let (other, stop) = (free(random, &SEGMENTS.map(|(first, _)| first)), random.below(LEAVES));
             let columns = "stop, file, digest, named_by";
             let copy =
                 format!("SELECT {other}, {stop}, file, digest, named_by FROM access_segment WHERE first = {first}");
@@ -95,13 +95,13 @@ async fn change(shell: &mut Shell, dice: &mut Dice) -> Change {
             Change::found(format!("segment {other} to {stop} invented"), &[segment(other), missing(stop)])
         }
         6 => {
-            let other = free(dice, &[leaf]);
+            let other = free(random, &[leaf]);
             shell.run(format!("UPDATE access_incarnation SET opened_by = {other} WHERE incarnation = {number}")).await;
             let stray = format!("numbered {other},");
             Change::found(format!("incarnation {number} opened by {other}"), &[incarnation(number), stray])
         }
         7 => {
-            let other = free(dice, &OPENED.map(|(number, _)| number));
+            let other = free(random, &OPENED.map(|(number, _)| number));
             shell
                 .run(format!("UPDATE access_incarnation SET incarnation = {other} WHERE incarnation = {number}"))
                 .await;
@@ -112,14 +112,14 @@ async fn change(shell: &mut Shell, dice: &mut Dice) -> Change {
             Change::found(format!("incarnation {number} removed"), &[incarnation(number)])
         }
         9 => {
-            let other = dice.below(LEAVES + 50);
+            let other = random.below(LEAVES + 50);
             shell
                 .run(format!("UPDATE access_segment SET named_by = named_by + 1 + {other} WHERE first = {first}"))
                 .await;
             Change::found(format!("segment {first} named by another"), &[segment(first)])
         }
         _ => {
-            let (other, opens) = (free(dice, &OPENED.map(|(number, _)| number)), dice.below(2 * LEAVES));
+            let (other, opens) = (free(random, &OPENED.map(|(number, _)| number)), random.below(2 * LEAVES));
             shell.run(format!("INSERT INTO access_incarnation VALUES ({other}, {opens})")).await;
             let stray = format!("numbered {opens},");
             Change::found(format!("incarnation {other} by {opens} invented"), &[incarnation(other), stray])
@@ -135,11 +135,11 @@ async fn a_change_to_what_was_archived_or_restored_is_found_at_a_thousand_places
     let original = archived_and_restored().await;
     assert_eq!(look(&original.closed_copy().0).await, Found::Nothing);
     let seed = std::env::var("COMITY_SEED").map_or(2_028, |seed| seed.parse().unwrap());
-    let mut dice = Dice(seed);
+    let mut random = SeededRandom(seed);
     for place in 0..tries(PLACES) {
         let (folder, path) = original.closed_copy();
         let mut shell = Shell::open(&path).await;
-        let change = change(&mut shell, &mut dice).await;
+        let change = change(&mut shell, &mut random).await;
         shell.0.close().await.unwrap();
         let what = format!("place {place} of seed {seed}: {}", change.what);
         match look(&folder).await {

@@ -2,9 +2,9 @@
 
 /// SplitMix64. The same seed gives the same numbers.
 #[derive(Debug, Clone)]
-pub(crate) struct Dice(u64);
+pub(crate) struct SeededRandom(u64);
 
-impl Dice {
+impl SeededRandom {
     /// One of several independent streams of a seed.
     pub(crate) fn new(seed: u64, stream: &str) -> Self {
         let digest = comity_core::sha256(format!("{seed}/{stream}").as_bytes());
