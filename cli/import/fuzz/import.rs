@@ -1,8 +1,8 @@
-//! Reads whatever it is given as a list of the format that the variable `FORMAT` names. An importer may refuse a file; it may not panic, hang,
-//! use memory without end, or let a designation through that a node would not take.
+//! Reads any input as a list of the format that the variable `FORMAT` names. An importer may refuse a file. It must not
+//! panic, hang, use unlimited memory, or return a designation that a node would refuse.
 //!
-//! An input is the file itself or, beginning with `%% NAME`, several files with such a line before each. Those with a `/` in their names go
-//! into one ZIP archive, as the parts of a workbook do: to come upon a valid archive by chance would take for ever.
+//! An input is one file, or several files that each follow a line `%% NAME`. Files with a `/` in their names go into
+//! one ZIP archive, like the parts of a workbook, because random bytes are almost never a valid archive.
 #![no_main]
 
 #[path = "../src/input/archive/pack.rs"]
@@ -66,14 +66,14 @@ fn files(data: &[u8]) -> Vec<(&str, &[u8])> {
         let content = content.get(1..).unwrap_or_default();
         let ends = content.windows(4).position(|at| at == b"\n%% ").unwrap_or(content.len());
         let (content, more) = content.split_at(ends);
-        // Only names that a file can have, in the folder that is there for it.
+        // Accept only valid file names that stay within the temporary folder.
         match std::str::from_utf8(name) {
             Ok(name) if name.len() < 100 && !name.contains("..") && !name.starts_with('/') && !name.contains('\0') => {
                 files.push((name, content));
             }
             _ => {}
         }
-        // The line break before a name is no part of the file.
+        // The line break before a name is not part of the file.
         rest = more.strip_prefix(b"\n").unwrap_or(more);
     }
     if files.is_empty() { vec![("list", data)] } else { files }

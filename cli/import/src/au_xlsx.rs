@@ -1,8 +1,8 @@
-//! Australia's consolidated list, a workbook with one row for each name: the layouts until 2025 and since November 2025, which has columns for
-//! what is imposed, the strength of aliases, and ships' numbers.
+//! Australia's consolidated list, a workbook with one row for each name. Reads the layout until 2025 and the one since
+//! November 2025, which has columns for measures, the strength of aliases, and ships' numbers.
 //!
-//! Each row of a subject repeats its details, mostly unchanged. The digits of the reference (`2361`, `2361a`, `2361b1`) identify the
-//! subject, whose rows need not be together. Dates are numbers, years, or text in some hundred forms.
+//! Each row of a subject repeats its details, mostly unchanged. The digits of the reference (`2361`, `2361a`, `2361b1`)
+//! identify the subject, whose rows need not be together. Dates are numbers, years, or text in some hundred forms.
 
 mod citizenships;
 mod documents;
@@ -130,7 +130,7 @@ pub(crate) fn is_list(file: &Path) -> bool {
 const TABLE: layout::Columns =
     layout::Columns { needed: &[REFERENCE, NAME], known: &COLUMNS, dates: &[], births: &[], order: OWN_ORDER };
 
-/// In words, Australia writes the day first.
+/// In dates that are texts, Australia writes the day first.
 const OWN_ORDER: Option<DayOrder> = Some(DayOrder::DayFirst);
 
 fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>, ImportError> {

@@ -1,7 +1,7 @@
-//! Canada's consolidated list of autonomous sanctions (SEMA, JVCFOA), XML: the layouts of 2020 and 2025, and that of 2026 with bilingual
-//! names of elements.
+//! Canada's consolidated list of autonomous sanctions (SEMA, JVCFOA), XML: the layouts of 2020 and 2025, and that of
+//! 2026 with bilingual names of elements.
 //!
-//! The list gives its records no ids, so [`id`] makes them. The aliases of a subject are one text, which [`aliases`] parts.
+//! The records have no ids, so [`id`] makes them. The aliases of a subject are one text, which [`aliases`] splits.
 
 mod aliases;
 mod id;

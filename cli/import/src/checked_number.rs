@@ -43,7 +43,7 @@ fn imo_kind(value: &str) -> Option<&'static str> {
     }
 }
 
-/// Twenty letters and digits that leave 1 when divided by 97, letters counted from 10 (ISO 7064).
+/// Whether a text is twenty letters and digits whose remainder modulo 97 is 1. Letters count from 10 (ISO 7064).
 fn is_lei(value: &str) -> bool {
     let value = value.trim();
     let rest = value.chars().try_fold(0, |rest, c| {
@@ -58,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn numbers_tell_what_they_are() {
+    fn check_digits_decide_the_kind_of_a_number() {
         for (kind, value, expected) in [
             ("imo_number", "9999993", "imo_number"),
             ("imo_number", "5999010", "imo_company_number"),

@@ -179,7 +179,7 @@ fn look_up<const N: usize>(tables: [&[(&str, &str)]; N], name: &str) -> Option<C
     found.and_then(|(_, code)| by_code(code))
 }
 
-/// The first of the names that a country has here.
+/// The first name of a country in these tables.
 pub(crate) fn name(code: CountryCode) -> Option<&'static str> {
     NAMES.iter().find(|(_, known)| *known == code.as_str()).map(|(name, _)| *name)
 }
@@ -199,7 +199,7 @@ mod tests {
     }
 
     #[test]
-    fn regions_are_no_countries() {
+    fn regions_have_no_country_code() {
         for text in ["", "Region: Crimea", "West Bank", "undetermined", "Netherlands Antilles", "SY", "Congo"] {
             assert_eq!(code(text), None, "{text}");
         }
@@ -210,7 +210,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_said_beside_a_country_is_kept() {
+    fn extra_text_in_a_country_field_becomes_a_remark() {
         let remark = |text: &str| Some(format!("country: {text}"));
         assert_eq!(of_address("Syria"), ("SY".parse().ok(), None));
         assert_eq!(of_address("Syria (since 2013)"), ("SY".parse().ok(), remark("Syria (since 2013)")));
@@ -218,7 +218,7 @@ mod tests {
     }
 
     #[test]
-    fn a_nationality_is_one_only_where_it_is_sure() {
+    fn uncertain_nationalities_have_no_country() {
         assert_eq!(of_people("Kuwaiti citizenship"), "KW".parse().ok());
         for text in ["Kuwaiti citizenship withdrawn in 2002", "Congolese", "USSR (until 1991)", "Sudanese by birth"] {
             assert_eq!(of_people(text), None, "{text}");

@@ -1,4 +1,4 @@
-//! The numbers of passports and identity cards among what lists write around them: `Libyan passport number 542858, issued in Tripoli`.
+//! Finds the numbers of passports and identity cards in a text: `Libyan passport number 542858, issued in Tripoli`.
 
 use comity_core::subject::is_rounded;
 
@@ -170,7 +170,7 @@ mod tests {
     }
 
     #[test]
-    fn counted_numbers_are_several() {
+    fn each_marker_begins_another_number() {
         for (text, expected) in [
             ("passport number (1) 349054 (2) 3490054", vec!["349054", "3490054"]),
             ("(a) 203037 (Libyan) issued in Tripoli. (b) Libyan passport number 347834", vec!["203037", "347834"]),
@@ -182,7 +182,7 @@ mod tests {
 
     proptest::proptest! {
         #[test]
-        fn what_is_found_stands_in_the_text(text in "\\PC{0,60}|([A-Z]{1,3}|[0-9/]{1,9}|no\\.?|[(:.,)]| ){0,12}") {
+        fn found_numbers_are_substrings_with_a_digit(text in "\\PC{0,60}|([A-Z]{1,3}|[0-9/]{1,9}|no\\.?|[(:.,)]| ){0,12}") {
             for number in find_all(&text) {
                 proptest::prop_assert!(text.contains(number) && number.bytes().any(|byte| byte.is_ascii_digit()));
             }

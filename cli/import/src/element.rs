@@ -173,7 +173,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_nobody_looked_at_is_told_with_its_place() {
+    fn unread_values_are_reported_with_their_paths() {
         let mut address = Element::new("address", 2);
         address.push_attribute("city", "Homs");
         address.push_attribute("zip", "123");

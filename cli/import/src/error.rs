@@ -1,4 +1,6 @@
-//! Why a list could not be read. Each names the file, and the line and record where there is one.
+//! The errors of an import. Each names the file, and the line and record if known.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::fmt;
 use std::io;
@@ -9,28 +11,22 @@ use std::path::PathBuf;
 pub enum ImportError {
     /// A file cannot be read.
     #[error("{}: cannot read: {source}", file.display())]
-    Read {
-        /// The file.
-        file: PathBuf,
-        /// The error of the operating system.
-        source: io::Error,
-    },
-    /// The files are not those of the format.
+    Read { file: PathBuf, source: io::Error },
+    /// The files do not match the format.
     #[error("expected {expected}, found {found}")]
     Files {
         /// The files that the format needs.
         expected: &'static str,
-        /// What was given.
+        /// The files that were given.
         found: String,
     },
     /// The file is not a list of this format.
     #[error("{}: not {}{}", file.display(), format.title, looks_like(*found, what))]
     OtherFormat {
-        /// The file.
         file: PathBuf,
-        /// What was asked for.
+        /// The requested format.
         format: FormatName,
-        /// What it looks like instead.
+        /// The detected format.
         found: Option<FormatName>,
         /// The beginning of the file, if it does not look like any list.
         what: String,
@@ -38,23 +34,20 @@ pub enum ImportError {
     /// A part of the file is invalid.
     #[error("{}: line {line}{}: {problem}", file.display(), of_record(record.as_deref()))]
     Malformed {
-        /// The file.
         file: PathBuf,
         /// The line, from 1.
         line: u64,
         /// The record's id, if it is known.
         record: Option<String>,
-        /// What is wrong, and what was expected.
+        /// The problem, and the expected value.
         problem: String,
     },
     /// The file is ambiguous. It can be read with an option.
     #[error("{}: line {line}: {problem}", file.display())]
     Unclear {
-        /// The file.
         file: PathBuf,
         /// The line, from 1.
         line: u64,
-        /// What is ambiguous.
         problem: String,
         /// The options that resolve it, as they are typed.
         options: &'static str,

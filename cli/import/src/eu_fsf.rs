@@ -1,8 +1,8 @@
 //! The European Union's consolidated list of financial sanctions (FSF), XML 1.1.
 //!
-//! Most data are attributes, and an empty one means that nothing is known. No name is marked as the main one. Whether an alias is weak
-//! stands in a remark on it; the attribute `strong` says `true` nearly everywhere. Each part names the act that it comes from; the
-//! acts are taken as the legal basis, without their addresses on the web.
+//! Most data are attributes, and an empty one means "unknown". No name is marked as the main one. A weak alias is
+//! marked only in its remark; the attribute `strong` is `true` nearly everywhere. Each part names the act that it comes
+//! from. These acts are the legal basis; their URLs are not imported.
 
 mod details;
 
@@ -41,7 +41,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     let published = document.root().attribute("generationDate").and_then(day);
     while let Some(record) = document.next_element(&[])? {
         let number = record.attribute("euReferenceNumber").map(str::to_owned);
-        // A few old records have no reference number, only the one in the authority's own tables.
+        // A few old records have no reference number, only an id of the authority's database.
         let Some(id) = number.or_else(|| record.attribute("logicalId").map(|id| format!("logical-{id}"))) else {
             let problem = format!("`{}` without euReferenceNumber: expected a sanctionEntity with one", record.name);
             sink.leave_out(record.line, None, problem);
@@ -100,7 +100,7 @@ fn designation(source: &Source<'_>, record: &Element, id: &str, unread: &mut Unr
 #[derive(Default)]
 struct Acts {
     titles: Vec<String>,
-    /// When the act that first listed the subject was published, where it is among them.
+    /// The publication date of the act that first listed the subject, if it is one of these acts.
     listed_on: Option<PartialDate>,
     amended_on: Option<PartialDate>,
 }

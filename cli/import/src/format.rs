@@ -1,4 +1,4 @@
-//! The formats that are read, one row each.
+//! The table of supported formats.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -47,7 +47,7 @@ pub struct Format(pub(crate) &'static Spec);
 pub struct UnknownFormat;
 
 impl Format {
-    /// Every format that is read.
+    /// All supported formats.
     pub fn all() -> impl Iterator<Item = Self> {
         FORMATS.iter().map(Self)
     }

@@ -33,7 +33,7 @@ pub(crate) const SPEC: Spec = Spec {
     read,
 };
 
-/// The name of the document's one field is within so many bytes.
+/// The name of the document's only field is within this many bytes.
 const START_BYTES: usize = 1024;
 
 /// Records are in `{"Publications": {"PublicationDetail": [`.

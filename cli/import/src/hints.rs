@@ -1,11 +1,11 @@
-//! The user's options for what cannot be detected from a file.
+//! Options for properties that cannot be detected from a file.
 
 use jiff::civil::Date;
 
 use crate::dates::DayOrder;
 use crate::text::CodePage;
 
-/// Options for what cannot be detected from the files.
+/// Options for properties that cannot be detected from the files.
 #[derive(Debug, Clone, Default)]
 pub struct Hints {
     /// The code page of a table that is not UTF-8.

@@ -1,4 +1,4 @@
-//! Files as they are downloaded: plain, gzip, or a ZIP with one file; bounded, and counted as they are read.
+//! Opens downloaded files: plain, gzip, or a ZIP with one file. Limits their size and counts the bytes read.
 
 mod archive;
 mod counted;
@@ -18,7 +18,7 @@ use self::counted::{CHUNK_BYTES, Counted, read_start};
 use crate::error::ImportError;
 use crate::text;
 
-/// How documents of old Office programs begin.
+/// The first bytes of documents of old Office programs.
 pub(crate) const COMPOUND_FILE: &[u8] = b"\xD0\xCF\x11\xE0\xA1\xB1\x1A\xE1";
 
 /// A file that is read from its beginning to its end.

@@ -1,4 +1,5 @@
-//! JSON, record by record: the objects of one list in a document, of which one at a time is held. What stands around them is kept to the end.
+//! Reads the objects of one array in a JSON document, with only one in memory at a time. The rest of the document is
+//! kept until the end.
 
 use std::io::BufRead;
 use std::path::{Path, PathBuf};
@@ -28,7 +29,7 @@ pub(crate) struct Records {
     frame: Vec<u8>,
     line: u64,
     read: u64,
-    /// How many records were read, and how many values there are beside them.
+    /// The number of records read, and of values outside them.
     records: usize,
     values: usize,
 }
@@ -47,7 +48,7 @@ impl Records {
     /// The next record. `None` at the end.
     pub(crate) fn next_record(&mut self) -> Result<Option<Element>, ImportError> {
         let mut record = Vec::new();
-        // The brackets that are open in the record; none where it has not begun.
+        // The number of open brackets in the record; 0 before it begins.
         let mut within: usize = 0;
         let mut begins = self.line;
         let (mut is_text, mut is_escaped, mut values) = (false, false, 0);
@@ -132,7 +133,7 @@ impl Records {
     }
 }
 
-/// What some programs write for a missing number. JSON does not allow these; they are read as `null`.
+/// Some programs write these for a missing number. JSON does not allow them; they are read as `null`.
 const NO_NUMBERS: [&[u8]; 3] = [b"NaN", b"-Infinity", b"Infinity"];
 
 /// An error refers to the original text.
@@ -211,14 +212,14 @@ mod tests {
     }
 
     #[test]
-    fn numbers_that_json_lacks_are_no_values() {
+    fn nan_and_infinity_are_read_as_null() {
         let text = "{\"all\": [{\"height\": NaN, \"id\": \"a \\\"NaN\"},\n{\"of\": [-Infinity, Infinity], \"id\": \"b\"}], \"count\": NaN, \"date\": \"2024-05-03\"}";
         assert_eq!(read(text), Ok((vec![(1, "a \"NaN".to_owned()), (2, "b".to_owned())], "2024-05-03".to_owned())));
         assert!(read("{\"all\": [{\"id\": None}]}").unwrap_err().contains("line 1: "));
     }
 
     #[test]
-    fn what_is_cut_short_or_wrong_is_told_with_its_line() {
+    fn truncated_or_invalid_json_is_refused() {
         let text = "{\"all\": [{\"id\": \"a\"},\n{\"id\": \"b\"}], \"date\": \"2024-05-03\"}";
         for length in 1..text.len() {
             let told = read(&text[..length]).unwrap_err();

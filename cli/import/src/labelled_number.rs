@@ -1,14 +1,13 @@
-//! Numbers of registers as authorities type them, with what they are called: `Russia TIN: 5504036333`, `(INN): 7704274402 (Russia)`,
-//! `OGRN 1027700092661`.
+//! Registration numbers with labels: `Russia TIN: 5504036333`, `(INN): 7704274402 (Russia)`, `OGRN 1027700092661`.
 
 use comity_core::subject::{CountryCode, Identifier, Slug};
 
 use crate::element::filled;
 use crate::{countries, numbered};
 
-/// With fewer digits, a number after a word is as likely a part of a name.
+/// With fewer digits, a number after a word may be part of a name.
 const DIGITS_BEHIND_WORDS: usize = 5;
-/// With fewer digits, what only a blank separates can be groups of one number.
+/// With fewer digits, numbers separated by a space may be groups of one number.
 const DIGITS_BESIDE_BLANK: usize = 7;
 /// The longest number with its label and country.
 const PART_MAX_BYTES: usize = 200;
@@ -92,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_a_number_is_called_is_no_part_of_it() {
+    fn labels_are_split_from_numbers() {
         let kind: Slug = "registration_number".parse().unwrap();
         for (text, expected) in [
             ("0012345678", "0012345678 - -"),

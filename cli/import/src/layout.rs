@@ -13,9 +13,9 @@ use crate::input::Input;
 use crate::rows::Rows;
 use crate::text::{CodePage, Recognition};
 
-/// The header is within so many rows: people put titles above it.
+/// The header is within this many rows: people put titles above it.
 const HEADER_MAX_ROWS: usize = 20;
-/// The header is within so many bytes.
+/// The header is within this many bytes.
 const START_BYTES: usize = 32 * 1024;
 /// The separators of cells. Semicolons are usual where commas are decimal points.
 const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
@@ -30,7 +30,7 @@ const DATE_MAX_BYTES: usize = 40;
 pub(crate) struct Columns {
     /// The columns that every edition has, and that identify the list.
     pub(crate) needed: &'static [&'static str],
-    /// The others that are read.
+    /// The optional columns that are read.
     pub(crate) known: &'static [&'static str],
     /// The columns that contain dates.
     pub(crate) dates: &'static [&'static str],
@@ -218,7 +218,7 @@ fn first_rows(start: &[u8], separator: u8) -> impl Iterator<Item = Vec<String>> 
     rows.take(HEADER_MAX_ROWS).map_while(Result::ok).map(move |row| row.iter().map(cell).collect())
 }
 
-/// Whether a column of a file is that one of the format.
+/// Whether a file's name for a column matches the format's name.
 pub(crate) fn is_column(known: &str, stated: &str) -> bool {
     known == stated || folded(known) == folded(stated)
 }

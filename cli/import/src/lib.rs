@@ -1,8 +1,8 @@
-//! Official sanctions lists, as the authorities publish them, read into [`Designation`]s.
+//! Reads official sanctions lists, as the authorities publish them, into [`Designation`]s.
 //!
-//! May use `comity-core` and files, but no node and no network. Files are streamed, so memory is limited however large they are. An
-//! importer loses nothing: everything goes into a field or, as written, into the notes. What was not understood is counted in the
-//! [`Tally`].
+//! May use `comity-core` and files, but no node and no network. Files are streamed, so memory is limited however large
+//! they are. An importer loses nothing: everything goes into a field or, as written, into the notes. Values that were
+//! not understood are counted in the [`Tally`].
 
 mod au_reference;
 mod au_xlsx;
@@ -81,7 +81,7 @@ pub fn read(
     read_with(&Hints::default(), format, list, files, progress, take)
 }
 
-/// Like [`read`], with options for what cannot be detected from the files.
+/// Like [`read`], with options for properties that cannot be detected from the files.
 ///
 /// # Errors
 /// Those of [`read`].

@@ -14,7 +14,7 @@ pub(crate) fn split(text: &str) -> Vec<&str> {
         }
         let next = rest.char_indices().skip(1).find_map(|(at, _)| {
             let (before, after) = rest.split_at_checked(at)?;
-            // A bracket opens a marker anywhere, a bare number only after a space.
+            // A marker with an opening bracket can be anywhere; one without it must follow a space.
             let may_begin = after.starts_with('(') || before.ends_with(|c: char| c.is_whitespace());
             let (following, after) = marker(after, number + 1).filter(|_| may_begin)?;
             Some((before, following, after))
@@ -85,14 +85,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn numbered_values_come_back(values in prop::collection::vec("[A-Z][a-z]{2,8}( [A-Z][a-z]{2,8})?", 1..9)) {
+        fn splitting_restores_numbered_values(values in prop::collection::vec("[A-Z][a-z]{2,8}( [A-Z][a-z]{2,8})?", 1..9)) {
             let text: Vec<String> = values.iter().zip(1..).map(|(value, number)| format!("({number}) {value}")).collect();
             let text = text.join(" ");
             prop_assert_eq!(split(&text), values);
         }
 
         #[test]
-        fn no_text_is_too_much(text in "[0-9a-c()é, -]{0,60}") {
+        fn splitting_never_panics(text in "[0-9a-c()é, -]{0,60}") {
             split(&text);
         }
     }

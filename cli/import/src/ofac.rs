@@ -1,4 +1,4 @@
-//! What the formats of OFAC's lists have in common: numbers, programmes, types, countries, and how a subject is described.
+//! Code shared by OFAC's formats: numbers, programmes, types, countries, and the description of a subject.
 
 mod document;
 mod features;
@@ -24,7 +24,7 @@ use crate::text::word;
 
 /// The list of specially designated nationals, as source records name it.
 pub(crate) const SDN: &str = "us-ofac-sdn";
-/// OFAC's other lists, which come as one: sectoral sanctions, foreign financial institutions, …
+/// OFAC's other lists, published in one file: sectoral sanctions, foreign financial institutions, …
 pub(crate) const CONSOLIDATED: &str = "us-ofac-consolidated";
 /// The authority, as [`Programme`]s name it.
 pub(crate) const AUTHORITY: &str = "US-OFAC";

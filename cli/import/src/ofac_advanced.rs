@@ -1,5 +1,5 @@
-//! OFAC's lists in the advanced XML: `SDN_ADVANCED.XML`, `CONS_ADVANCED.XML`. Everything refers to everything by number, and what is imposed
-//! on a party comes after all parties, so that the file is read twice: first for what is referred to.
+//! OFAC's lists in the advanced XML: `SDN_ADVANCED.XML`, `CONS_ADVANCED.XML`. Elements refer to each other by number,
+//! and the measures come after all parties. So the file is read twice: first the referenced tables, then the parties.
 
 mod dates;
 mod entries;

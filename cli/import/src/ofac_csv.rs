@@ -1,7 +1,7 @@
-//! OFAC's lists as CSV sets: `sdn.csv`, `alt.csv`, `add.csv` and, where remarks are long, `sdn_comments.csv`; the consolidated list as
-//! `cons_prim.csv` and so on.
+//! OFAC's lists as CSV sets: `sdn.csv`, `alt.csv`, `add.csv` and, for long remarks, `sdn_comments.csv`; the
+//! consolidated list as `cons_prim.csv` and so on.
 //!
-//! All files are in the order of the subjects' numbers, so that they are read side by side, one subject at a time.
+//! All files are sorted by the subjects' numbers, so they are read together, one subject at a time.
 
 mod files;
 pub mod sample;
@@ -51,7 +51,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
     Ok(None)
 }
 
-/// The files of a list, which are read in step.
+/// The files of a list, which are read together.
 struct Set {
     main: Table,
     aliases: Table,
@@ -201,7 +201,7 @@ fn add_name(profile: &mut Profile, row: &Table) {
     profile.subject.names.push(ofac::name(full, kind, NameQuality::Strong));
 }
 
-/// A row of addresses. `None` if it has only nulls, as every subject without an address has one.
+/// A row of addresses. `None` if it has only nulls: OFAC writes such a row for a subject without an address.
 fn address(row: &Table) -> Option<Address> {
     let mut address = Address { street: row.owned(2), city: row.owned(3), remark: row.owned(5), ..Address::default() };
     if let Some(country) = row.text(4) {

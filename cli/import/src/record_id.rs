@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_are_found_as_they_were_copied() {
+    fn copied_ids_are_normalised() {
         for (list, typed, expected) in [
             ("un-sc", "qdi.399", "QDi.399"),
             ("un-sc", " UN-SC:QDI.399. ", "QDi.399"),

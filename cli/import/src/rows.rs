@@ -1,4 +1,4 @@
-//! CSV, row by row: one at a time is held, and its size is bounded.
+//! Reads CSV row by row, with only one row of limited size in memory.
 
 use std::borrow::Cow;
 use std::io::{self, BufRead, Read, Seek, SeekFrom};

@@ -6,7 +6,7 @@ use unicode_script::{Script as Written, UnicodeScript as _};
 /// The script of most letters of a text (ISO 15924). `None` if it has no letters.
 pub(crate) fn of(text: &str) -> Option<Script> {
     let mut counts: Vec<(Written, usize)> = Vec::new();
-    // Most letters are found without a look at the table.
+    // Most letters need no table lookup.
     let script = |c: char| match c {
         'A'..='Z' | 'a'..='z' => Written::Latin,
         _ if c.is_ascii() => Written::Common,
@@ -31,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn names_are_in_the_script_of_their_letters() {
+    fn the_script_is_detected_from_the_letters() {
         for (text, expected) in [
             ("AL-HASSAN, Bassam", Some("Latn")),
             ("بسام الحسن", Some("Arab")),

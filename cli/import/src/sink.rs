@@ -1,5 +1,7 @@
 //! Receives the records from an importer, checks and counts them, and accepts each id once.
 
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
 use std::collections::{BTreeMap, HashMap};
 use std::fmt;
 use std::path::Path;
@@ -27,9 +29,8 @@ pub struct Tally {
     pub published: Option<PartialDate>,
     /// Designations.
     pub records: u64,
-    /// Names, the primary ones among them.
+    /// Names, including primary ones.
     pub names: u64,
-    /// Addresses.
     pub addresses: u64,
     /// Passports, registrations, …
     pub identifiers: u64,
@@ -39,7 +40,7 @@ pub struct Tally {
     pub left_out: u64,
     /// The first of them.
     pub left_out_first: Vec<LeftOut>,
-    /// The encoding of a table that is not in Unicode, if its letters alone show it.
+    /// The encoding of a table that is not in Unicode, if it was guessed from the letters.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub guessed_encoding: Option<String>,
 }
@@ -52,7 +53,6 @@ pub struct LeftOut {
     /// Its id, if it is known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub record: Option<String>,
-    /// What is wrong with it.
     pub problem: String,
 }
 
@@ -77,7 +77,7 @@ const ID_BYTES: usize = 64;
 const PLACES_MAX: usize = 1_000;
 /// The longest place that is counted separately.
 const PLACE_MAX_BYTES: usize = 200;
-/// Where all others are counted.
+/// The key under which all other places are counted.
 const OTHER_PLACES: &str = "other places";
 
 /// Receives the records from an importer.
@@ -157,7 +157,7 @@ impl<'a> Sink<'a> {
         }
     }
 
-    /// Counts something that an importer put into the notes itself.
+    /// Counts a value that an importer put into the notes itself.
     pub(crate) fn noted(&mut self, place: &str) {
         let has_room = self.tally.noted.len() < PLACES_MAX && place.len() <= PLACE_MAX_BYTES;
         let place = if has_room || self.tally.noted.contains_key(place) { place } else { OTHER_PLACES };
@@ -185,7 +185,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn places_are_counted_apart_up_to_a_bound() {
+    fn places_are_counted_separately_up_to_a_limit() {
         let mut take = |_| Ok(());
         let mut sink = Sink::new(None, &mut take);
         for n in 0..PLACES_MAX + 5 {

@@ -1,5 +1,5 @@
-//! CSV with a header row. Each row is read as an [`Element`] with a child for each cell that is filled, named as its column: so it
-//! remembers what was looked at.
+//! CSV with a header row. Each row becomes an [`Element`], which tracks the cells that were read. It has a child for
+//! each cell that is not empty, named after the column.
 
 use std::borrow::Cow;
 use std::collections::HashMap;
@@ -24,7 +24,7 @@ pub(crate) struct Table<'a> {
 }
 
 impl<'a> Table<'a> {
-    /// Reads up to the first row behind the header.
+    /// Reads up to the first row after the header.
     pub(crate) fn open(input: Input, layout: &'a Layout) -> Result<Self, ImportError> {
         let rows = Rows::open(input, layout.separator, layout.code_page).with_columns(layout.columns.len());
         let mut table = Self { rows, layout, above: Vec::new() };
@@ -45,7 +45,7 @@ impl<'a> Table<'a> {
         &self.above
     }
 
-    /// The day that a number stands for in a workbook that counts from 1904.
+    /// The date for a serial number in a workbook that counts from 1904.
     fn since_1904(&self, text: &str) -> Option<PartialDate> {
         let is_day = self.layout.is_from_1904 && dates::is_serial(text);
         dates::of_serial(text.parse().ok().filter(|_| is_day)?, true)
@@ -143,7 +143,7 @@ impl Groups {
         Ok(())
     }
 
-    /// Each id with its rows, in the order in which the first of each came.
+    /// Each id with its rows, in the order of first appearance.
     pub(crate) fn into_groups(self) -> impl Iterator<Item = (String, Vec<Element>)> {
         self.groups.into_iter()
     }

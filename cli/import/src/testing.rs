@@ -1,4 +1,4 @@
-//! What the tests of the formats share.
+//! Helpers for the tests of all formats.
 
 use std::io::Write as _;
 

@@ -16,18 +16,18 @@ pub use self::code_page::{CodePage, UnknownCodePage};
 pub use self::unicode::{clean, code, is_invisible, plain_digits, restored, title, without_invisible, word};
 pub(crate) use self::unicode::{hyphened, make_clean, received};
 
-/// The bytes of a file are no text that can be told.
+/// The encoding of a file cannot be detected.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: not UTF-8 text, and no other encoding fits it: save the file as UTF-8")]
 pub struct NotText {
-    /// The first line that is not, from 1.
+    /// The first line that cannot be decoded, from 1.
     pub line: usize,
 }
 
-/// The text of a whole file, without the mark that may stand before it.
+/// The text of a whole file, without a byte order mark.
 ///
 /// # Errors
-/// It is not UTF-8, and no other encoding makes words of it.
+/// The file is not UTF-8, and no other encoding gives plausible words.
 pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     if is_utf_32(bytes) {
         return Err(NotText { line: 1 });
@@ -48,7 +48,8 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
     Ok(lines.join("\n"))
 }
 
-/// Whether a file begins with the mark of UTF-32, which begins like that of UTF-16. Few programs read or write it.
+/// Whether a file begins with the byte order mark of UTF-32, which begins like that of UTF-16. Few programs read or
+/// write it.
 pub(crate) fn is_utf_32(start: &[u8]) -> bool {
     [[0xFF, 0xFE, 0, 0], [0, 0, 0xFE, 0xFF]].iter().any(|mark| start.starts_with(mark))
 }
@@ -64,19 +65,18 @@ pub(crate) fn unicode_of(start: &[u8]) -> Option<(&'static Encoding, usize)> {
     Some((encoding, mark_bytes))
 }
 
-/// Whether that is plain UTF-8 behind its mark.
 pub(crate) fn is_utf_8(encoding: &'static Encoding) -> bool {
     encoding == UTF_8
 }
 
-/// A whole number without the decimals that a spreadsheet gave it: `910001.0`.
+/// Removes the decimals that a spreadsheet added to a whole number: `910001.0`.
 pub(crate) fn whole_number(text: &str) -> &str {
     let whole = text.strip_suffix(".0").or_else(|| text.strip_suffix(",0"));
     whole.filter(|whole| !whole.is_empty() && whole.bytes().all(|byte| byte.is_ascii_digit())).unwrap_or(text)
 }
 
-/// The number of a record as its list has it, without what a spreadsheet made of it: `910,001`, `910.001`, `9.10001E+05`. For numbers alone
-/// that have neither points nor letters of their own; what is none stays as it is.
+/// Removes a spreadsheet's formatting from a record's number: `910,001`, `910.001`, `9.10001E+05`. Use it only for ids
+/// that consist of digits. Any other text is returned unchanged.
 pub(crate) fn record_number(text: &str) -> Cow<'_, str> {
     let text = whole_number(text);
     let mut groups = text.split([',', '.', ' ', '\'', '’']);
@@ -88,8 +88,8 @@ pub(crate) fn record_number(text: &str) -> Cow<'_, str> {
     exact_number(text).map_or(Cow::Borrowed(text), Cow::Owned)
 }
 
-/// The number of a paper or a register as it was before spreadsheets and keyboards: with its digits where `9.10001E+05` has them all, without
-/// the decimals of `478882.0`, and with the digits 0 to 9.
+/// Restores the number of a document or registration: expands `9.10001E+05` if no digit is lost, removes the decimals
+/// of `478882.0`, and converts digits to 0 to 9.
 pub fn number_as_issued(text: &str) -> Cow<'_, str> {
     if let Some(number) = exact_number(text) {
         return Cow::Owned(number);
@@ -100,11 +100,11 @@ pub fn number_as_issued(text: &str) -> Cow<'_, str> {
     }
 }
 
-/// The whole number that a spreadsheet shows as `9.10001E+05` or `7.70E+01`, and a program as `9.10001E5`; nothing where digits are lost.
+/// The whole number for `9.10001E+05`, `7.70E+01` or `9.10001E5`. `None` if digits are lost.
 fn exact_number(text: &str) -> Option<String> {
     let (number, exponent) = text.split_once(['E', 'e'])?;
     let (first, rest) = number.split_once(['.', ',']).unwrap_or((number, ""));
-    // Without its sign, `1E5` may be a number of letters and digits.
+    // Without a sign, `1E5` may be an id of letters and digits.
     let exponent = exponent.strip_prefix('+').or((!rest.is_empty()).then_some(exponent))?;
     let (digits, decimals) = rest.split_at_checked(exponent.parse().ok()?)?;
     let is_exact =
@@ -112,8 +112,8 @@ fn exact_number(text: &str) -> Option<String> {
     is_exact.then(|| format!("{first}{digits}"))
 }
 
-/// The text of a cell that was guarded against a spreadsheet, which would make a number of it: `="000478882"`, `'000478882`. The apostrophe
-/// before a word is a letter of it.
+/// Removes the quoting that stops a spreadsheet from reading a text as a number: `="000478882"`, `'000478882`. An
+/// apostrophe before a word is kept.
 pub(crate) fn unguarded(text: Cow<'_, str>) -> Cow<'_, str> {
     let cell = text.trim();
     if !cell.starts_with(['=', '\'']) {

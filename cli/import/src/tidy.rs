@@ -32,7 +32,7 @@ fn straighten_apostrophes(text: &mut String) {
     }
 }
 
-/// Cleans texts of several lines. One that is too long becomes several, so that nothing of it is lost.
+/// Cleans texts of several lines. A text that is too long is split, so that nothing is lost.
 pub(crate) fn prose(texts: &mut Vec<String>, max_chars: usize) {
     texts.iter_mut().for_each(|text| make_clean(text, true));
     once(texts);
@@ -248,8 +248,8 @@ fn is_false(word: &str) -> bool {
     FALSE_WORDS.iter().any(|known| known.eq_ignore_ascii_case(word))
 }
 
-/// Whether a text calls a number false: close before it, in the brackets that follow, or anywhere in a note about that paper alone, which
-/// importers write as `passport N001: REMARK`.
+/// Whether a text calls a number false: shortly before it, in the brackets after it, or anywhere in a note about only
+/// that document (`passport N001: REMARK`).
 fn says_false(text: &str, number: &str) -> bool {
     const NEAR_WORDS: usize = 5;
     text.match_indices(number).any(|(at, _)| {
@@ -336,7 +336,7 @@ mod tests {
     }
 
     #[test]
-    fn a_record_without_a_primary_name_has_the_first_as_its_own() {
+    fn the_first_strong_name_becomes_primary_if_none_is() {
         let mut designation = designation();
         designation.subject.names = vec![
             name("Annie", NameKind::Alias, NameQuality::Weak),
@@ -349,7 +349,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_for_notes_for_its_field_is_handed_back() {
+    fn too_long_values_become_notes() {
         let long = "y".repeat(1_001);
         let mut designation = designation();
         designation.subject.names = vec![
@@ -368,7 +368,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_get_back_what_spreadsheets_and_keyboards_made_of_them() {
+    fn numbers_changed_by_spreadsheets_and_keyboards_are_restored() {
         let mut designation = designation();
         let passport = |value: &str| Identifier {
             kind: "passport".parse().unwrap(),
@@ -385,7 +385,7 @@ mod tests {
     }
 
     #[test]
-    fn a_paper_is_false_where_its_list_says_so() {
+    fn a_document_is_marked_if_the_list_calls_it_false() {
         for (scheme, note, expected) in [
             (None, "N001: fraudulently obtained and since cancelled", Some("false")),
             (None, "passport N001: Issued in Homs; forged", Some("false")),
@@ -410,7 +410,7 @@ mod tests {
     }
 
     #[test]
-    fn long_prose_is_parted_and_loses_nothing() {
+    fn long_texts_are_split_without_loss() {
         let mut texts = vec![" a\r\n\r\nb\u{7} c ".to_owned(), "é".repeat(25), " ".to_owned(), "a\nb c".to_owned()];
         prose(&mut texts, 10);
         assert_eq!(texts, ["a\nb c", &"é".repeat(10), &"é".repeat(10), &"é".repeat(5)]);

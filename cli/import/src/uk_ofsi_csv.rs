@@ -1,9 +1,9 @@
-//! The United Kingdom's consolidated list of financial sanctions targets (OFSI ConList), CSV: the layouts of 2018 and of 2022. It was closed
-//! on 28 January 2026; the UK Sanctions List goes on.
+//! The United Kingdom's consolidated list of financial sanctions targets (OFSI ConList), CSV: the layouts of 2018 and
+//! of 2022. It was closed on 28 January 2026; the UK Sanctions List replaces it.
 //!
-//! There is a row for each name and for each date of birth of a subject, and the rows of one subject stand apart: its group id brings
-//! them together. Several values of one cell are numbered. The layout of 2022 has columns for names in other scripts and for the numbers
-//! of documents, and writes the rest as labelled remarks.
+//! There is a row for each name and each date of birth of a subject. These rows are not consecutive, and share a group
+//! id. Several values in one cell are numbered. The layout of 2022 has columns for names in other scripts and for the
+//! numbers of documents, and writes the rest as labelled remarks.
 
 mod cells;
 mod documents;
@@ -153,7 +153,7 @@ fn designation(record: SourceRecord, rows: &[Element]) -> (Designation, Unread) 
         }
     }
     let mut days = |column| days(rows, column, &mut unread);
-    // Under two regimes there are two days: listed since the first of them, changed on the last.
+    // A subject under two regimes has two dates. Use the earliest listing and the latest change.
     let (listed_on, amended_on) = (days("Listed On").into_iter().min(), days("Last Updated").into_iter().max());
     for row in rows {
         row.unread().into_iter().for_each(|item| push_once(&mut unread, item));
@@ -229,7 +229,7 @@ fn birth_date(row: &Element, unread: &mut Unread) -> Option<DateRange> {
     date
 }
 
-/// Towns and countries are numbered alike; a country without a number is that of all towns.
+/// Towns and countries have matching numbers. A country without a number applies to all towns.
 fn birth_places(row: &Element) -> Vec<String> {
     let (towns, countries) = (values(row, "Town of Birth"), values(row, "Country of Birth"));
     let only = countries.first().filter(|_| countries.len() == 1);

@@ -5,7 +5,7 @@ use comity_core::subject::SourceRecord;
 use crate::source::record_of;
 use crate::un_xml;
 
-/// The record of the UN's list that a field names. `None` if the text begins with no reference number.
+/// The UN record that a field refers to. `None` if the text does not begin with a reference number.
 pub(crate) fn record(text: &str) -> Option<SourceRecord> {
     let text = text.trim_start();
     record_of(un_xml::LIST, &current(text).or_else(|| former(text))?)
@@ -56,7 +56,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_both_numberings() {
+    fn current_and_former_references_are_read() {
         for (remark, expected) in [
             ("UN Ref QDi.004. Emir for the eastern zone.", "un-sc:QDi.004"),
             ("Annex XIII. UN Listing. UN Ref.KPI. 067", "un-sc:KPi.067"),
@@ -69,7 +69,7 @@ mod tests {
     }
 
     #[test]
-    fn other_numbers_are_no_references() {
+    fn other_numbers_are_not_references() {
         for remark in
             ["", "UN Ref", "Associated with X (TAi.163)", "UN Ref E.29.I.11.", "UN Ref.077", "UN Ref é", "UN refugee"]
         {

@@ -1,7 +1,7 @@
 //! The UN Security Council's consolidated list, XML.
 //!
-//! Names are tokens in order, not surnames and given names. Empty elements stand for what is not known, and older files pack several
-//! names into one alias.
+//! Names are tokens in order, not surnames and given names. An empty element means "unknown". Older files have several
+//! names in one alias.
 
 use comity_core::designation::Designation;
 use comity_core::edtf::{DateRange, PartialDate};
@@ -53,7 +53,7 @@ fn read(source: &Source<'_>, sink: &mut Sink<'_>) -> Result<Option<PartialDate>,
 }
 
 fn designation(source: &Source<'_>, record: &Element, kind: SubjectKind, id: &str) -> Designation {
-    // The record's number in the UN's own database, its revision, and what sorts it say nothing about the subject.
+    // Skip the UN's internal id, revision and sort keys: they say nothing about the subject.
     ["DATAID", "VERSIONNUM", "SORT_KEY", "SORT_KEY_LAST_MOD", "LIST_TYPE"]
         .into_iter()
         .flat_map(|name| record.children(name))

@@ -1,7 +1,8 @@
-//! The Consolidated Screening List of the United States, CSV or JSON: what Treasury, Commerce and State publish, in one file.
+//! The Consolidated Screening List of the United States, CSV or JSON: the lists of Treasury, Commerce and State in one
+//! file.
 //!
-//! A subject that stands on several of their lists has a row for each, one after the other. Aliases come without a word on their quality, and
-//! a month of birth comes as its first day.
+//! A subject on several of these lists has consecutive rows, one for each list. The quality of aliases is not given. A
+//! month of birth is written as its first day.
 
 mod json;
 mod row;
@@ -38,7 +39,7 @@ pub(crate) const SPEC: Spec = Spec {
     read,
 };
 
-/// Every edition of the list has the needed ones: other columns have come and gone.
+/// Only the needed columns are in every edition of the list.
 const COLUMNS: Columns = Columns {
     needed: &["_id", "source", "name"],
     known: &[

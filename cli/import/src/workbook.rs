@@ -32,7 +32,7 @@ pub(crate) fn looks_like(start: &[u8]) -> bool {
     xlsx::looks_like(start) || ods::looks_like(start) || compound::looks_like(start)
 }
 
-/// The header is within so many rows: people put titles above it.
+/// The header is within this many rows: people put titles above it.
 const HEADER_MAX_ROWS: usize = 20;
 
 /// The limit for a sheet that is converted to a table. Shared texts are written out for each cell.
@@ -68,7 +68,7 @@ pub(crate) fn as_table(path: &Path, progress: &Progress, columns: &[&str]) -> Re
     Input::from_workbook(path, file, sheet.rows.is_from_1904()).map(Some)
 }
 
-/// No list has as many columns.
+/// No list has this many columns.
 const COLUMNS_MAX: usize = 1_000;
 
 /// A sheet of a workbook.
@@ -85,7 +85,7 @@ impl Sheet {
         Self::find(path, progress, columns)?.map_err(|problem| malformed(path, 1, &problem))
     }
 
-    /// Like [`Self::open`], but returns what the file has instead if there is no such sheet.
+    /// Like [`Self::open`], but describes the file's contents if there is no such sheet.
     fn find(path: &Path, progress: &Progress, columns: &[&str]) -> Result<Result<(Self, Row), String>, ImportError> {
         let Some(mut rows) = rows(path, progress)? else {
             return Ok(Err("no workbook in it: expected a workbook (.xlsx, .xls or .ods)".to_owned()));

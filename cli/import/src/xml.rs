@@ -1,4 +1,4 @@
-//! XML, record by record: one element at a time is held, and its size, depth and entities are bounded.
+//! Reads XML record by record, with only one in memory. Limits its size, depth and entities.
 
 mod encoding;
 
@@ -18,14 +18,14 @@ use crate::input::{Input, Metered};
 
 /// The largest record: real ones stay below 1 MiB.
 const RECORD_MAX_BYTES: u64 = 8 * 1024 * 1024;
-/// The most memory that a record may take: many small elements take much more than they are long.
+/// The memory limit for a record. Small elements need far more memory than their text.
 const RECORD_MAX_HELD_BYTES: usize = 64 * 1024 * 1024;
-/// The most attributes of an element: each is compared with all.
+/// The most attributes of an element. Each is compared with all others.
 const MAX_ATTRIBUTES: usize = 200;
 /// The deepest record.
 const MAX_DEPTH: usize = 64;
 
-/// The root element is within so many bytes.
+/// The root element is within this many bytes.
 const START_BYTES: usize = 4096;
 
 const CUT_SHORT: &str = "the file ends in the middle of a record: it is cut short; download it again";
@@ -72,7 +72,7 @@ impl Document {
         self.marks.iter().find(|(name, _)| *name == element.name).map(|(_, empty)| *empty)
     }
 
-    /// The innermost element of that name around the record that was read last, without what is in it.
+    /// The innermost element with this name around the last record, without its contents.
     pub(crate) fn around(&self, name: &str) -> Option<&Element> {
         self.around.as_ref()?.iter().rfind(|element| element.name == name)
     }
@@ -202,7 +202,7 @@ impl Document {
                 },
                 Event::End(_) => return Ok(Piece::End),
                 Event::Eof => return Ok(Piece::Eof),
-                // Most texts are the space between elements, which is not worth a string each.
+                // Most texts are white space between elements. Do not allocate a string for them.
                 Event::Text(text) if text.bytes().all(|byte| byte.is_ascii_whitespace()) => {
                     return Ok(Piece::Text(Cow::Borrowed(" ")));
                 }
@@ -216,7 +216,7 @@ impl Document {
                     },
                     Err(error) => error.to_string(),
                 },
-                // A document type can define entities that grow without end: none is read.
+                // Ignore the document type, because its entities could expand without limit.
                 Event::Decl(_) | Event::DocType(_) | Event::Comment(_) | Event::PI(_) | Event::Empty(_) => continue,
             };
             return Err(ImportError::Malformed { file: self.file.clone(), line, record: None, problem });

@@ -1,4 +1,5 @@
-//! The official lists as published, read whole: the counts are the files' own, taken another way. Skips, saying so, where they are not there.
+//! Reads the published official lists, and compares the counts with an independent count of each file. If the files are
+//! missing, the tests are skipped with a message.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 #![allow(clippy::print_stderr, reason = "a test that skips says so")]
 
@@ -11,7 +12,7 @@ use comity_core::designation::Designation;
 use comity_core::subject::NameQuality;
 use comity_import::{Format, Progress, Tally, read};
 
-/// The files of a list, or nothing where the folder of official lists is not beside the checkout.
+/// The files of a list. `None` if the folder of official lists is not beside the checkout.
 fn official(files: &[&str]) -> Option<Vec<PathBuf>> {
     let folder = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/lists"));
     if !folder.is_dir() {
@@ -47,12 +48,12 @@ fn the_un_lists_are_read_whole() {
     }
 }
 
-/// A text with single spaces between its words, as every text comes out.
+/// A text with single spaces between its words, as the importers return it.
 fn in_one_line(text: &str) -> String {
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// The rows of one of OFAC's CSV files, their nulls empty.
+/// The rows of one of OFAC's CSV files, with empty texts for nulls.
 fn rows(folder: &Path, file: &str) -> Vec<Vec<String>> {
     let bytes = std::fs::read(folder.join(file)).unwrap();
     let mut reader = csv::ReaderBuilder::new().has_headers(false).flexible(true).from_reader(bytes.as_slice());
@@ -105,7 +106,8 @@ fn every_row_of_the_sdn_lists_is_accounted_for() {
     }
 }
 
-/// What must come out alike from every format of OFAC's: names in Latin letters with their quality, identifiers by normal form, dates.
+/// The parts that must be equal in all of OFAC's formats: Latin names with their quality, identifiers in normal form,
+/// dates.
 fn essence(designation: &Designation) -> BTreeSet<String> {
     let subject = &designation.subject;
     let is_latin = |name: &&comity_core::subject::Name| name.full.is_ascii();
@@ -117,7 +119,7 @@ fn essence(designation: &Designation) -> BTreeSet<String> {
 }
 
 #[test]
-fn the_consolidated_list_comes_out_alike_from_both_formats() {
+fn the_consolidated_list_is_the_same_in_both_formats() {
     let Some(files) = official(&["us-ofac-xml/consolidated-2025-03-28.xml", "us-ofac-xml/CONS_ENHANCED.ZIP"]) else {
         return;
     };
@@ -162,7 +164,7 @@ fn every_row_of_the_screening_list_is_accounted_for() {
     let Some(files) = official(&["us-csl/consolidated-2022-05-16.csv.gz"]) else { return };
     let (all, tally) = whole("us-csl", &files);
     eprintln!("{tally:#?}");
-    // 14,160 rows: some subjects stand on several lists.
+    // 14,160 rows: some subjects are on several lists.
     assert_eq!(tally.records, 14_048);
     let by_id: HashMap<&str, &Designation> = all.iter().map(|d| (d.record.id.as_str(), d)).collect();
     let mut reader = csv::Reader::from_reader(flate2::read::GzDecoder::new(std::fs::File::open(&files[0]).unwrap()));
@@ -183,9 +185,9 @@ fn every_row_of_the_screening_list_is_accounted_for() {
     assert_eq!(count, 14_160);
 }
 
-/// The words of a text, and of all that a designation says, so that one can be looked for in the other.
+/// The set of words in a text, to check that a designation has all words of its source.
 fn words(text: &str) -> HashSet<String> {
-    // Marks that nobody sees and accents apart from their letters are read as what is seen.
+    // Remove invisible characters and compose accents, as the importers do.
     comity_import::text::without_invisible(text)
         .split(|c: char| !c.is_alphanumeric())
         .filter(|word| !word.is_empty())
@@ -194,7 +196,7 @@ fn words(text: &str) -> HashSet<String> {
 }
 
 fn words_of(designation: &Designation) -> HashSet<String> {
-    // Escapes would glue letters to words.
+    // JSON escapes would add letters to words.
     words(&serde_json::to_string(designation).unwrap().replace("\\n", " ").replace("\\t", " ").replace("\\\"", " "))
 }
 
@@ -216,7 +218,7 @@ fn every_row_of_the_ofsi_list_is_accounted_for() {
         let name = [1, 2, 3, 4, 5, 0].map(|column| &row[column]).join(" ");
         names.insert((id.clone(), name.split_whitespace().collect::<Vec<_>>().join(" ")));
         for (column, cell) in header.iter().zip(&row) {
-            // These are read into dates, codes of countries and kinds, which the tests of the format hold to what they say.
+            // These columns become dates, country codes and kinds. The format's own tests check them.
             let is_read = [
                 "DOB",
                 "Country of Birth",
@@ -227,7 +229,7 @@ fn every_row_of_the_ofsi_list_is_accounted_for() {
                 "Listed On",
                 "Last Updated",
             ];
-            // What numbers the values of a cell is no part of them.
+            // Ignore the markers that number the values of a cell.
             let is_number = |word: &str| word.len() == 1 || (word.len() == 2 && word.parse::<u8>().is_ok());
             for word in words(cell).into_iter().filter(|word| !is_read.contains(&column) && !is_number(word)) {
                 assert!(found[id.as_str()].contains(&word), "group {id}: {word} of {column} is lost");
@@ -268,7 +270,7 @@ fn every_record_of_the_canadian_list_is_accounted_for() {
     eprintln!("{tally:#?}");
 }
 
-/// Whole lists of these were not to be had: what is published of them is read, and no more is claimed.
+/// Complete lists in these formats were not available, so only the published samples are tested.
 #[test]
 fn published_samples_are_read() {
     for (format, file, records) in [
@@ -281,7 +283,7 @@ fn published_samples_are_read() {
         eprintln!("{file}: {tally:#?}\n{}", serde_json::to_string_pretty(&all).unwrap());
         assert!(!format.parse::<Format>().unwrap().is_proven_on_whole_lists());
     }
-    // The Swiss example holds amendments, which are no list.
+    // The Swiss example has only amendments, so it is not a complete list.
     let Some(files) = official(&["ch/seco-example-amendment-2024.xml"]) else { return };
     let format: Format = "ch-xml".parse().unwrap();
     let refused =
@@ -314,7 +316,7 @@ fn every_row_of_the_australian_list_is_accounted_for() {
         for column in [1, 5, 8, 9, 10].into_iter().filter(|column| matches!(row[*column], Data::String(_))) {
             let is_unknown = ["na", "n/a"].contains(&cells[column].trim().to_lowercase().as_str());
             let cell = words(if is_unknown { "" } else { &cells[column] });
-            // What sorts the parts of a cell is no part of them.
+            // Ignore the markers and labels of the parts of a cell.
             let sorts = |word: &str| word.len() == 1 || (column == 5 && ["alt", "POB"].contains(&word));
             let lost: Vec<_> = cell.difference(said).filter(|word| !sorts(word)).collect();
             assert!(lost.is_empty(), "{}: {lost:?} of column {column} are lost", cells[0]);

@@ -1,4 +1,5 @@
-//! Subjects that several states sanction, found in the official lists as published. Skips, saying so, where they are not there.
+//! Finds subjects that several states sanction in the published official lists. If the files are missing, the tests are
+//! skipped with a message.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 #![allow(clippy::print_stderr, reason = "a test that skips says so")]
 
@@ -8,7 +9,7 @@ use std::path::Path;
 use comity_core::same_subject::{Decision, Group, Groups, Profile};
 use comity_import::{Format, Progress, read};
 
-/// The lists that states published, the whole ones.
+/// The complete lists that states published.
 const LISTS: &[(&str, &str)] = &[
     ("ofac-csv", "us-ofac-sdn-2021-07"),
     ("uk-ofsi-csv", "uk/ofsi-sanctionsconlist-2018-04-13.csv"),
@@ -40,11 +41,11 @@ fn lists(group: &Group) -> BTreeSet<&str> {
 }
 
 #[test]
-fn a_person_who_confirms_what_is_likely_finds_every_states_record() {
+fn confirming_likely_matches_groups_the_records_of_all_states() {
     let Some(profiles) = profiles() else { return };
     let groups = Groups::new(profiles.clone(), &[]);
     eprintln!("{} records, {} subjects", profiles.len(), groups.all().len());
-    // What the United States call Armanazi, al-Hassan, the SSRC and the Metallic Manufacturing Factory.
+    // The US records of Armanazi, al-Hassan, the SSRC and the Metallic Manufacturing Factory.
     for (id, expected) in [
         ("15488", &["au-dfat", "ca-sema", "uk-ofsi-conlist", "us-ofac-sdn"][..]),
         ("16235", &["au-dfat", "ca-sema", "uk-ofsi-conlist", "us-ofac-sdn"]),
@@ -53,7 +54,7 @@ fn a_person_who_confirms_what_is_likely_finds_every_states_record() {
     ] {
         let record = format!("us-ofac-sdn:{id}").parse().unwrap();
         let is_it = |group: &Group| group.records().any(|other| *other == record);
-        // No number joins them, and a name alone joins nobody.
+        // The records share no number, and a name alone is not enough to group them.
         assert_eq!(lists(groups.of(&record).unwrap()), BTreeSet::from(["us-ofac-sdn"]));
         let candidates = groups.candidates(is_it, 20);
         for candidate in &candidates {
@@ -73,7 +74,7 @@ fn a_person_who_confirms_what_is_likely_finds_every_states_record() {
 }
 
 #[test]
-fn references_of_authorities_join_their_lists() {
+fn cross_references_group_records_of_different_lists() {
     let Some(profiles) = profiles() else { return };
     let groups = Groups::new(profiles, &[]);
     let joined = groups.all().iter().filter(|group| group.records().count() > 1);

@@ -1,5 +1,5 @@
-//! Every format has a sample in `samples/`, whose records are invented: it shows what the format is like, and fuzzing starts from it. Files
-//! with folders of their own are the parts of a workbook.
+//! Every format has a sample with invented records in `samples/`. It shows the format, and is the first input for
+//! fuzzing. Files in subfolders are the parts of a workbook.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test that cannot go on fails")]
 
 #[path = "../src/input/archive/pack.rs"]
@@ -23,7 +23,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     let mut found = Vec::new();
     for entry in fs::read_dir(folder).unwrap() {
         let entry = entry.unwrap();
-        // What begins with a point is the repository's.
+        // Skip dot files.
         if !entry.file_name().to_str().unwrap().starts_with('.') {
             let path = entry.path();
             if path.is_dir() { found.extend(files(&path)) } else { found.push(path) }
@@ -33,7 +33,7 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     found
 }
 
-/// Reads files, and holds each designation to what a node takes.
+/// Reads files, and checks that a node would accept each designation.
 fn import(format: Format, files: &[(String, Vec<u8>)]) -> Result<Tally, ImportError> {
     let scratch = tempfile::tempdir().unwrap();
     let mut paths = vec![scratch.path().join("list")];
@@ -59,7 +59,7 @@ fn every_format_reads_its_sample_whole() {
     }
 }
 
-/// What fuzzing does, without a compiler's help and with little patience: `COMITY_DAMAGES=100000` has more of it.
+/// A short fuzzing run without coverage feedback. Set `COMITY_DAMAGES=100000` for a longer one.
 #[test]
 fn no_damage_makes_an_importer_panic() {
     let times = std::env::var("COMITY_DAMAGES").map_or(100, |times| times.parse().unwrap());

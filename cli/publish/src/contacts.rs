@@ -1,4 +1,5 @@
-//! `contacts.json`: where a listed person, a bank or somebody of the same name writes to each member.
+//! `contacts.json`: each member's addresses for listed persons, banks, and people with the same name as a listed
+//! person.
 
 use std::io::{self, Write};
 

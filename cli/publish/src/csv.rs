@@ -148,7 +148,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_last_seen_is_renewed_whatever_other_cells_hold() {
+    fn only_the_last_seen_column_is_updated() {
         let rows = |time| {
             let cells = COLUMNS.iter().map(|column| if *column == "last_seen" { time } else { "\",\"2026\"\n" });
             format!("{}\n", row(cells, ',')).repeat(2).into_bytes()

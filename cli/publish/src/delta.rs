@@ -1,4 +1,4 @@
-//! `delta-N.json`: what changed between two positions, one entry a line.
+//! `delta-N.json`: the changes between two positions, one entry a line.
 
 use std::io::{self, Write};
 

@@ -1,4 +1,6 @@
-//! Why a list was not published.
+//! The errors of a publication.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -7,32 +9,22 @@ use comity_core::canonical::{Hex32, InvalidJson};
 
 use crate::pages::InvalidPages;
 
-/// Why a list was not published. The folder is as it was.
+/// Why a list was not published. The folder is unchanged.
 #[derive(Debug, thiserror::Error)]
 pub enum PublishError {
     /// A file or folder could not be read or written.
     #[error("{path}: {source}", path = .path.display())]
-    Io {
-        /// The file or folder.
-        path: PathBuf,
-        /// The error of the operating system.
-        source: io::Error,
-    },
+    Io { path: PathBuf, source: io::Error },
     /// The folder has an unknown file, which would be lost.
     #[error(
         "{file} is no file of a published list, and would be lost: name a folder that holds nothing else",
         file = .0.display()
     )]
     Stranger(PathBuf),
-    /// Its index cannot be read.
+    /// The folder's index cannot be read.
     #[error("{path}: {problem}: name another folder", path = .path.display())]
-    Index {
-        /// The index.
-        path: PathBuf,
-        /// What is wrong with it.
-        problem: InvalidJson,
-    },
-    /// Its index is gone.
+    Index { path: PathBuf, problem: InvalidJson },
+    /// The folder's index is missing.
     #[error(
         "{path}: somebody removed it, and no other file says where each delta leads: put it back from a copy, or name another folder",
         path = .0.display()
@@ -41,21 +33,16 @@ pub enum PublishError {
     /// The folder's deltas do not end at the position in its index.
     #[error("{path}: its deltas do not lead to the position that it names: name another folder", path = .0.display())]
     Deltas(PathBuf),
-    /// The file that names its pages cannot be read.
+    /// The list of pages cannot be read.
     #[error("{path}: {problem}", path = .path.display())]
-    Pages {
-        /// The file.
-        path: PathBuf,
-        /// What is wrong with it.
-        problem: InvalidPages,
-    },
-    /// Somebody changed what was published.
+    Pages { path: PathBuf, problem: InvalidPages },
+    /// Somebody changed a published file.
     #[error("{path}: somebody changed or removed it since it was published", path = .0.display())]
     Edited(PathBuf),
     /// A page could not be made.
     #[error("a page could not be made: {0}")]
     Page(#[from] askama::Error),
-    /// Another federation's list is there.
+    /// The folder has another federation's list.
     #[error("the folder holds the list of federation {found}, and this is one of {expected}: name another folder")]
     OtherFederation {
         /// The federation of the list in the folder.
@@ -63,7 +50,7 @@ pub enum PublishError {
         /// The federation of the list to publish.
         expected: Hex32,
     },
-    /// A newer list is there.
+    /// The folder has a newer list.
     #[error(
         "the folder is at position {published} already, and this list at {found}: export it again, from a node that is up to date"
     )]

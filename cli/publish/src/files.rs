@@ -23,7 +23,7 @@ pub(crate) struct Rendered {
     pub(crate) write: fn(&Proven, &mut Out<'_>) -> io::Result<()>,
 }
 
-/// Every file but the index and the deltas, and [`CONTACTS_FILE`].
+/// All files except the index, the deltas and [`CONTACTS_FILE`].
 const FILES: &[Rendered] = &[
     Rendered {
         name: PROOF,

@@ -1,5 +1,7 @@
 //! Publishes the folder, completely or not at all.
 
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
 use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io;
@@ -36,20 +38,17 @@ pub enum Pages {
     /// A new folder gets the site. An existing folder gets it if it had it.
     #[default]
     AsBefore,
-    /// With the site.
     With,
-    /// Without the site.
     Without,
 }
 
-/// What was published.
+/// The result of a publication.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Published {
-    /// The folder's index.
     pub index: Index,
     /// How many files the site has.
     pub pages: usize,
-    /// What was made again instead of copied from the previous folder.
+    /// The parts that were made again instead of copied from the previous folder.
     pub made: Made,
 }
 

@@ -18,12 +18,12 @@ use crate::replaced::Prepared;
 pub struct FollowedList {
     genesis: Arc<Genesis>,
     proven: Option<Proven>,
-    /// What was verified so far, if known.
+    /// The part of the list that was already verified, if known.
     checked: Option<CheckedBefore>,
 }
 
 impl FollowedList {
-    /// `checked` is what this machine has verified of the list before.
+    /// `checked` is the part of the list that this machine has already verified.
     pub fn new(genesis: &Arc<Genesis>, checked: Option<CheckedBefore>) -> Self {
         Self { genesis: Arc::clone(genesis), proven: None, checked }
     }
@@ -49,7 +49,7 @@ impl FollowedList {
         Ok(self.proven.insert(proven))
     }
 
-    /// What has been verified, to be saved for the next run. This takes a moment, so call it after publishing.
+    /// The verified state, to be saved for the next run. This takes a moment, so call it after publishing.
     pub fn checked(&mut self) -> Option<&CheckedBefore> {
         if self.checked.is_none() {
             self.checked = self.proven.as_ref().map(Proven::checked);
@@ -68,7 +68,7 @@ pub struct FollowedFolder {
 }
 
 impl FollowedFolder {
-    /// `known`: what this machine published into it before.
+    /// `known` is the state of the folder when this machine last published it.
     pub fn new(dir: &Path, known: Option<KnownFolder>) -> Self {
         Self { dir: dir.to_owned(), ready: Prepared { known, ..Prepared::default() }, preparing: None }
     }
@@ -84,13 +84,13 @@ impl FollowedFolder {
         Ok(published)
     }
 
-    /// What was published, to be kept for another run. Waits until the next publication is prepared.
+    /// The published state, to be saved for the next run. Waits until the next publication is prepared.
     pub fn known(&mut self) -> Option<&KnownFolder> {
         self.prepare();
         self.ready.known.as_ref()
     }
 
-    /// Removes the second folder, and returns what was published, to be saved for the next run.
+    /// Removes the second folder, and returns the published state, to be saved for the next run.
     pub fn end(mut self) -> Option<KnownFolder> {
         self.prepare();
         std::mem::take(&mut self.ready).remove_second_folder(&self.dir)
@@ -107,7 +107,7 @@ impl Drop for FollowedFolder {
     /// Removes the second folder.
     fn drop(&mut self) {
         if let Some(preparing) = self.preparing.take() {
-            // If the thread panicked, the next publication removes what it left.
+            // If the thread panicked, the next publication removes its files.
             let _ = preparing.join();
         }
     }

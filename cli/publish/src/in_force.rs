@@ -16,11 +16,13 @@ pub(crate) enum Edition {
     First,
     /// A measure is not in force if it begins later, has passed its last day, or imposes nothing.
     Second,
-    /// `targets.simple.csv` has the programmes in a column of their own, as OpenSanctions' file of that name since 2025.
+    /// `targets.simple.csv` has a column for programmes, like OpenSanctions' file of that name since 2025.
     Third,
-    /// That column is the last, so that the others are where the first edition has them. The site has other pages.
+    /// That column is the last, so that the others have the same positions as in the first edition. The site's pages
+    /// changed.
     Fourth,
-    /// A measure whose last day has passed has the status `ended`, and the feed says if a new one is not in force. The site has other pages.
+    /// A measure whose last day has passed has the status `ended`, and the feed says if a new one is not in force. The
+    /// site's pages changed.
     Fifth,
 }
 
@@ -76,7 +78,7 @@ impl Edition {
         format!("in force{}", last(until))
     }
 
-    /// The end of the sentence about a new measure that is not in force; nothing for one that is.
+    /// The end of the sentence about a new measure. Empty if the measure is in force.
     pub(crate) fn unless_in_force(self, measure: &Measure, at: Timestamp) -> String {
         match measure.standing(None, at) {
             MeasureStanding::Over(day) if self >= Self::Fifth => format!(", which ended {day}"),

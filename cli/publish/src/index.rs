@@ -1,5 +1,7 @@
 //! `index.json`: the files of the folder, and the position of the list.
 
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
 use std::convert::Infallible;
 
 use comity_core::Timestamp;
@@ -46,7 +48,7 @@ pub struct Index {
     pub deltas: Vec<Delta>,
 }
 
-/// How much the list holds.
+/// The numbers of items in the list.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Counts {
@@ -76,11 +78,10 @@ pub struct IndexedFile {
     pub media_type: String,
     /// In bytes.
     pub size: u64,
-    /// The hash of the file.
     pub sha256: Hex32,
 }
 
-/// What changed from one published position to the next.
+/// The changes from one published position to the next.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Delta {
@@ -98,7 +99,6 @@ pub struct Delta {
     pub deleted: u64,
     /// In bytes.
     pub size: u64,
-    /// The hash of the file.
     pub sha256: Hex32,
 }
 

@@ -1,9 +1,9 @@
-//! The agreed list as a folder of files that banks, exporters, journalists and courts work with.
+//! Publishes the agreed list as a folder of files for banks, exporters, journalists and courts.
 //!
-//! The folder contains the list's proof. Every byte of the other files is derived from it: no clock or setting of the machine is used, and
-//! entries keep their order. So anybody who has the genesis can verify the whole folder offline.
+//! The folder contains the list's proof. Every byte of the other files is derived from it: no clock or setting of the
+//! machine is used, and entries keep their order. So anybody who has the genesis can verify the whole folder offline.
 //!
-//! May use `comity-core` and files; knows no node and no network.
+//! May use `comity-core` and files, but no node and no network.
 
 mod before;
 mod contacts;

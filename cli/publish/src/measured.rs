@@ -1,4 +1,4 @@
-//! How long a file is and its SHA-256, measured while it is written.
+//! Measures the size and SHA-256 of a file while it is written.
 
 use std::io::{self, Write};
 
@@ -15,7 +15,7 @@ pub(crate) struct Written {
     pub(crate) sha256: Hex32,
 }
 
-/// Counts and hashes what is written through it.
+/// A writer that counts and hashes its bytes.
 pub(crate) struct Measured<W> {
     pub(crate) inner: W,
     hash: Sha256,

@@ -3,9 +3,9 @@
 use comity_core::canonical::Hex32;
 use comity_core::export::{ExportedPublication, ListExport};
 
-/// What comes before the first publication.
+/// The bytes before the first publication.
 const BEGIN: &[u8] = b"\"publications\":[";
-/// What follows the last publication in an export without commands.
+/// The bytes after the last publication in an export without commands.
 const END: &[u8] = b"]}";
 /// The limit for the part before the publications. It contains the checkpoint, with a signature of each member.
 const HEAD_MAX_BYTES: usize = 1024 * 1024;
@@ -77,7 +77,7 @@ mod tests {
     }
 
     #[test]
-    fn only_what_came_since_is_read() {
+    fn only_new_publications_are_parsed() {
         let tricky = "a note with \"publications\":[ in it";
         let (older, longer) = (export(tricky, &["one", "two"]), export("another", &["one", "two", "three", "four"]));
         let found = newer(&older, &longer.to_bytes()).ok().unwrap();
@@ -90,7 +90,7 @@ mod tests {
     }
 
     #[test]
-    fn whatever_was_said_otherwise_before_is_read_from_its_beginning() {
+    fn an_export_with_a_different_beginning_is_returned_for_full_parsing() {
         let older = export("note", &["one", "two"]);
         let mut erased = export("note", &["one", "two", "three"]);
         erased.publications[0].text = None;

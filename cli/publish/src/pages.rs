@@ -112,7 +112,7 @@ impl SitePages {
         lines.into_bytes()
     }
 
-    /// Reads what [`SitePages::to_bytes`] wrote, in this version or another.
+    /// Reads the output of [`SitePages::to_bytes`] of any version.
     pub(crate) fn from_bytes(bytes: &[u8]) -> Result<Self, InvalidPages> {
         let text = std::str::from_utf8(bytes).map_err(|_| InvalidPages::Heading)?;
         let mut lines = text.lines();
@@ -200,7 +200,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_names_pages_is_read_as_it_was_written() {
+    fn the_list_of_pages_round_trips_and_invalid_ones_are_refused() {
         let files = [("en/index.html".to_owned(), Hex32([7; 32])), ("index.html".to_owned(), Hex32([8; 32]))];
         let pages = SitePages { edition: 3, files: files.into() };
         let bytes = pages.to_bytes();

@@ -46,7 +46,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn results_stand_in_the_order_of_the_pieces_and_the_first_failure_counts() {
+    fn results_keep_their_order_and_the_first_error_is_returned() {
         let pieces: Vec<u32> = (0..1_000).collect();
         assert_eq!(map_in_parallel(&pieces, |n| Ok::<_, ()>(n * 2)), Ok(pieces.iter().map(|n| n * 2).collect()));
         assert_eq!(map_in_parallel(&pieces, |n| if n % 100 == 99 { Err(*n) } else { Ok(()) }), Err(99));

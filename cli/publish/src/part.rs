@@ -16,7 +16,7 @@ pub(crate) struct Part(PathBuf);
 
 impl Part {
     pub(crate) fn create(path: PathBuf) -> Result<Self, PublishError> {
-        // Remove what a killed run has left.
+        // Remove the files of a killed run.
         let cleared = remove(&path).or_else(|e| if e.kind() == io::ErrorKind::NotFound { Ok(()) } else { Err(e) });
         match cleared.and_then(|()| fs::create_dir(&path)) {
             Ok(()) => Ok(Self(path)),
@@ -57,7 +57,7 @@ fn remove(folder: &Path) -> io::Result<()> {
     Ok(())
 }
 
-/// Removes a page, and its folder where it was the last in it.
+/// Removes a page, and its folder if that is then empty.
 pub(crate) fn remove_page(path: &Path) -> io::Result<()> {
     fs::remove_file(path)?;
     // This fails if the folder is not empty.

@@ -29,7 +29,7 @@ pub(crate) struct Piece {
     pub(crate) sheet: Option<SheetPiece>,
 }
 
-/// What is needed to reuse a piece of a workbook's sheet without reading it.
+/// The data needed to reuse a piece of a workbook's sheet without reading it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct SheetPiece {
@@ -178,7 +178,7 @@ impl Out<'_> {
         self.earlier.as_ref().map(|earlier| earlier.updated)
     }
 
-    /// Writes what each entry adds, one after another.
+    /// Writes the bytes of each entry in order.
     pub(crate) fn entries<'e>(
         &mut self,
         entries: &[&'e PublicEntry],

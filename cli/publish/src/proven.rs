@@ -32,18 +32,19 @@ pub struct Proven {
 #[derive(Debug, Clone, PartialEq)]
 pub(crate) struct Standing<'a> {
     pub(crate) id: &'a EntryId,
-    /// What the members agreed on.
+    /// The text that the members agreed on.
     pub(crate) part: Cow<'a, PublicPart>,
     /// The measures of all members, including ended ones, in the order in which they were attached.
     pub(crate) measures: Vec<MemberMeasure<'a>>,
-    /// The member that tabled it.
+    /// The member that proposed it.
     pub(crate) proposer: MemberId,
-    /// Who consented by a vote, and who by silence.
+    /// The members that consented by a vote.
     pub(crate) consents: &'a [MemberId],
+    /// The members that consented by silence.
     pub(crate) silent: &'a [MemberId],
     /// When it was listed, in list time.
     pub(crate) listed: Timestamp,
-    /// When anything of the above last changed.
+    /// When any of the fields above last changed.
     pub(crate) changed: Timestamp,
     /// The edition that describes its measures.
     pub(crate) edition: Edition,
@@ -75,8 +76,8 @@ impl Proven {
         before: Option<&CheckedBefore>,
     ) -> Result<Self, UnprovenExport> {
         let mut export = ListExport::from_bytes(bytes)?;
-        // INVARIANT: nothing but the public depth is published. The commands are the members' alone: they hold what was rejected,
-        // who objected, and people's pseudonyms.
+        // INVARIANT: only the public depth is published. Commands are only for members: they contain rejected
+        // proposals, the members that objected, and people's pseudonyms.
         export.commands = None;
         let (list, bytes) = thread::scope(|scope| {
             let bytes = scope.spawn(|| export.to_bytes());
@@ -113,7 +114,7 @@ impl Proven {
         publications.for_each(|one| self.log.append(Publication::leaf_hash(one.leaf.as_bytes())));
     }
 
-    /// What need not be checked again.
+    /// The verified state, so that it need not be checked again.
     pub(crate) fn checked(&self) -> CheckedBefore {
         CheckedBefore::all_of(&self.export, &self.list)
     }
@@ -128,7 +129,7 @@ impl Proven {
         self.edition
     }
 
-    /// What was proved.
+    /// The verified list.
     pub fn list(&self) -> &VerifiedList {
         &self.list
     }

@@ -11,7 +11,7 @@ use crate::part::Part;
 use crate::pieces::PiecesOfFiles;
 use crate::second_folder::SecondFolder;
 
-/// What is prepared for the next publication. All of it only saves time.
+/// Data prepared for the next publication. It only saves time.
 #[derive(Debug, Default)]
 pub(crate) struct Prepared {
     /// The folder as this machine published it.

@@ -1,8 +1,10 @@
-//! The public site: static pages in three languages that follow from the proof, as every other file of the folder does.
+//! The public site: static pages in three languages. Like all other files of the folder, they are derived from the
+//! proof.
 //!
-//! Addresses never change: `en/entry/CW-2026-0001.html` stays whatever happens to the entry, `incident/…` is made of day and place,
-//! `country/…` and `state/…` stay once they had an entry, and `changes/N.html` always has the same publications. Only one page names the
-//! position, so that a change rewrites few pages. A style sheet shows the list time on all of them.
+//! Addresses never change: `en/entry/CW-2026-0001.html` stays whatever happens to the entry, `incident/…` is made of
+//! day and place, `country/…` and `state/…` stay once they had an entry, and `changes/N.html` always has the same
+//! publications. Only one page names the position, so that a change rewrites few pages. A style sheet shows the list
+//! time on all of them.
 
 mod contact;
 mod dates;

@@ -1,4 +1,6 @@
-//! Verifying a published folder from the genesis alone.
+//! Verifies a published folder, trusting only the genesis.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, BufWriter, Read, Seek as _, Write};
@@ -21,7 +23,7 @@ use crate::site::Site;
 
 const PROOF_MAX_BYTES: u64 = 1024 * 1024 * 1024;
 
-/// Why a folder is not proven.
+/// Why a folder fails verification.
 #[derive(Debug, thiserror::Error)]
 pub enum UnprovenFolder {
     /// A file cannot be read.
@@ -29,7 +31,6 @@ pub enum UnprovenFolder {
     Io {
         /// Its name in the folder.
         file: String,
-        /// The error of the operating system.
         source: io::Error,
     },
     /// The list's proof is not valid.
@@ -38,7 +39,7 @@ pub enum UnprovenFolder {
     /// The index cannot be read.
     #[error("{file}: {0}", file = INDEX)]
     Index(#[from] InvalidJson),
-    /// The deltas do not go from the empty list to this one.
+    /// The deltas do not lead from the empty list to this one.
     #[error("{file}: the deltas do not lead to the position that it names", file = INDEX)]
     Deltas,
     /// The folder was written by a later version.
@@ -50,7 +51,7 @@ pub enum UnprovenFolder {
     /// A page could not be made.
     #[error("a page could not be made: {0}")]
     Page(#[from] askama::Error),
-    /// A file differs from what the proof gives.
+    /// A file differs from the one derived from the proof.
     #[error("{file}, line {line}: not what follows from the proof")]
     Differs {
         /// Its name in the folder.
@@ -73,12 +74,10 @@ pub enum UnprovenFolder {
     Stranger(String),
 }
 
-/// What a folder proves.
+/// The contents of a verified folder.
 #[derive(Debug)]
 pub struct VerifiedFolder {
-    /// The list.
     pub proven: Proven,
-    /// The folder's index.
     pub index: Index,
     /// How many files the site in it has.
     pub pages: usize,
@@ -210,7 +209,7 @@ mod tests {
     use super::*;
     use crate::folder::{How, publish};
 
-    /// Where this fails, published folders no longer verify. Leave the hashes as they are, and add an edition.
+    /// If this fails, published folders no longer verify. Do not change the hashes: add an edition.
     #[test]
     fn each_edition_keeps_its_bytes_and_is_verified_and_renewed() {
         let genesis = Arc::new(Genesis::from_bytes(include_bytes!("../tests/editions/genesis.json")).unwrap());

@@ -31,7 +31,8 @@ const TYPES: &str = "application/vnd.openxmlformats-officedocument.spreadsheetml
 
 /// The styles and options for all sheets of a workbook.
 pub(crate) struct Formatting {
-    /// The content of `styleSheet`: style 0 for texts, 1 for headings, 2 for days, 3 for what is said in the workbook's own language.
+    /// The content of `styleSheet`: style 0 for texts, 1 for headings, 2 for days, 3 for texts in the workbook's own
+    /// language.
     pub(crate) styles: String,
     pub(crate) is_right_to_left: bool,
     /// Whether rows are as high as their texts need, and a printed page as wide as the sheet.
@@ -55,7 +56,7 @@ pub(crate) struct Sheet<'a> {
 /// The rows below the headings.
 pub(crate) enum Rows<'a> {
     These(Vec<Vec<Cell<'a>>>),
-    /// What each entry adds.
+    /// The rows of each entry.
     OfEntries(Box<dyn Fn(&'a PublicEntry) -> Vec<Vec<Cell<'a>>> + 'a>),
 }
 
@@ -141,7 +142,7 @@ pub(crate) fn write<'a>(
     archive.finish()
 }
 
-/// A sheet before it is written: what comes before the entries' rows, those, and what comes after them.
+/// A sheet before it is written: the text before the entries' rows, the rows, and the text after them.
 struct Body {
     about: PartMetadata,
     head: Vec<u8>,
@@ -349,7 +350,7 @@ mod tests {
     use crate::pieces::Pieces;
 
     #[test]
-    fn a_sheet_says_where_it_holds_no_more() {
+    fn cut_sheets_and_cells_end_with_a_note() {
         let formatting = Formatting {
             styles: String::new(),
             is_right_to_left: false,

@@ -1,4 +1,5 @@
-//! `list.xlsx`: the whole list for people. Every cell is text, which no spreadsheet takes for a formula (ECMA-376, 18.3.1.4).
+//! `list.xlsx`: the whole list for people. Every cell is text, so no spreadsheet reads it as a formula (ECMA-376,
+//! 18.3.1.4).
 
 use std::io;
 

@@ -1,4 +1,4 @@
-//! A ZIP archive whose bytes follow from its parts alone, dated 1980-01-01, where ZIP's time begins. (APPNOTE.TXT 6.3.10.)
+//! Writes reproducible ZIP archives (APPNOTE.TXT 6.3.10). All parts are dated 1980-01-01, the earliest date in ZIP.
 
 use std::io::{self, Write as _};
 

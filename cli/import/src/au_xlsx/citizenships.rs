@@ -1,4 +1,4 @@
-//! Citizenships as Australia writes them: countries and what their people are called, several in one cell.
+//! Citizenships as Australia writes them: names of countries and adjectives, several in one cell.
 
 use comity_core::subject::CountryCode;
 
@@ -26,7 +26,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_every_shape() {
+    fn countries_and_adjectives_are_read() {
         for (text, expected, whole) in [
             ("Russian and Ukrainian", "RU UA", true),
             ("Moldovan, Russian and Ukrainian", "MD RU UA", true),

@@ -91,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_what_certainly_is_a_number() {
+    fn only_certain_document_numbers_are_found() {
         for (text, expected) in [
             ("Passport no.: Tunisian passport number G737411, issued on 24 Oct. 1990", "passport G737411 TN"),
             ("Saudi Arabian passport number F654645, issued", "passport F654645 SA"),

@@ -1,4 +1,4 @@
-//! Cells that hold several things, and addresses.
+//! Splits cells with several values, and reads addresses.
 
 use comity_core::subject::Address;
 
@@ -50,7 +50,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn cells_are_parted_at_letters_and_semicolons() {
+    fn cells_are_split_at_letters_and_semicolons() {
         for (text, expected) in [
             ("a) Homs, Syria b) Aleppo, Syria", &["Homs, Syria", "Aleppo, Syria"] as &[&str]),
             ("Jaghatu District; b) Sharana District", &["Jaghatu District", "Sharana District"]),
@@ -63,7 +63,7 @@ mod tests {
     }
 
     #[test]
-    fn addresses_are_taken_apart_as_far_as_is_certain() {
+    fn only_certain_address_parts_are_split_off() {
         for (text, expected) in [
             (
                 "Barzeh St., P.O. Box 4470, Damascus, Syrian Arab Republic",

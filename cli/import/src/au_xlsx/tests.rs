@@ -1,4 +1,4 @@
-//! What Australia's list does that others do not, each on an invented record.
+//! Tests the special cases of Australia's list on invented records.
 
 use comity_core::designation::Designation;
 use comity_core::subject::{NameKind, NameQuality};
@@ -9,7 +9,7 @@ use crate::{Tally, workbook};
 const HEADER: &str = "Reference|Name of Individual or Entity|Type|Name Type|Date of Birth|Place of Birth|Citizenship|\
     Address|Additional Information|Listing Information|Committees|Control Date";
 
-/// Reads a sheet with these rows, whose cells are between bars. What is a number is written as one.
+/// Reads a sheet with these rows, whose cells are separated by `|`. Numbers are stored as numeric cells.
 fn list(rows: &[&str]) -> Result<(Vec<Designation>, Tally), String> {
     let mut sheet = String::from("<worksheet><sheetData>");
     for (row, cells) in rows.iter().enumerate() {
@@ -39,7 +39,7 @@ fn names(designation: &Designation) -> Vec<(&str, NameKind)> {
 }
 
 #[test]
-fn the_digits_of_the_reference_are_the_subject() {
+fn rows_are_grouped_by_the_digits_of_the_reference() {
     let (all, tally) = list(&[
         HEADER,
         "9001|Test Research Centre|Entity |Primary Name |||||||Autonomous (Syria)|45303",
@@ -83,7 +83,7 @@ fn dates_are_numbers_years_or_text() {
 }
 
 #[test]
-fn what_is_said_in_text_is_found_and_kept() {
+fn details_are_extracted_and_their_text_is_kept() {
     let text = "Passport no.: Syrian passport number 00123456. Buys equipment.";
     let row = format!(
         "7|NAME\u{2011}WITH\u{2011}HYPHENS|Individual|Primary Name||Homs, Syria|Syrian and Russian|\
@@ -119,7 +119,7 @@ const HEADER_2025: &str = "Reference|Name of Individual or Entity|Type|Name Type
     Targeted Financial Sanction|Travel Ban|Arms Embargo|Maritime Restriction";
 
 #[test]
-fn what_is_imposed_stands_in_columns_since_2025() {
+fn measures_are_read_from_the_columns_of_2025() {
     let (all, tally) = list(&[
         HEADER_2025,
         "1|ORLO Ann|Individual|Primary Name|||||||||Autonomous (Syria)|03/12/2025|An Instrument 2025|1|1|0|0",
@@ -145,7 +145,7 @@ fn what_is_imposed_stands_in_columns_since_2025() {
 }
 
 #[test]
-fn references_with_separated_thousands_are_subjects_of_their_own() {
+fn thousands_separators_in_references_are_ignored() {
     let (all, _) = list(&[
         HEADER,
         "9,101|ORLO Ann|Individual|Primary Name",
@@ -159,7 +159,7 @@ fn references_with_separated_thousands_are_subjects_of_their_own() {
 }
 
 #[test]
-fn what_is_wrong_is_told_with_its_row() {
+fn errors_name_the_row() {
     for (row, expected) in [
         ("x1|NAME|Entity|aka", "line 2: reference `x1`: expected one such as 2361"),
         ("9,103a|NAME|Entity|aka", "line 2: reference `9,103a`: expected one such as 2361"),
@@ -179,7 +179,7 @@ fn what_is_wrong_is_told_with_its_row() {
 }
 
 #[test]
-fn a_sheet_that_was_saved_as_a_table_is_the_same_list() {
+fn a_sheet_saved_as_a_table_gives_the_same_list() {
     let rows = [
         HEADER,
         "9101|Mira Orlo|Individual|Primary Name|1961|Homs, Syria|Syria|||Listed 2024|Autonomous (Syria)|45303",
@@ -192,13 +192,13 @@ fn a_sheet_that_was_saved_as_a_table_is_the_same_list() {
     assert_eq!(saved.unwrap().0[0].amended_on.map(|day| day.to_string()).as_deref(), Some("2024-01-11"));
     let saved = saved_as_table(&rows.map(|row| row.replace("45303", "3/26/26")).each_ref().map(String::as_str));
     assert_eq!(saved.unwrap().0[0].amended_on.map(|day| day.to_string()).as_deref(), Some("2026-03-26"));
-    // No date of its column shows which number is the month, and a spreadsheet of the United States writes it first.
+    // No date in the column shows which number is the month, and a US spreadsheet writes the month first.
     let unclear = saved_as_table(&rows.map(|row| row.replace("45303", "1/11/2024")).each_ref().map(String::as_str));
     assert!(unclear.unwrap_err().contains("--dates"));
 }
 
 #[test]
-fn a_day_before_1927_is_no_year() {
+fn a_four_digit_serial_number_is_not_a_year() {
     for read in [list, saved_as_table] {
         let (all, _) = read(&[HEADER, "1|SAMPLE Ali|Individual|Primary Name|8818|||||||"]).unwrap();
         assert_eq!(all[0].subject.birth_dates, ["1924-02-21".parse().unwrap()]);

@@ -235,7 +235,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_every_shape() {
+    fn all_date_forms_are_read() {
         for (text, expected) in [
             ("Approximately 1963", "1963~"),
             ("c. 1962", "1962~"),
@@ -264,7 +264,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_more_than_dates_is_told() {
+    fn text_beside_dates_is_reported() {
         for (text, expected) in [
             ("5 Feb. 1970\u{A0}(this aka only, alt born 5 Feb. 1969", "1970-02-05 1969-02-05 …"),
             ("24/06/1402 (Hijri Calendar)", "…"),
@@ -283,7 +283,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_listing_is_told_apart_from_later_ones() {
+    fn the_date_of_the_first_listing_is_found() {
         for (text, expected) in [
             ("Listed by UN 1267 Committee on 25 January 2001 (amended on 20 December 2005)", Some("2001-01-25")),
             ("Listed on: 17 Aug. 2017 (Relisted on 3 Aug. 2020 and 2 Aug. 2023)", Some("2017-08-17")),

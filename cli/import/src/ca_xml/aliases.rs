@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn aliases_of_persons_are_parted() {
+    fn aliases_of_persons_are_split() {
         for (text, expected) in [
             ("Anna Orlova", vec!["Anna Orlova"]),
             (
@@ -178,7 +178,7 @@ mod tests {
 
     proptest! {
         #[test]
-        fn every_word_is_in_a_name(words in prop::collection::vec("[A-Za-zА-я]{3,7}|[,;:\"»]|or|and|Russian:", 0..12), is_person: bool) {
+        fn splitting_loses_no_word(words in prop::collection::vec("[A-Za-zА-я]{3,7}|[,;:\"»]|or|and|Russian:", 0..12), is_person: bool) {
             let text = words.join(" ");
             let names = read(&text, is_person).join(" ");
             for word in words.iter().filter(|word| word.chars().all(char::is_alphabetic) && word.len() > 3) {

@@ -66,7 +66,7 @@ mod tests {
     }
 
     #[test]
-    fn other_places_and_other_names_are_other_ids() {
+    fn another_schedule_item_or_name_gives_another_id() {
         let id = of("Russia / Russie", Some("1, Part 2"), "4", "Orlo");
         for (schedule, item, name) in [
             ("2", "4", "Orlo"),

@@ -63,7 +63,7 @@ fn organisations_and_ships_have_their_own_columns() {
 }
 
 #[test]
-fn a_text_that_is_no_date_is_kept_as_written() {
+fn an_unreadable_date_becomes_a_note() {
     for (text, expected) in [
         (" 1953-10-27 ", "1953-10-27"),
         ("1963-1964", "1963/1964"),
@@ -80,7 +80,7 @@ fn a_text_that_is_no_date_is_kept_as_written() {
 }
 
 #[test]
-fn what_is_no_list_is_refused_with_its_line() {
+fn invalid_lists_are_refused_with_the_line() {
     refuses_what_is_no_xml_list(FORMAT, &list(PERSON), PERSON);
     for (record, expected) in [
         ("<record><Country>Iran</Country></record>", "line 3: `record` without Country or Item"),

@@ -1,4 +1,4 @@
-//! Identities of a subject: names, births, nationalities, addresses and documents; and what is said of it beside them.
+//! The details of a subject: names, births, nationalities, addresses, documents and remarks.
 
 use comity_core::edtf::DateRange;
 use comity_core::subject::{Address, Contact, Identifier, Link, SourceRecord, Subject, SubjectKind};

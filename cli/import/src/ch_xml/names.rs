@@ -77,7 +77,7 @@ fn written(parts: &[&str], kind: NameKind, quality: NameQuality, language: Optio
     Name { script: script::of(&full), full, kind, quality, language }
 }
 
-/// The parts in their order, and the titles, which are no part of the name.
+/// The parts of a name in their order, and separately its titles.
 fn parts(name: &Element) -> (Vec<Part<'_>>, Vec<&str>) {
     let mut titles = Vec::new();
     let mut parts: Vec<(u32, Part<'_>)> = Vec::new();

@@ -1,4 +1,4 @@
-//! What the records of Switzerland's list refer to by number.
+//! The tables that the records of Switzerland's list refer to by number.
 
 use std::collections::HashMap;
 

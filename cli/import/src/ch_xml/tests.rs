@@ -29,7 +29,7 @@ fn whole_name(name: &str) -> String {
 const LISTED: &str = "<modification modification-type=\"listed\" effective-date=\"2015-01-02\"/>";
 
 #[test]
-fn names_are_put_together_in_each_script() {
+fn name_parts_are_joined_in_each_script() {
     let body = "<individual sex=\"female\"><identity ssid=\"41\" main=\"false\"><name name-type=\"primary-name\" quality=\"low\">\
         <name-part order=\"1\"><value>Annie</value></name-part></name></identity><identity ssid=\"42\" main=\"true\">\
         <name ssid=\"43\" name-type=\"primary-name\" quality=\"good\" lang=\"eng\">\
@@ -53,7 +53,7 @@ fn names_are_put_together_in_each_script() {
 }
 
 #[test]
-fn numbers_lead_to_programmes_places_and_other_subjects() {
+fn references_to_programmes_places_and_subjects_are_resolved() {
     let body = format!(
         "<foreign-identifier>TAi.902</foreign-identifier><foreign-identifier>140</foreign-identifier><individual><identity main=\"true\">{}
          <nationality><country iso-code=\"SY\">Syria</country></nationality><day-month-year month=\"10\" year=\"1964\" calendar=\"Gregorian\" quality=\"good\"/>
@@ -87,7 +87,7 @@ fn numbers_lead_to_programmes_places_and_other_subjects() {
 }
 
 #[test]
-fn who_was_taken_off_stays_in_the_file_and_is_told_apart() {
+fn the_last_change_decides_whether_a_subject_is_delisted() {
     let change = |kind: &str, day: &str| {
         let history = "<added><identity main=\"true\"><name><name-part><value>Former Name</value></name-part></name></identity></added>";
         format!(
@@ -114,7 +114,7 @@ fn who_was_taken_off_stays_in_the_file_and_is_told_apart() {
 }
 
 #[test]
-fn a_ship_is_known_by_its_imo_number() {
+fn the_imo_number_of_a_ship_is_read() {
     let body = format!(
         "<object object-type=\"vessel\"><identity main=\"true\">{}</identity><other-information>IMO Number: 8405270</other-information></object>",
         whole_name("REED STAR")
@@ -125,7 +125,7 @@ fn a_ship_is_known_by_its_imo_number() {
 }
 
 #[test]
-fn what_is_no_list_is_refused_with_its_line() {
+fn invalid_lists_are_refused_with_the_line() {
     let body = format!("<entity><identity main=\"true\">{}</identity></entity>", whole_name("Reed Works"));
     let target = target(&body, LISTED);
     refuses_what_is_no_xml_list(FORMAT, &list(&target), &target);

@@ -112,7 +112,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_every_shape() {
+    fn all_date_forms_are_read() {
         for (text, expected) in [
             ("07 Feb 1944", "1944-02-07"),
             ("7 February 1944", "1944-02-07"),
@@ -147,7 +147,7 @@ mod tests {
     }
 
     #[test]
-    fn a_day_is_the_same_in_each_language() {
+    fn dates_are_read_in_each_language() {
         for text in [
             "March 4th, 1961",
             "4th of March 1961",
@@ -179,7 +179,7 @@ mod tests {
     }
 
     #[test]
-    fn parts_that_are_not_known_are_left_out() {
+    fn unknown_date_parts_are_left_out() {
         for (text, expected) in [
             ("07/02/1944", Some("1944-02-07")),
             ("7/2/1944", Some("1944-02-07")),
@@ -190,7 +190,7 @@ mod tests {
             ("12/00/1980", None),
             ("31/02/1980", None),
             ("00/00/0000", None),
-            // What spreadsheets make of an empty cell.
+            // Spreadsheets show an empty cell like this.
             ("00/01/1900", None),
             ("30/12/1899", None),
             ("1899-12-30", None),
@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn leaves_what_is_no_date_or_may_be_another() {
+    fn invalid_and_ambiguous_dates_are_refused() {
         for text in [
             "",
             "unknown",

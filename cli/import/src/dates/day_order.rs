@@ -49,7 +49,7 @@ impl fmt::Display for DayOrder {
     }
 }
 
-/// What the dates of a column show about their order. For example, 25 cannot be a month.
+/// Evidence for the order of day and month in a column. For example, 25 cannot be a month.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Evidence {
     day_first: u64,
@@ -71,7 +71,7 @@ impl Evidence {
             && three_numbers(without_time(text)).is_some_and(|(.., year)| is_year(year))
     }
 
-    /// Whether dates have the month first, which no authority whose lists are read writes itself.
+    /// Whether dates have the month first. No supported authority writes them like that.
     pub(crate) fn shows_month_first(&self) -> bool {
         self.month_first > self.day_first
     }
@@ -123,7 +123,7 @@ impl Evidence {
     /// Detects a file that a spreadsheet with the other order has opened: it read `07/02/1961` as 2 July, and left `25/12/1960` as a text.
     /// Then exactly the converted dates are in the first twelve days of their months. Returns the problem.
     pub(crate) fn swapped_order_problem(&self) -> Option<String> {
-        /// So many dates are not all in the first twelve days by chance.
+        /// With this many dates, it is not by chance that all are in the first twelve days.
         const ENOUGH: u64 = 12;
         let texts = self.day_first + self.month_first;
         let swapped_order_problem =
@@ -158,7 +158,7 @@ mod tests {
     }
 
     #[test]
-    fn a_column_shows_its_order_or_it_is_asked_for() {
+    fn the_day_order_is_detected_unless_ambiguous() {
         let (own, none) = (Some(DayOrder::DayFirst), None);
         for (dates, own, expected) in [
             (["07/02/1961", "25/12/1960"], none, Some(DayOrder::DayFirst)),
@@ -175,7 +175,7 @@ mod tests {
     }
 
     #[test]
-    fn a_file_that_a_spreadsheet_of_another_country_opened_is_told() {
+    fn days_and_months_swapped_by_a_spreadsheet_are_detected() {
         let texts = ["25/12/1960"; 12];
         let [swapped, whole] = ["1961-07-02", "1961-07-20"].map(|date| [date; 12]);
         assert!(evidence(&[texts, swapped].concat()).swapped_order_problem().is_some());

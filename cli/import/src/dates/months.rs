@@ -94,7 +94,7 @@ static OTHER_LANGUAGES: [&str; 41] = [
     "يناير فبراير مارس ابريل ماي يونيو يوليوز غشت شتنبر اكتوبر نونبر دجنبر",
 ];
 
-/// Short forms that are not how the name begins: German, Dutch, and Czech for June and July.
+/// Abbreviations that are not a prefix of the name: German, Dutch, and Czech for June and July.
 const SHORT: [(&str, i8); 4] = [("mrz", 3), ("mrt", 3), ("cvn", 6), ("cvc", 7)];
 
 /// As in `4. III. 1961`.
@@ -150,7 +150,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_row_is_a_year_as_names_are_compared() {
+    fn each_row_has_twelve_normalised_names() {
         for row in &OTHER_LANGUAGES {
             assert_eq!(row.split(' ').count(), 12, "{row}");
             assert_eq!(plain(row), *row);
@@ -180,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn a_word_that_is_another_month_elsewhere_is_none() {
+    fn ambiguous_month_names_are_refused() {
         // October or November, July or August, June or July.
         for name in ["listopad", "listopada", "lis", "srp", "lip", "jui", "ma", "foo", "", "4", "v"] {
             assert_eq!(any_month(name), None, "{name}");

@@ -1,4 +1,4 @@
-//! Dates that are numbers alone: `07/02/1961`, and the days that spreadsheets count.
+//! Numeric dates: `07/02/1961`, and spreadsheets' serial numbers of days.
 
 use comity_core::edtf::PartialDate;
 use jiff::ToSpan as _;

@@ -124,7 +124,7 @@ mod tests {
     }
 
     #[test]
-    fn a_date_alone_is_read_where_it_is_one_day() {
+    fn a_date_of_unknown_order_is_read_only_if_unambiguous() {
         for (text, expected) in [("25.3.2026", Some("2026-03-25")), ("3/25/26", Some("2026-03-25")), ("4.3.2026", None)]
         {
             let day = in_any_order(text, saved_of_list).map(|day| day.to_string());

@@ -31,7 +31,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_date_is_read_where_it_can_be_one_day_alone() {
+    fn a_typed_date_is_read_only_if_unambiguous() {
         for (text, expected) in [
             ("1961-03-04", Some("1961-03-04")),
             ("1961–03–04", Some("1961-03-04")),

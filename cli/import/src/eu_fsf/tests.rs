@@ -31,7 +31,7 @@ fn alias(name: &str, language: &str, remark: &str) -> String {
 }
 
 #[test]
-fn the_main_name_is_the_english_one_wherever_it_stands() {
+fn the_english_name_is_primary_in_any_position() {
     let names_of = |aliases: &[String]| names(&import_one(FORMAT, list(&person(&aliases.concat()))));
     let aliases = [
         alias("Анна Орло", "RU", ""),
@@ -51,7 +51,7 @@ fn the_main_name_is_the_english_one_wherever_it_stands() {
 }
 
 #[test]
-fn the_quality_of_an_alias_stands_in_its_remark() {
+fn the_quality_of_an_alias_is_read_from_its_remark() {
     let aliases = [
         alias("Anna Orlo", "", "good quality alias"),
         alias("Annie", "", "Low quality aliias"),
@@ -64,7 +64,7 @@ fn the_quality_of_an_alias_stands_in_its_remark() {
 }
 
 #[test]
-fn acts_programmes_and_references_are_taken_over() {
+fn acts_programmes_and_references_are_read() {
     let (all, tally) = import(FORMAT, list(&person(&alias("Anna Orlo", "", "")))).unwrap();
     let designation = &all[0];
     assert_eq!(tally.published.unwrap().to_string(), "2026-08-05");
@@ -100,7 +100,7 @@ fn dates_of_birth_may_be_years_ranges_and_of_other_calendars() {
 }
 
 #[test]
-fn countries_that_are_not_known_are_none() {
+fn unknown_countries_are_left_out() {
     let parts = format!(
         "{}<citizenship region=\"\" countryIso2Code=\"00\" countryDescription=\"UNKNOWN\"/><citizenship countryIso2Code=\"SY\" countryDescription=\"SYRIA\"/>
          <citizenship countryIso2Code=\"CS\" countryDescription=\"CZECHOSLOVAKIA\"/>
@@ -118,7 +118,7 @@ fn countries_that_are_not_known_are_none() {
 }
 
 #[test]
-fn documents_keep_what_is_said_of_them() {
+fn remarks_on_documents_become_notes() {
     let parts = format!(
         "{}<identification diplomatic=\"false\" knownExpired=\"false\" knownFalse=\"true\" issuedBy=\"\" latinNumber=\"\" number=\"P 901\"
            countryIso2Code=\"SY\" countryDescription=\"SYRIA\" identificationTypeCode=\"passport\" identificationTypeDescription=\"National passport\"
@@ -133,7 +133,7 @@ fn documents_keep_what_is_said_of_them() {
 }
 
 #[test]
-fn what_is_no_list_is_refused_with_its_line() {
+fn invalid_lists_are_refused_with_the_line() {
     let person = person(&alias("Anna Orlo", "", ""));
     refuses_what_is_no_xml_list(FORMAT, &list(&person), &person);
     for (record, expected) in [

@@ -1,4 +1,4 @@
-//! The layout as it was published, on invented records.
+//! Tests the published layout on invented records.
 
 use comity_core::designation::Designation;
 use comity_core::subject::NameKind;
@@ -54,7 +54,7 @@ fn a_person_is_read_with_every_detail() {
 }
 
 #[test]
-fn an_identification_is_what_its_comment_says() {
+fn the_comment_decides_the_kind_of_an_identifier() {
     let (all, _) = list(json!([{
         "IdRegistre": 1, "Nature": "Personne morale", "Nom": "Société Exemple", "RegistreDetail": [
             detail("IDENTIFICATION", json!([
@@ -75,7 +75,7 @@ fn an_identification_is_what_its_comment_says() {
 }
 
 #[test]
-fn a_record_without_a_number_or_a_name_is_told() {
+fn a_record_without_a_number_or_a_name_is_reported() {
     let told = list(json!([{"Nom": "X"}])).unwrap_err();
     assert!(told.contains("line 1: no IdRegistre"), "{told}");
     let told = list(json!([{"IdRegistre": 5, "Nature": "Navire"}])).unwrap_err();

@@ -15,7 +15,7 @@ use crate::sink::Sink;
 
 /// The longest entity: real ones stay below 1 MiB.
 const LINE_MAX_BYTES: u64 = 8 * 1024 * 1024;
-/// The most entities and references that are held: more than twice those of the largest collection of sanctions lists.
+/// The limit for entities and references in memory: more than twice those of the largest collection of sanctions lists.
 const ITEMS_MAX: usize = 2_000_000;
 /// The most values of one entity, and of an entity together with its neighbours. Each identifier is compared with all others.
 const VALUES_MAX: usize = 10_000;

@@ -1,4 +1,4 @@
-//! Entities in any order, invented.
+//! Tests with invented entities in any order.
 
 use std::io::Write as _;
 
@@ -20,7 +20,7 @@ fn person(id: &str, name: &str, target: bool) -> Value {
 }
 
 #[test]
-fn what_belongs_to_a_subject_stands_anywhere() {
+fn related_entities_are_found_anywhere_in_the_file() {
     let (all, tally) = list(&[
         json!({"id": "s-1", "schema": "Sanction", "properties": {"entity": ["p-1"], "authority": ["EU"],
             "program": ["CHEM"], "reason": ["Ran a laboratory."], "listingDate": ["2021-11-15"],
@@ -47,7 +47,7 @@ fn what_belongs_to_a_subject_stands_anywhere() {
 }
 
 #[test]
-fn who_has_no_sanction_left_is_on_no_list() {
+fn a_subject_is_delisted_when_all_sanctions_have_ended() {
     let sanction = |id: &str, until: Option<&str>| json!({"id": id, "schema": "Sanction", "properties": {"entity": ["p-1"], "endDate": until.as_slice()}});
     for (first, second, expected) in [
         (Some("2020-01-01"), Some("2021-02-03"), Some("2021-02-03")),
@@ -63,7 +63,7 @@ fn who_has_no_sanction_left_is_on_no_list() {
 }
 
 #[test]
-fn who_has_only_inactive_sanctions_is_former() {
+fn a_subject_with_only_inactive_sanctions_is_delisted() {
     let sanction = |id: &str, status: &str| json!({"id": id, "schema": "Sanction", "properties": {"entity": ["p-1"], "status": [status]}});
     for (second, expected) in [("Revoked", "2024-03-02".parse().ok()), ("active", None), ("under review", None)] {
         let lines = [person("p-1", "Ali Sample", true), sanction("s-1", "inactive"), sanction("s-2", second)];
@@ -72,7 +72,7 @@ fn who_has_only_inactive_sanctions_is_former() {
 }
 
 #[test]
-fn who_is_no_target_is_former_if_the_file_marks_targets() {
+fn a_non_target_is_delisted_if_the_file_marks_targets() {
     let sanction = json!({"id": "s-1", "schema": "Sanction", "properties": {"entity": ["p-1"]}});
     let unmarked = json!({"id": "p-1", "schema": "Person", "properties": {"name": ["Ali Sample"]}});
     let ended = |lines: &[Value]| list(lines).unwrap().0[0].delisted_on;
@@ -82,7 +82,7 @@ fn who_is_no_target_is_former_if_the_file_marks_targets() {
 }
 
 #[test]
-fn a_hub_with_more_ties_than_a_subject_holds_is_read() {
+fn links_beyond_the_limit_become_a_note() {
     let mut lines = vec![person("hub", "Hub", true)];
     for n in 0..600 {
         lines.push(json!({"id": format!("o-{n}"), "schema": "Ownership",
@@ -96,7 +96,7 @@ fn a_hub_with_more_ties_than_a_subject_holds_is_read() {
 }
 
 #[test]
-fn what_is_wrong_is_told_with_its_line() {
+fn errors_name_the_line() {
     let good = person("p-1", "Ali Sample", true).to_string();
     for (text, expected) in [
         (format!("{good}\n{}", &good[..50]), "line 2: cut short"),
@@ -111,7 +111,7 @@ fn what_is_wrong_is_told_with_its_line() {
 }
 
 #[test]
-fn a_file_is_read_however_it_was_saved() {
+fn gzip_utf_16_and_byte_order_marks_are_read() {
     let text =
         [person("p-1", "José Sample", true), person("p-2", "Other Sample", true)].map(|p| p.to_string()).join("\n");
     let mut packed = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
@@ -124,7 +124,7 @@ fn a_file_is_read_however_it_was_saved() {
 }
 
 #[test]
-fn wallets_and_securities_belong_to_somebody_or_are_counted() {
+fn wallets_and_securities_are_attached_or_counted_as_left_out() {
     let lines = [
         person("p-1", "Ali Sample", true),
         json!({"id": "w-1", "schema": "CryptoWallet", "target": true,

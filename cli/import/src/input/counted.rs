@@ -21,7 +21,7 @@ pub(crate) const UNPACKED_MAX_BYTES: u64 = 2 * 1024 * 1024 * 1024;
 
 pub(super) const CHUNK_BYTES: usize = 64 * 1024;
 
-/// A file that counts what is read of it.
+/// A file that counts the bytes read.
 pub(super) struct Counted {
     inner: File,
     progress: Progress,

@@ -1,4 +1,4 @@
-//! Identity documents in the words of OFAC's CSV, so that they are read alike from every format.
+//! Converts identity documents to the wording of OFAC's CSV, so that all formats are read the same way.
 
 /// A document in OFAC's XML, or another item in the list of documents. Each part has its own element.
 pub(crate) struct Document<'a> {

@@ -1,4 +1,4 @@
-//! Features: what OFAC's newer formats say of a subject, by types where the CSV has columns and remarks.
+//! Features: the typed details of a subject in OFAC's newer formats. The CSV has columns and remarks instead.
 
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::Craft;
@@ -71,7 +71,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_bare_year_is_no_range() {
+    fn a_whole_year_is_one_date() {
         for (from, to, is_approximate, expected) in [
             ("1962-01-01", "1962-12-31", false, "1962"),
             ("1962-01-01", "1962-12-31", true, "1962~"),

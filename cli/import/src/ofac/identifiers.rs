@@ -10,7 +10,7 @@ struct Label {
     kind: &'static str,
     /// Distinguishes it from others of its kind. Empty if the kind is enough.
     scheme: &'static str,
-    /// Who issues it, where the label says so.
+    /// The issuing country, if the label implies one.
     country: &'static str,
 }
 
@@ -164,7 +164,7 @@ const CURRENCY_ADDRESS: &str = "Digital Currency Address - ";
 /// An identifier, with a fact that does not fit into its fields.
 pub(super) struct Found {
     pub(super) identifier: Identifier,
-    /// The source gives a date of issue or expiry too.
+    /// Whether the source also gives a date of issue or expiry.
     pub(super) has_validity: bool,
 }
 
@@ -177,7 +177,7 @@ pub(super) fn identifier(text: &str, subject: SubjectKind) -> Option<Found> {
     let known = LABELS.iter().filter_map(|label| Some((label, after(text, label.text)?)));
     let (kind, scheme, country, rest) = match known.max_by_key(|(label, _)| label.text.len()) {
         Some((label, rest)) => {
-            // The number of a ship and the number of its company have one form and two registers.
+            // IMO numbers of ships and of companies have the same form, but are in different registers.
             let is_ship = subject == SubjectKind::Vessel && label.kind == IMO_OF_COMPANY;
             let kind = if is_ship { "imo_number" } else { label.kind };
             let scheme = (!label.scheme.is_empty()).then(|| label.scheme.to_owned());
@@ -206,7 +206,7 @@ pub(super) fn is_label(text: &str) -> bool {
         || ["No.", "Number", "#", "ID"].iter().any(|end| text.ends_with(end) && !text.starts_with(end))
 }
 
-/// Reads a remark that is a way to reach the subject.
+/// Reads a remark that is a contact, such as a phone number.
 pub(super) fn contact(text: &str) -> Option<Contact> {
     if text.contains('@') && !text.contains(' ') {
         return Some(Contact { kind: "email".parse().ok()?, value: text.to_owned() });
@@ -227,7 +227,7 @@ fn bare(kind: &str, value: &str, scheme: Option<String>, country: Option<Country
     (!value.is_empty()).then(|| Identifier { kind, value: value.to_owned(), country, scheme })
 }
 
-/// What follows a label, where the text begins with it as whole words.
+/// The text after a label, if the text begins with the label as whole words.
 fn after<'a>(text: &'a str, label: &str) -> Option<&'a str> {
     // A quick check first: each text is compared with all labels, and most differ here.
     if !matches!(text.as_bytes().get(label.len()), Some(b' ' | b':')) {
@@ -288,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn reads_what_ofac_writes() {
+    fn identifiers_are_read_from_remarks() {
         for (text, expected) in [
             ("Passport N006478882", "passport|N006478882|--|"),
             ("Passport RL 2101602 (Lebanon)", "passport|RL 2101602|LB|"),
@@ -316,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn leaves_what_is_no_identifier() {
+    fn other_remarks_are_not_identifiers() {
         for text in [
             "",
             "Passport",
@@ -333,7 +333,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ship_has_the_number_of_a_ship() {
+    fn the_imo_number_of_a_vessel_has_the_kind_for_ships() {
         let found = identifier("Identification Number IMO 9187655", SubjectKind::Vessel).unwrap();
         assert_eq!(found.identifier.kind.as_str(), "imo_number");
     }

@@ -21,7 +21,7 @@ impl Listed {
         self.by_name.entry(hash).and_modify(|known| *known = None).or_insert(Some(uid));
     }
 
-    /// The link with the name as the list has it, and the record where there is exactly one.
+    /// The link with the list's spelling of the name, and with the record if exactly one matches.
     pub(crate) fn resolve(&self, linked: Linked, list: &Slug) -> Link {
         let found = linked.spellings().find_map(|spelling| {
             let uid = self.by_name.get(&self.hashes.hash_one(spelling))?;

@@ -1,5 +1,5 @@
-//! Statements about a subject: in OFAC's CSV one line of remarks holds them all, joined by `; `, and its XML has the same words in
-//! elements of their own.
+//! Statements about a subject. OFAC's CSV joins them with `; ` in one line of remarks. Its XML has the same words in
+//! separate elements.
 
 use comity_core::subject::{Link, Name, NameKind, NameQuality, Subject, SubjectKind};
 
@@ -50,7 +50,7 @@ pub(crate) fn is_label(text: &str) -> bool {
         || identifiers::is_label(text)
 }
 
-/// Where the statements went. The last three numbers add up to the first.
+/// Counts of statements. The last three add up to the first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct Counts {
     /// Statements in the remarks.
@@ -66,11 +66,11 @@ pub(crate) struct Counts {
 /// A subject that is built from statements.
 #[derive(Debug)]
 pub(crate) struct Profile {
-    /// The subject, all but its links, which need the whole list.
+    /// The subject without its links, which need the whole list.
     pub(crate) subject: Subject,
     pub(crate) links: Vec<Linked>,
     pub(crate) counts: Counts,
-    /// What went into the notes, by the words that it begins with where they are known.
+    /// The statements that went into the notes, by their first words if these are known.
     pub(crate) noted: Vec<&'static str>,
 }
 
@@ -79,12 +79,12 @@ pub(crate) struct Profile {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Linked {
     pub(crate) link: Link,
-    /// The name with the full stop, where one closed the remarks.
+    /// The name with the full stop, if the remarks ended with one.
     pub(crate) dotted: Option<String>,
 }
 
 impl Linked {
-    /// How the list may spell the name, the likelier first: OFAC adds no second full stop.
+    /// The possible spellings of the name, the more likely first. OFAC adds no second full stop.
     pub(crate) fn spellings(&self) -> impl Iterator<Item = &str> {
         let undotted = self.dotted.as_deref().map_or(self.link.name.as_str(), |name| name.trim_end_matches('.'));
         self.dotted.as_deref().into_iter().chain([undotted])
@@ -93,9 +93,9 @@ impl Linked {
 
 enum Outcome {
     Mapped,
-    /// In a field, and kept as written too, since the field does not hold all of it.
+    /// In a field, and also in the notes, because the field does not hold all of it.
     MappedInPart,
-    /// Known, without a field, by how it begins.
+    /// Known, but without a field. The value is its first words.
     Stated(&'static str),
     Noted,
 }

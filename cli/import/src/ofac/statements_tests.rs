@@ -39,7 +39,7 @@ fn every_statement_ends_in_a_field_or_in_the_notes() {
 }
 
 #[test]
-fn numbers_get_their_hyphens_back_and_sentences_keep_their_dashes() {
+fn dashes_become_hyphens_in_numbers_but_not_in_sentences() {
     let remarks = person(
         "Digital Currency Address – XBT 1EfMVk; R.F.C. GAHJ–521206 (Mexico); D–U–N–S Number 12–345–6789; POB Saint–Denis; \
          Linked To: ORLANTE – HARBOUR TRADE; sold barrels — at least 40 — to the unit",
@@ -52,11 +52,11 @@ fn numbers_get_their_hyphens_back_and_sentences_keep_their_dashes() {
 }
 
 #[test]
-fn brackets_hold_together() {
+fn text_in_brackets_is_not_split() {
     let said = "DOB 1960; (From a passport of another: Alt. DOB: 10 October 1969; nationality: Eritrea); Gender Male";
     assert_eq!(split(said).len(), 3);
     assert_eq!(person(said).subject.birth_dates.len(), 1);
-    // Brackets that never close hold nothing.
+    // Unclosed brackets do not prevent splitting.
     assert_eq!(split("a (b; c; d").len(), 3);
     assert_eq!(split("").len(), 0);
     assert_eq!(split("; ; a; "), ["a"]);
@@ -64,7 +64,7 @@ fn brackets_hold_together() {
 }
 
 #[test]
-fn the_last_full_stop_is_the_remarks_own() {
+fn the_final_full_stop_is_removed_unless_it_may_end_a_name() {
     assert_eq!(person("DOB 1961.").subject.birth_dates.len(), 1);
     assert_eq!(person("Lt. Col.").counts.mapped, 1);
     assert_eq!(person("a.k.a. 'SSRC'.").subject.names.first().unwrap().full, "SSRC");
@@ -78,7 +78,7 @@ fn the_last_full_stop_is_the_remarks_own() {
 }
 
 #[test]
-fn words_that_only_begin_alike_are_left() {
+fn labels_match_only_whole_words_with_a_value() {
     let remarks = person("DOBROVOLSKY aide; POBEDA; Genderless; nationality; Linked To:; a.k.a. X; é");
     assert_eq!(remarks.counts.noted, 7, "{:?}", remarks.subject.notes);
 }
@@ -93,7 +93,7 @@ fn a_government_entity_is_a_public_body() {
 
 proptest::proptest! {
     #[test]
-    fn any_text_is_safe(parts in proptest::collection::vec("(alt\\. )?(DOB|POB|Passport|a\\.k\\.a\\. '|NIT #|Linked To:|\\(|\\)|Email)? ?\\PC{0,12}\\.?", 0..8)) {
+    fn every_statement_of_any_text_is_counted(parts in proptest::collection::vec("(alt\\. )?(DOB|POB|Passport|a\\.k\\.a\\. '|NIT #|Linked To:|\\(|\\)|Email)? ?\\PC{0,12}\\.?", 0..8)) {
         let read = person(&parts.join("; "));
         let Counts { statements, mapped, stated, noted } = read.counts;
         proptest::prop_assert_eq!(statements, mapped + stated + noted);

@@ -7,7 +7,7 @@ use comity_core::subject::Subject;
 
 use crate::{Format, ImportError, Progress, Tally, read};
 
-/// Reads files with the list that their names say.
+/// Reads files. Their names decide which list they are.
 pub(crate) fn read_files(format: &str, files: &[PathBuf]) -> Result<(Vec<Designation>, Tally), ImportError> {
     let format: Format = format.parse().unwrap();
     let mut all = Vec::new();
@@ -52,7 +52,7 @@ fn said(error: &ImportError, file: &Path) -> String {
     error.to_string().replace(&file.display().to_string(), "FILE")
 }
 
-/// What must be equal in every format: names, identifiers in normal form, dates.
+/// The parts that must be equal in every format: names, identifiers in normal form, dates.
 pub(crate) fn comparable_parts(subject: &Subject) -> Vec<String> {
     let names = subject.names.iter().map(|n| format!("{:?} {:?} {}", n.kind, n.quality, n.full));
     let identifiers = subject.identifiers.iter().map(|i| {

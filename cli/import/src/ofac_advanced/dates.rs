@@ -1,11 +1,11 @@
-//! Dates of several elements.
+//! Dates that consist of several elements.
 
 use comity_core::edtf::{DateRange, PartialDate};
 
 use crate::element::Element;
 use crate::ofac;
 
-/// A day of three elements.
+/// A date from the elements for year, month and day.
 pub(super) fn point(element: &Element) -> Option<PartialDate> {
     let part = |name: &str| element.child_text(name);
     let (month, day) = (part("Month").and_then(|m| m.parse().ok()), part("Day").and_then(|d| d.parse().ok()));

@@ -1,4 +1,4 @@
-//! What is imposed on a party, since when, and on what ground.
+//! The measures on a party, with their dates and legal basis.
 
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;

@@ -1,4 +1,4 @@
-//! Names, whose parts say by number what they are.
+//! Names. A number gives the type of each part.
 
 use comity_core::subject::{Name, NameKind, NameQuality};
 
@@ -30,7 +30,7 @@ pub(super) fn names(identity: &Element, words: &Words) -> Vec<Name> {
     names
 }
 
-/// `SURNAME, Given Names`, of parts that say by their group which they are.
+/// `SURNAME, Given Names`. The group of each part gives its type.
 fn full_name(documented: &Element, groups: &[(u64, u64)]) -> Option<String> {
     const SURNAME: u64 = 1520;
     let (mut surname, mut rest) = (Vec::new(), Vec::new());

@@ -25,7 +25,7 @@ fn alias(marks: &str, last: &str, first: &str) -> String {
             r#"<DocumentedNamePart><NamePartValue NamePartGroupID="{group}" ScriptID="215">{text}</NamePartValue></DocumentedNamePart>"#
         )
     };
-    // The given name may stand first: only the groups tell which is which.
+    // The given name may come first: only the groups give the types of the parts.
     let first = if first.is_empty() { String::new() } else { part(2, first) };
     format!(
         r#"<Alias FixedRef="900002" {marks}><DocumentedName ID="1">{first}{}</DocumentedName></Alias>"#,
@@ -101,7 +101,7 @@ fn list() -> String {
 }
 
 #[test]
-fn a_party_is_joined_from_all_over_the_file() {
+fn the_references_of_a_party_are_resolved() {
     let (all, tally) = read_bytes("ofac-advanced", list().as_bytes()).unwrap();
     assert_eq!(tally.published.map(|day| day.to_string()).as_deref(), Some("2026-09-09"));
     let designation = &all[0];
@@ -116,7 +116,7 @@ fn a_party_is_joined_from_all_over_the_file() {
 }
 
 #[test]
-fn a_party_comes_out_as_from_the_csv() {
+fn a_party_is_the_same_as_in_the_csv() {
     let dir = tempfile::tempdir().unwrap();
     crate::ofac_csv::sample::write(dir.path()).unwrap();
     let csv = csv_subject(dir.path(), crate::ofac_csv::sample::GENERAL);

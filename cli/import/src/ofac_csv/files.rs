@@ -1,4 +1,4 @@
-//! Which files make a set: a folder, or the files by name.
+//! Finds the files of a set, in a folder or by name.
 
 use std::path::{Path, PathBuf};
 

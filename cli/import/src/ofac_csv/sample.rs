@@ -11,7 +11,7 @@ pub const GENERAL: u64 = 900_002;
 pub const FACTORY: u64 = 900_003;
 /// A person: a range of birth dates, several nationalities, a region for a country.
 pub const BUYER: u64 = 900_004;
-/// A person whose remarks go on in `sdn_comments.csv` in the middle of a word.
+/// A person whose remarks continue in `sdn_comments.csv` in the middle of a word.
 pub const FINANCIER: u64 = 900_005;
 /// A ship, with the fields that only ships have.
 pub const SHIP: u64 = 900_006;

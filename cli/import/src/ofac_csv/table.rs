@@ -1,4 +1,5 @@
-//! The rows of one of OFAC's CSV files: no header, a number first, in the order of the numbers; `-0- ` for nothing, a closing 0x1A.
+//! The rows of one of OFAC's CSV files. There is no header. Rows begin with a number and are sorted by it. `-0- ` is
+//! null, and 0x1A ends the file.
 
 use std::borrow::Cow;
 
@@ -53,12 +54,12 @@ impl Table {
         self.skips_unknown = true;
     }
 
-    /// Whether a row could not be read since that was asked last.
+    /// Whether a row could not be read since the last call of `take_left_out`.
     pub(super) fn has_left_out(&self) -> bool {
         !self.left_out.is_empty()
     }
 
-    /// The rows that could not be read since this was asked last.
+    /// The rows that could not be read since the last call.
     pub(super) fn take_left_out(&mut self) -> Vec<(u64, String)> {
         std::mem::take(&mut self.left_out)
     }

@@ -28,7 +28,7 @@ fn identifiers(subject: &Subject) -> Vec<String> {
 }
 
 #[test]
-fn the_sample_is_as_ofac_publishes() {
+fn the_sample_has_ofacs_line_ends_and_end_mark() {
     for (name, bytes) in sample::FILES {
         assert!(bytes.ends_with(b"\r\n\x1a"), "{name}");
         let bare = bytes.iter().zip(&bytes[1..]).filter(|(a, b)| **b == b'\n' && **a != b'\r').count();
@@ -62,7 +62,7 @@ fn reads_a_person() {
 }
 
 #[test]
-fn remarks_go_on_in_the_comments_in_the_middle_of_a_word() {
+fn remarks_continue_in_the_comments_file_within_a_word() {
     let dir = sample();
     let subject = &csv_subject(dir.path(), sample::FINANCIER);
     assert_eq!(subject.identifiers.len(), 13, "eleven digital currency addresses, a passport and a tax id");
@@ -77,7 +77,7 @@ fn remarks_go_on_in_the_comments_in_the_middle_of_a_word() {
 }
 
 #[test]
-fn every_sample_subject_says_all_that_the_source_says() {
+fn sample_subjects_have_all_details_of_the_source() {
     let dir = sample();
     let read = |uid| csv_subject(dir.path(), uid);
 
@@ -124,7 +124,7 @@ fn names_of_files_may_be_in_capitals() {
     assert_eq!(csv_subject(dir.path(), sample::CENTRE).kind, SubjectKind::PublicBody);
 }
 
-/// The error of reading a set of which one file is another.
+/// The error for the sample set with one file replaced.
 fn refusal(name: &str, bytes: &[u8]) -> String {
     let dir = sample();
     std::fs::write(dir.path().join(name), bytes).unwrap();
@@ -135,7 +135,7 @@ fn refusal(name: &str, bytes: &[u8]) -> String {
 const REST: &str = r#"-0- ,-0- ,-0- ,-0- ,-0- ,-0- ,-0- ,-0- ,-0- "#;
 
 #[test]
-fn what_is_no_list_is_refused_with_file_line_and_record() {
+fn invalid_lists_are_refused_with_file_line_and_record() {
     let late = "900002,1,\"aka\",\"X\",-0- \n900001,2,\"aka\",\"Y\",-0- \n";
     for (name, bytes, expected) in [
         (
@@ -167,7 +167,7 @@ fn what_is_no_list_is_refused_with_file_line_and_record() {
         (
             "sdn.csv",
             format!("900001,\"X\",{REST},-0- \n900001,\"Y\",{REST},-0- \n").into(),
-            // The second is left out, and the other files speak of records that are not there.
+            // The second row is left out, so the other files refer to missing records.
             "DIR/alt.csv: line 3: uid 900002 is not in the list itself",
         ),
         (
@@ -182,7 +182,7 @@ fn what_is_no_list_is_refused_with_file_line_and_record() {
                 .chain(["\u{1a}".to_owned()])
                 .collect::<String>()
                 .into(),
-            // The record is left out, and no other.
+            // Only this record is left out.
             "DIR: line 1, record 900001: cannot be taken over: subject.names: 602 items",
         ),
     ] {
@@ -211,7 +211,7 @@ fn a_set_is_read_whole_from_a_folder_or_from_files() {
 }
 
 #[test]
-fn a_bad_row_costs_its_subject_alone() {
+fn a_bad_row_drops_only_its_subject() {
     let dir = sample();
     let main = std::fs::read_to_string(dir.path().join("sdn.csv")).unwrap();
     let damaged = main
@@ -228,7 +228,7 @@ fn a_bad_row_costs_its_subject_alone() {
 }
 
 #[test]
-fn a_spreadsheet_may_have_saved_the_set() {
+fn a_set_saved_by_a_spreadsheet_is_read() {
     let dir = sample();
     let (expected, _) = read_files("ofac-csv", &[dir.path().to_owned()]).unwrap();
     for (name, _) in sample::FILES {
@@ -242,14 +242,14 @@ fn a_spreadsheet_may_have_saved_the_set() {
 }
 
 #[test]
-fn one_file_stands_for_the_set_beside_it() {
+fn the_set_is_found_from_one_of_its_files() {
     let dir = sample();
     let (expected, _) = read_files("ofac-csv", &[dir.path().to_owned()]).unwrap();
     assert_eq!(read_files("ofac-csv", &[dir.path().join("sdn.csv")]).unwrap().0, expected);
 }
 
 #[test]
-fn what_is_missing_is_named() {
+fn a_missing_file_is_named() {
     let dir = sample();
     std::fs::remove_file(dir.path().join("alt.csv")).unwrap();
     let error = read_files("ofac-csv", &[dir.path().to_owned()]).unwrap_err().to_string();
@@ -274,7 +274,7 @@ fn old_files_are_read_too() {
 }
 
 #[test]
-fn a_file_that_was_cut_between_two_rows_is_noticed() {
+fn a_file_truncated_between_rows_is_refused() {
     for (name, bytes) in &sample::FILES[1..3] {
         let dir = sample();
         let text = std::str::from_utf8(bytes).unwrap().trim_end_matches('\u{1a}').trim_end();
@@ -284,7 +284,7 @@ fn a_file_that_was_cut_between_two_rows_is_noticed() {
     }
 }
 
-/// A folder of the lists as published, which are no part of the project.
+/// A folder with a published list. These are not in the repository.
 fn published(list: &str) -> Option<PathBuf> {
     let dir = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/lists").join(list);
     if dir.is_dir() {

@@ -133,7 +133,7 @@ fn a_subject_is_read_whole() {
 }
 
 #[test]
-fn a_subject_comes_out_as_from_the_csv() {
+fn a_subject_is_the_same_as_in_the_csv() {
     let dir = tempfile::tempdir().unwrap();
     crate::ofac_csv::sample::write(dir.path()).unwrap();
     let csv = csv_subject(dir.path(), crate::ofac_csv::sample::GENERAL);

@@ -68,7 +68,7 @@ fn both_namespaces_are_read_alike() {
 }
 
 #[test]
-fn what_stands_among_the_identifiers_and_is_none_goes_where_it_belongs() {
+fn other_items_among_identifiers_go_into_their_fields_or_notes() {
     let subject = general();
     let kinds: Vec<&str> = subject.identifiers.iter().map(|i| i.kind.as_str()).collect();
     assert_eq!(kinds, ["passport", "national_id"]);
@@ -98,7 +98,7 @@ fn a_subject_is_read_whole() {
 }
 
 #[test]
-fn a_subject_comes_out_as_from_the_csv() {
+fn a_subject_is_the_same_as_in_the_csv() {
     let dir = tempfile::tempdir().unwrap();
     crate::ofac_csv::sample::write(dir.path()).unwrap();
     let csv = csv_subject(dir.path(), crate::ofac_csv::sample::GENERAL);
@@ -142,7 +142,7 @@ fn bad_files_are_refused_with_line_and_record() {
 }
 
 #[test]
-fn another_encoding_is_read_where_the_file_says_so() {
+fn the_declared_encoding_is_used() {
     let text = String::from_utf8(list(NAMESPACES[0], 1, &CENTRE.replace("MERIDAN", "JOS\u{c9}"))).unwrap();
     let text = text.replace("version=\"1.0\"", "version=\"1.0\" encoding=\"windows-1252\"");
     let bytes: Vec<u8> = text.chars().map(|c| u8::try_from(u32::from(c)).unwrap()).collect();

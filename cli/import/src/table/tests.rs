@@ -15,7 +15,7 @@ const COLUMNS: Columns = Columns {
     order: Some(DayOrder::DayFirst),
 };
 
-/// The rows of a table, and what was left out of it.
+/// The rows of a table, and the counts of rows left out.
 fn read(bytes: &[u8], hints: &Hints) -> Result<(Vec<Element>, Tally), ImportError> {
     let mut file = tempfile::NamedTempFile::new().unwrap();
     file.write_all(bytes).unwrap();
@@ -35,7 +35,7 @@ fn rows(bytes: &[u8]) -> Result<Vec<Element>, ImportError> {
     read(bytes, &Hints::default()).map(|(rows, _)| rows)
 }
 
-/// What is in a column of each row.
+/// The cells of one column.
 fn cells(bytes: &[u8], column: &str) -> Vec<String> {
     rows(bytes).unwrap().iter().map(|row| row.child_text(column).unwrap_or("-").to_owned()).collect()
 }
@@ -80,7 +80,7 @@ fn a_table_is_the_same_however_it_was_saved() {
 }
 
 #[test]
-fn names_in_other_letters_are_read_in_their_code_page() {
+fn names_in_other_scripts_are_read_in_their_code_page() {
     for (label, name) in [
         ("windows-1251", "Мира Орланте, Химический завод"),
         ("koi8-r", "Мира Орланте, Химический завод"),
@@ -105,7 +105,7 @@ fn names_in_other_letters_are_read_in_their_code_page() {
 }
 
 #[test]
-fn names_that_were_saved_for_ms_dos_are_read_in_the_code_page_of_their_country() {
+fn ms_dos_code_pages_are_detected() {
     for (name, expected) in [
         (b"Jos\x82 Mu\xA4oz-M\x81ller".as_slice(), "José Muñoz-Müller"),
         (b"J\x94rg M\x9ALLER".as_slice(), "Jörg MÜLLER"),
@@ -119,7 +119,7 @@ fn names_that_were_saved_for_ms_dos_are_read_in_the_code_page_of_their_country()
 }
 
 #[test]
-fn what_guards_a_number_against_a_spreadsheet_is_no_part_of_it() {
+fn spreadsheet_quoting_is_removed_from_numbers() {
     assert_eq!(cells(b"Name,Id\r\nA,=\"0012\"\r\n", "Id"), ["0012"]);
     let saved = b"Id,Name\n=\"0012\",'Abd\n\"=\"\"0013\"\"\",=A1\n'0014,''\n";
     assert_eq!(cells(saved, "Id"), ["0012", "0013", "0014"]);
@@ -127,7 +127,7 @@ fn what_guards_a_number_against_a_spreadsheet_is_no_part_of_it() {
 }
 
 #[test]
-fn what_can_be_read_two_ways_is_asked_for() {
+fn ambiguous_dates_need_the_dates_option() {
     let saved = b"Id,Name,Born\n1,A,2/7/1961\n";
     let told = rows(saved).unwrap_err().to_string();
     assert!(told.contains("`2/7/1961` may have the day first or the month") && told.contains("--dates"), "{told}");
@@ -146,7 +146,7 @@ fn a_bad_row_is_left_out_and_named() {
 }
 
 #[test]
-fn a_stray_quote_loses_its_own_row_and_no_other() {
+fn a_stray_quote_drops_only_its_row() {
     let many: String = (0..60_000).map(|_| "3,Carla Longername,1963\n").collect();
     for (bad, below, count) in [
         ("2,\"B,1962\n", "3,C,1963\n4,D,1964\n", 2),
@@ -154,7 +154,7 @@ fn a_stray_quote_loses_its_own_row_and_no_other() {
         ("2,\"B,1962\n", "3,\"C\",1963\n4,\"D\nE\",1964\n", 2),
         ("\"2,B,1962\n", "3,C,\"1963\"\n4,D,1964\n", 2),
         ("\"2\",\"B,\"1962\"\n", "3,C,1963\n", 1),
-        // It swallows more than a row may have.
+        // The unclosed quote joins more bytes than a row may have.
         ("2,\"B,1962\n", many.as_str(), 60_000),
     ] {
         let saved = format!("Id,Name,Born\n1,A,1961\n{bad}{below}");
@@ -163,7 +163,7 @@ fn a_stray_quote_loses_its_own_row_and_no_other() {
         assert_eq!((rows[1].line, rows[1].child_text("Id"), rows[1].child_text("Born")), (4, Some("3"), Some("1963")));
         assert!(tally.left_out_first[0].to_string().starts_with("line 3: a quote is not closed"), "{bad}");
     }
-    // A cell of two lines is no stray quote, and a file that ends in one is cut short.
+    // A cell with two lines is valid. A file that ends inside such a cell is truncated.
     assert_eq!(cells(b"Name,Id\n\"A\nB\",1\n", "Name"), ["A\nB"]);
     assert!(rows(b"Id,Name,Born\n1,A,1961\n2,\"B\nC").unwrap_err().to_string().contains("cut short"));
 }
@@ -179,7 +179,7 @@ fn cells_are_children_named_as_their_columns() {
 }
 
 #[test]
-fn reads_every_encoding_that_such_files_have() {
+fn all_supported_encodings_are_read() {
     let utf_16 = |text: &str| -> Vec<u8> {
         [0xFF, 0xFE].into_iter().chain(text.encode_utf16().flat_map(u16::to_le_bytes)).collect()
     };
@@ -197,7 +197,7 @@ fn reads_every_encoding_that_such_files_have() {
 }
 
 #[test]
-fn says_where_a_table_is_broken() {
+fn errors_name_the_line() {
     let swallowed = [b"Id,Name\n1,\"".to_vec(), vec![b'x'; 2 * 1024 * 1024]].concat();
     for (bytes, expected) in [
         (b"Id,Title\n1,2\n".as_slice(), "line 1: no header row with the columns Id, Name"),
@@ -211,7 +211,7 @@ fn says_where_a_table_is_broken() {
 }
 
 #[test]
-fn rows_that_stand_apart_are_brought_together() {
+fn rows_are_grouped_by_id() {
     let mut groups = Groups::default();
     for row in rows(b"Id,Name\n1,A\n2,B\n1,C\n").unwrap() {
         let id = row.child_text("Id").unwrap().to_owned();

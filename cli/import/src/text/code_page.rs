@@ -13,11 +13,11 @@ use super::unicode::received;
 /// The encoding of a file that is not in Unicode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum CodePage {
-    /// One that browsers know: `windows-1251`, `macintosh`, `shift_jis`, …
+    /// An encoding that browsers support: `windows-1251`, `macintosh`, `shift_jis`, …
     Web(&'static Encoding),
     /// Code page 850, in which spreadsheets save "CSV (MS-DOS)" in Western Europe.
     Dos850,
-    /// The same of Central Europe, code page 852.
+    /// Code page 852, used for "CSV (MS-DOS)" in Central Europe.
     Dos852,
 }
 
@@ -43,7 +43,7 @@ impl FromStr for CodePage {
         if matches!(text.as_str(), "cp852" | "ibm852" | "852") {
             return Ok(Self::Dos852);
         }
-        // `cp1251` and `1251`, too, are what people call windows-1251.
+        // People also write `cp1251` or `1251` for windows-1251.
         let named = Encoding::for_label(text.as_bytes());
         let number = text.strip_prefix("cp").unwrap_or(&text);
         named
@@ -180,7 +180,7 @@ fn implausible_chars(text: &str) -> usize {
                 || (c.is_uppercase() && before.is_some_and(|before| before.is_lowercase()))
         } else {
             match c {
-                // Catalan has it between two of one letter: `Gal·la`.
+                // Catalan writes it between two equal letters: `Gal·la`.
                 '·' => {
                     is_letter(before)
                         && is_letter(after)

@@ -3,7 +3,7 @@ use proptest::prelude::*;
 use super::*;
 
 #[test]
-fn a_file_is_one_text_in_whichever_encoding_it_is() {
+fn all_encodings_give_the_same_text() {
     let text = "title: José Orlo\nplace: “Homs” – Syria\n";
     let utf_16 = |to_bytes: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(to_bytes).collect::<Vec<u8>>();
     let (windows, _, _) = encoding_rs::WINDOWS_1252.encode(text);
@@ -24,7 +24,7 @@ fn a_file_is_one_text_in_whichever_encoding_it_is() {
 }
 
 #[test]
-fn what_nobody_sees_goes_and_what_changes_letters_stays() {
+fn invisible_characters_are_removed_unless_they_affect_letters() {
     for (text, expected) in [
         ("  ORLAN\u{200B}TE,\u{A0}\u{A0}Mira ", "ORLANTE, Mira"),
         ("N0478\u{2060}882\u{AD}", "N0478882"),
@@ -41,7 +41,7 @@ fn what_nobody_sees_goes_and_what_changes_letters_stays() {
 }
 
 #[test]
-fn texts_that_were_saved_twice_are_restored() {
+fn double_encoded_texts_are_restored() {
     for (text, expected) in [
         ("JosÃ© ORLANTE", "José ORLANTE"),
         ("ÐœÐ¸Ñ€Ð° Ðž", "Мира О"),
@@ -58,7 +58,7 @@ fn texts_that_were_saved_twice_are_restored() {
 
 proptest! {
     #[test]
-    fn no_bytes_are_too_much(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
+    fn decoding_never_panics(bytes in prop::collection::vec(any::<u8>(), 0..200)) {
         if let Ok(text) = decode(&bytes) {
             clean(&text, true);
         }
@@ -81,12 +81,12 @@ proptest! {
 }
 
 #[test]
-fn a_number_that_a_spreadsheet_gave_decimals_is_whole() {
+fn zero_decimals_are_removed_from_whole_numbers() {
     assert_eq!((whole_number("910001.0"), whole_number("1.05"), whole_number(".0")), ("910001", "1.05", ".0"));
 }
 
 #[test]
-fn texts_are_as_they_were_written_first() {
+fn changes_from_copying_are_undone() {
     for (text, expected) in [
         ("Homs;\u{A0}Aleppo\u{202F}2", "Homs; Aleppo 2"),
         ("Jose\u{301}", "José"),
@@ -101,11 +101,11 @@ fn texts_are_as_they_were_written_first() {
 }
 
 #[test]
-fn a_number_of_a_record_is_known_however_a_spreadsheet_shows_it() {
+fn spreadsheet_formatting_is_removed_from_record_numbers() {
     for shown in ["900002", "900002.0", "900,002", "900.002", "900 002", "900’002", "9.00002E+05", "9,00002E+05"] {
         assert_eq!(record_number(shown), "900002", "{shown}");
     }
-    // Digits are lost, or it is no such number.
+    // These have lost digits, or are not formatted numbers.
     for other in ["9.0E+05", "1.05", "12,34", "4e0f1c", "12E+1", "QDi.399", "1,2345"] {
         assert_eq!(record_number(other), other);
     }

@@ -127,7 +127,7 @@ fn ordinary(c: char) -> char {
 
 /// A number, a date or an id with the digits 0 to 9 in place of those of Arabic, Persian, Indian or Chinese keyboards.
 pub fn plain_digits(text: &str) -> Cow<'_, str> {
-    /// The zeros of the scripts whose digits people type; the others follow each.
+    /// The digit zero in each script that people type. The digits 1 to 9 follow it.
     const ZEROS: [char; 5] = ['\u{660}', '\u{6F0}', '\u{966}', '\u{9E6}', '\u{FF10}'];
     let digit = |c: char| {
         let value =
@@ -178,12 +178,12 @@ pub fn restored(text: &str) -> Cow<'_, str> {
     before.filter(|before| !before.chars().any(is_unlikely)).map_or(Cow::Borrowed(text), Cow::Owned)
 }
 
-/// Letters that no name has, and that two ordinary signs side by side would give.
+/// Whether a character is unlikely in a name, but can result from decoding two ordinary characters as one.
 fn is_unlikely(c: char) -> bool {
     matches!(c, '\u{80}'..='\u{9F}' | '\u{180}'..='\u{217}' | '\u{21C}'..='\u{36F}')
 }
 
-/// The byte that a letter is in Windows-1252.
+/// The byte of a character in Windows-1252.
 fn byte_of(c: char) -> Option<u8> {
     const FROM_80: &str = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8D}Ž\u{8F}\u{90}‘’“”•–—˜™š›œ\u{9D}žŸ";
     match c {

@@ -9,7 +9,7 @@ use crate::{labelled_number, numbered, uk_reference, un_reference};
 /// Divides the remarks into fields of the subject, the authority's reasons, and notes.
 pub(super) fn add(text: &str, subject: &mut Subject, reasons: &mut Vec<String>) {
     let (plain, labelled) = parts(text);
-    // Before there were labels, the UN's number stood in the text.
+    // Before there were labels, the UN's number was in the text.
     subject.source_records.extend(un_reference::records_in(plain));
     subject.notes.extend(filled(plain).map(str::to_owned));
     for (label, text) in labelled {
@@ -48,10 +48,10 @@ pub(super) fn add(text: &str, subject: &mut Subject, reasons: &mut Vec<String>) 
     }
 }
 
-/// The text before the first label, and each label with what follows it.
+/// The text before the first label, and each label with its text.
 fn parts(text: &str) -> (&str, Vec<(&str, &str)>) {
     const LABEL_MAX_BYTES: usize = 60;
-    // `(2022): “…”` is a quotation and no label.
+    // `(2022): “…”` is a quotation, not a label.
     let is_label = |label: &str| label.len() <= LABEL_MAX_BYTES && label.starts_with(|c: char| c.is_ascii_uppercase());
     let labels: Vec<(usize, &str, usize)> = text
         .match_indices("):")

@@ -14,7 +14,7 @@ Non-Latin Script Language,DOB,Town of Birth,Country of Birth,Nationality,Passpor
 National Identification Details,Position,Address 1,Address 2,Address 3,Address 4,Address 5,Address 6,Post/Zip Code,Country,\
 Other Information,Group Type,Alias Type,Alias Quality,Regime,Listed On,UK Sanctions List Date Designated,Last Updated,Group ID";
 
-/// A list of that layout whose rows have these cells filled; every row is of group 1 and of an individual unless it says otherwise.
+/// A list with these columns and cells. By default, a row is of group 1 and of an individual.
 fn list(columns: &str, rows: &[&[(&str, &str)]]) -> String {
     let columns: Vec<&str> = columns.split(',').collect();
     let mut text = format!("Last Updated,13/04/2018{}\r\n{}\r\n", ",".repeat(columns.len() - 2), columns.join(","));
@@ -67,7 +67,7 @@ fn rows_of_a_group_are_one_subject() {
 }
 
 #[test]
-fn numbered_values_are_several() {
+fn numbered_values_are_split() {
     let row: &[(&str, &str)] = &[
         ("Name 6", "ORLO"),
         ("Alias Type", "Prime Alias"),
@@ -95,7 +95,7 @@ fn numbered_values_are_several() {
 }
 
 #[test]
-fn addresses_regimes_and_days_are_those_of_all_rows() {
+fn addresses_regimes_and_days_are_merged_from_all_rows() {
     let row = |city, country, regime, day| {
         [
             ("Name 6", "ORLO WORKS"),
@@ -141,7 +141,7 @@ fn the_uns_number_in_the_remarks_is_a_reference() {
 }
 
 #[test]
-fn the_layout_of_2022_labels_its_remarks() {
+fn labelled_remarks_of_2022_are_read() {
     let remark = "(UK Sanctions List Ref):SYR0306 and GHR0050. (UN Ref):TAi.130. Seen in 2010. (UK Statement of Reasons):Made valves. \
                   (2022): “as stated”. (Gender):Female (Phone number):(1) +1 22 (2) +1 33 (Email address):a@example.org \
                   (Business Reg No):Ruritania TIN: 5504 (Favourite colour):Blue";
@@ -184,7 +184,7 @@ fn the_layout_of_2022_labels_its_remarks() {
 }
 
 #[test]
-fn what_is_no_list_is_refused_with_its_line() {
+fn invalid_lists_are_refused_with_the_line() {
     let named: &[(&str, &str)] = &[("Name 6", "ORLO"), ("Alias Type", "Prime Alias")];
     let good = list(COLUMNS_2018, &[named]);
     let nameless: &[(&str, &str)] = &[("Group ID", "7"), ("Alias Type", "Prime Alias")];
@@ -209,7 +209,7 @@ fn what_is_no_list_is_refused_with_its_line() {
 }
 
 #[test]
-fn a_day_that_no_calendar_has_is_kept_as_written() {
+fn an_impossible_date_becomes_a_note() {
     let row: &[(&str, &str)] = &[("Name 6", "ORLO"), ("Alias Type", "Prime Alias"), ("DOB", "31/02/1980")];
     let designation = import_one(FORMAT, list(COLUMNS_2018, &[row]));
     assert_eq!(
@@ -221,9 +221,9 @@ fn a_day_that_no_calendar_has_is_kept_as_written() {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(64))]
 
-    /// Whatever a row holds, each word of it is somewhere in the designation.
+    /// Every word of a row is somewhere in the designation.
     #[test]
-    fn nothing_that_a_row_says_is_lost(cells in prop::collection::vec("[A-Z][a-z]{5,9}( \\([a-z]{3,6}\\))?", 28)) {
+    fn no_cell_of_a_row_is_lost(cells in prop::collection::vec("[A-Z][a-z]{5,9}( \\([a-z]{3,6}\\))?", 28)) {
         let columns: Vec<&str> = COLUMNS_2018.split(',').collect();
         let row: Vec<(&str, &str)> = columns.iter().copied().zip(cells.iter().map(String::as_str)).collect();
         let designation = import_one(FORMAT, list(COLUMNS_2018, &[&row, &[("Name 6", "ORLO"), ("Alias Type", "Prime Alias")]]));

@@ -1,5 +1,5 @@
-//! The UK Sanctions List as CSV. There is a row for each combination of names, addresses, dates of birth and so on of a subject: its unique id
-//! brings them together, into the elements that the XML has.
+//! The UK Sanctions List as CSV. There is a row for each combination of a subject's names, addresses, dates of birth
+//! and so on. Rows are grouped by their unique id and converted to the elements of the XML.
 
 use comity_core::edtf::PartialDate;
 

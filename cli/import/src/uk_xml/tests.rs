@@ -43,7 +43,7 @@ const PERSON: &str = "<Designation>
 </Designation>";
 
 #[test]
-fn a_person_is_read_with_all_that_is_said() {
+fn a_person_is_read_with_every_detail() {
     let (all, tally) = import(FORMAT, list(PERSON)).unwrap();
     let [designation] = all.as_slice() else { panic!("{all:?}") };
     assert_eq!(tally.published.unwrap().to_string(), "2026-09-07");
@@ -74,7 +74,7 @@ fn a_person_is_read_with_all_that_is_said() {
 }
 
 #[test]
-fn what_is_imposed_is_read_whatever_parts_it() {
+fn measures_are_read_with_any_separator() {
     for saved in ["Asset freeze, Travel Ban", "Asset freeze; Travel Ban", "Asset freeze |Travel Ban|"] {
         let designation = import_one(FORMAT, list(&PERSON.replace("Asset freeze|Travel Ban", saved)));
         assert_eq!(shown(&designation.imposes)[..2], ["asset_freeze", "travel_ban"], "{saved}");
@@ -96,7 +96,7 @@ fn an_organisation_may_have_its_name_in_parts() {
 }
 
 #[test]
-fn a_ship_is_known_by_its_imo_number() {
+fn the_imo_number_of_a_ship_is_read() {
     let record = "<Designation><UniqueID>DPR0901</UniqueID><IndividualEntityShip>Ship</IndividualEntityShip>
         <Names><Name><Name6>REED STAR</Name6><NameType>Primary Name</NameType></Name></Names>
         <ShipDetails><Ship><IMONumbers><IMONumber>IMO9074729</IMONumber></IMONumbers><PreviousFlags><PreviousFlag>Togo</PreviousFlag></PreviousFlags>
@@ -109,7 +109,7 @@ fn a_ship_is_known_by_its_imo_number() {
 }
 
 #[test]
-fn what_is_no_list_is_refused_with_its_line() {
+fn invalid_lists_are_refused_with_the_line() {
     refuses_what_is_no_xml_list(FORMAT, &list(PERSON), PERSON);
     for (record, expected) in [
         ("<Designation><Names/></Designation>", "line 4: no UniqueID"),

@@ -1,4 +1,4 @@
-//! The same list in JSON, which has lists and objects where a cell of the CSV has their values side by side.
+//! The same list in JSON. It has arrays and objects where the CSV joins several values in one cell.
 
 use crate::element::Element;
 use crate::input::Input;

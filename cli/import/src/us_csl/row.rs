@@ -1,4 +1,4 @@
-//! What the rows of a subject say.
+//! Reads a subject from its rows.
 
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::subject::{Address, Craft, NameKind, NameQuality, Programme, SourceRecord, SubjectKind};
@@ -109,7 +109,7 @@ impl Entry {
         if let Some(remarks) = row.child_text("remarks") {
             self.profile.remarks(remarks);
         }
-        // Where the lists are published is the same for all of their subjects.
+        // Skip the URLs of the lists: they are the same for all subjects.
         row.children("source_list_url").chain(row.children("source_information_url")).for_each(Element::skip);
         for (column, text) in row.unread() {
             self.profile.note("other columns", format!("{column}: {text}"));
@@ -210,7 +210,7 @@ fn identifier(text: &str) -> Option<(String, bool)> {
     if number.is_empty() {
         return None;
     }
-    // The earlier day is that of issue, in whichever order they come.
+    // The earlier day is the day of issue, in either order.
     days.sort_unstable();
     let (issued, expires) = match days.as_slice() {
         [issued, expires] => (Some(*issued), Some(*expires)),

@@ -90,7 +90,7 @@ fn the_rows_of_a_subject_are_one_designation() {
 }
 
 #[test]
-fn a_header_that_a_database_gave_back_is_the_lists() {
+fn the_id_column_may_lack_its_underscore() {
     let saved = list(&[general(SDN, ""), centre()]).replacen("_id,", "id,", 1);
     let (all, tally) = read_bytes("us-csl", saved.as_bytes()).unwrap();
     assert_eq!((tally.records, all[0].record.id.as_str()), (2, "900002"));
@@ -145,7 +145,7 @@ fn identifiers_are_read_in_both_orders() {
 }
 
 #[test]
-fn an_entry_whose_end_has_come_is_no_longer_in_force() {
+fn an_entry_is_delisted_after_its_end_date() {
     let entry = |end: &str| row(&[("_id", "1"), ("source", ENTITIES), ("name", "A"), ("end_date", end)]);
     for (rows, expected) in [
         (vec![entry("2020-02-03")], Some("2020-02-03")),
@@ -184,7 +184,7 @@ fn bad_files_are_refused_with_line_and_record() {
 }
 
 #[test]
-fn a_list_that_was_saved_as_a_workbook_is_the_same_list() {
+fn a_list_saved_as_a_workbook_is_read_the_same() {
     let rows = list(&[general(SDN, "Gate 4, Tellban, 12, SY"), centre()]);
     let mut reader = csv::ReaderBuilder::new().has_headers(false).from_reader(rows.as_bytes());
     let cells: Vec<Vec<String>> =
@@ -204,7 +204,7 @@ fn a_list_that_was_saved_as_a_workbook_is_the_same_list() {
 }
 
 #[test]
-fn days_are_counted_as_the_workbook_says() {
+fn serial_days_use_the_workbooks_epoch() {
     let text = |text: &str| format!("<c t=\"inlineStr\"><is><t>{text}</t></is></c>");
     let header: String = ["_id", "source", "name", "alt_names", "start_date"].map(text).concat();
     let row = format!("{}<c><v>40526</v></c>", ["1", ENTITIES, "A", "B"].map(text).concat());
@@ -216,7 +216,7 @@ fn days_are_counted_as_the_workbook_says() {
 }
 
 #[test]
-fn a_date_that_may_be_two_days_is_asked_for() {
+fn an_ambiguous_date_is_refused() {
     // The list itself writes 2020-02-03.
     let saved = list(&[row(&[("_id", "1"), ("source", ENTITIES), ("name", "A"), ("start_date", "02/03/2020")])]);
     let error = refusal("us-csl", saved.as_bytes());
@@ -224,7 +224,7 @@ fn a_date_that_may_be_two_days_is_asked_for() {
 }
 
 #[test]
-fn the_list_in_json_is_the_same_list() {
+fn json_and_csv_give_the_same_list() {
     let json = r#"{"results": [{"id": "900002", "source": "Specially Designated Nationals (SDN) - Treasury Department",
         "entity_number": 900002, "type": "Individual", "programs": ["SYRIA", "NPWMD"], "name": "QASRELI, Bahur Imdad",
         "title": "Brigadier General", "remarks": "(Linked To: MERIDAN CENTER)", "end_date": null,

@@ -1,4 +1,4 @@
-//! Rows and cells, whichever program wrote them.
+//! Rows and cells, for all workbook formats.
 
 use std::path::Path;
 use std::rc::Rc;
@@ -67,7 +67,7 @@ impl Cell {
 
     /// A cell with a number in plain digits. A workbook may store it as `2.87123456789E+11`.
     pub(super) fn of_number(text: &str) -> Self {
-        /// Beyond that, a workbook does not hold each digit.
+        /// A workbook loses digits of larger numbers.
         const EXACT_BELOW: f64 = 1e15;
         let value = text.parse::<f64>().ok().filter(|_| text.contains(['.', 'e', 'E']));
         let whole = value.filter(|n| n.fract() == 0.0 && n.abs() < EXACT_BELOW);
@@ -80,7 +80,7 @@ impl Cell {
 pub(super) struct Widths(Vec<u8>);
 
 impl Widths {
-    /// The most formats that are looked at: as many as Excel has.
+    /// The most formats that are read. This is Excel's limit.
     pub(super) const MAX: usize = 65_536;
 
     /// How many digits a format shows at least, as it is written. `None` if it is of another kind.
@@ -108,7 +108,7 @@ impl Widths {
     }
 }
 
-/// Texts that cells share, up to a bound.
+/// Texts that cells share, up to a size limit.
 #[derive(Default)]
 pub(super) struct Shared {
     texts: Vec<Rc<str>>,
@@ -116,7 +116,7 @@ pub(super) struct Shared {
 }
 
 impl Shared {
-    /// The most text that a workbook's cells may share, with what it costs to keep each: Australia's share 2 MiB.
+    /// The memory limit for a workbook's shared texts. Australia's list has 2 MiB.
     const MAX_BYTES: usize = 64 * 1024 * 1024;
     /// The memory of a shared text without its bytes.
     const TEXT_BYTES: usize = 48;
@@ -139,7 +139,7 @@ impl Shared {
     }
 }
 
-/// The most sheets of a workbook that are looked at.
+/// The most sheets of a workbook that are read.
 pub(super) const SHEETS_MAX: usize = 50;
 
 pub(super) const HAS_PASSWORD: &str = "the workbook has a password: save it without one";

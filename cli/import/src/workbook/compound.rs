@@ -2,13 +2,13 @@
 
 use crate::input::COMPOUND_FILE;
 
-/// Streams that are shorter lie in the small sectors of another one.
+/// Shorter streams are stored in small sectors inside another stream.
 const SMALL_BELOW_BYTES: usize = 4096;
 const SMALL_SECTOR_BYTES: usize = 64;
-/// The first sectors of the table of sectors are named in the file's header, from here to the end of it.
+/// From this offset to its end, the header lists the first sectors of the sector table.
 const TABLE_AT: usize = 76;
 const HEADER_BYTES: usize = 512;
-/// Greater numbers are no sectors: they end a chain.
+/// Greater numbers are not sectors: they end a chain.
 const LAST_SECTOR: u32 = 0xFFFF_FFFA;
 const ENTRY_BYTES: usize = 128;
 /// The entry of the stream that holds the small sectors.
@@ -41,11 +41,11 @@ pub(super) fn stream(file: &[u8], name: &str) -> Option<Vec<u8>> {
     Sectors { bytes: &held, size: SMALL_SECTOR_BYTES, next }.chain(start, bytes)
 }
 
-/// Which sector follows which.
+/// The sector table, which gives the next sector for each one.
 fn table(file: &[u8], sectors: &Sectors<'_>) -> Option<Vec<u32>> {
     let most = sectors.bytes.len() / sectors.size + 1;
     let mut parts: Vec<u32> = numbers(file.get(TABLE_AT..HEADER_BYTES)?).collect();
-    // Of a large file the rest is named in sectors of their own, each with the number of the next at its end.
+    // A large file lists the rest in extra sectors. Each ends with the number of the next.
     let mut more = u32_at(file, 68)?;
     while more < LAST_SECTOR && parts.len() < most {
         parts.extend(numbers(sectors.get(more)?));

@@ -18,13 +18,13 @@ const AROUND_ROWS: [&str; 6] = ["body", "spreadsheet", "table", "table-header-ro
 /// The elements within a text: formatting, links and spaces.
 const MARKS: &[(&str, &str)] = &[("span", ""), ("a", ""), ("s", " "), ("tab", " "), ("line-break", "\n")];
 
-/// Beyond that, only blank cells and rows are repeated.
+/// Only blank cells and rows are repeated more often than this.
 const REPEATED_MAX: usize = 1_000;
 
-/// Whether a file that begins so is one.
+/// Whether a file with these first bytes is an OpenDocument spreadsheet.
 pub(super) fn looks_like(start: &[u8]) -> bool {
     const KIND: &[u8] = b"mimetypeapplication/vnd.oasis.opendocument.spreadsheet";
-    // The name and the text of the archive's first part stand behind 30 bytes.
+    // The name and the text of the archive's first part begin at byte 30.
     start.starts_with(b"PK\x03\x04") && start.get(30..).is_some_and(|start| start.starts_with(KIND))
 }
 
@@ -34,9 +34,9 @@ pub(super) struct Ods {
     saved_on: Option<PartialDate>,
     /// The name of the sheet.
     sheet: Option<String>,
-    /// The element of the next row, and the sheet that it is of.
+    /// The name of the next row's sheet, and the row's element.
     next: Option<(String, Element)>,
-    /// The row that was read last, and how often it is still to come.
+    /// The row that was read last, and its remaining repetitions.
     repeated: Option<(Row, usize)>,
     /// How many rows were before the next one.
     rows: u64,

@@ -1,4 +1,4 @@
-//! Workbooks made here.
+//! Tests with generated workbooks.
 
 pub(crate) mod made;
 
@@ -43,7 +43,7 @@ fn opened(archive: &[u8], columns: &[&str]) -> Result<(Sheet, Row), String> {
 }
 
 #[test]
-fn cells_are_read_whichever_way_they_are_written() {
+fn all_cell_types_are_read() {
     let strings = "<sst><si><t> Name </t></si><si><r><t>Ba</t></r><r><rPr/><t xml:space=\"preserve\">ssam </t></r>\
         <r><t>X</t></r><rPh><t>no</t></rPh></si><si/></sst>";
     let sheet = r#"<worksheet><dimension ref="A1:B2"/><sheetData>
@@ -70,7 +70,7 @@ fn cells_are_read_whichever_way_they_are_written() {
 }
 
 #[test]
-fn a_number_has_the_zeros_that_its_cell_shows() {
+fn leading_zeros_of_a_cell_format_are_kept() {
     let strings = "<sst/>";
     let sheet = r#"<worksheet><sheetData><row><c s="1"><v>478882</v></c><c s="0"><v>478882</v></c></row></sheetData></worksheet>"#;
     let styles = r#"<styleSheet><numFmts count="1"><numFmt numFmtId="164" formatCode="000000000"/></numFmts>
@@ -80,7 +80,7 @@ fn a_number_has_the_zeros_that_its_cell_shows() {
 }
 
 #[test]
-fn the_list_is_found_behind_other_sheets_and_titles() {
+fn the_list_is_found_after_other_sheets_and_titles() {
     let row = |cells: &str| format!("<row><c t=\"inlineStr\"><is><t>{cells}</t></is></c></row>");
     let sheet = |rows: &[&str]| {
         let rows: String = rows.iter().map(|cells| row(cells)).collect();
@@ -129,7 +129,7 @@ fn numbers_are_days_since_1900_or_1904() {
 }
 
 #[test]
-fn what_is_no_workbook_is_told() {
+fn invalid_workbooks_are_refused() {
     let with_unknown_text = r#"<worksheet><sheetData><row r="3"><c t="s"><v>7</v></c></row></sheetData></worksheet>"#;
     let told = opened(&workbook(with_unknown_text, "<sst/>", ""), &[]).err().unwrap();
     assert!(told.contains("line 3: shared text 7 is not in the workbook"), "{told}");
@@ -138,7 +138,7 @@ fn what_is_no_workbook_is_told() {
 }
 
 #[test]
-fn a_workbook_that_unpacks_without_end_is_refused() {
+fn a_workbook_with_too_much_shared_text_is_refused() {
     // Some 100 KiB on the disk, 100 MiB of shared text.
     let text = format!("<si><t>{}</t></si>", "x".repeat(1024 * 1024));
     let strings = format!("<sst>{}</sst>", text.repeat(100));

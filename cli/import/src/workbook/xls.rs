@@ -1,4 +1,5 @@
-//! Workbooks of Excel 97 to 2003 (MS-XLS): records, each with its type and length. The sheets stand one after the other in one stream.
+//! Workbooks of Excel 97 to 2003 (MS-XLS): records, each with its type and length. All sheets are in one stream, one
+//! after the other.
 
 use std::collections::HashMap;
 use std::io::{self, Read as _};
@@ -53,7 +54,7 @@ pub(super) struct Xls {
 }
 
 impl Xls {
-    /// Reads which sheets there are, and what their cells share.
+    /// Reads the list of sheets and their shared data.
     pub(super) fn open(path: &Path, progress: &Progress) -> Result<Self, ImportError> {
         let mut file = Vec::new();
         let read = Input::open(path, progress)?.into_reader().take(MAX_BYTES + 1).read_to_end(&mut file);
@@ -63,7 +64,7 @@ impl Xls {
         }
         let unfit = |problem: &str| malformed(path, 1, problem);
         let stream = compound::stream(&file, "Workbook").ok_or_else(|| {
-            // Newer workbooks are packed so where they have a password.
+            // Newer workbooks with a password are compound files, too.
             let has_password = compound::stream(&file, "EncryptionInfo").is_some();
             let unknown = "no workbook of Excel 97 or later in it, or it is damaged: save it as .xlsx or CSV";
             unfit(if has_password { HAS_PASSWORD } else { unknown })
@@ -96,7 +97,7 @@ impl Xls {
                     sheets.extend(sheet(record.data))
                 }
                 STRINGS => {
-                    // How many there are in the cells, and how many differ.
+                    // The record begins with the total and the unique number of texts.
                     let mut pieces = Pieces::of(&stream, at);
                     pieces.skip(8);
                     while let Some(text) = pieces.text() {
@@ -226,7 +227,7 @@ fn sheet(data: &[u8]) -> Option<(String, usize)> {
     Some((name.letters(usize::from(length), is_wide)?, usize::try_from(u32_at(data, 0)?).ok()?))
 }
 
-/// The data of a record that may go on in the next ones.
+/// The data of a record, which may continue in the next records.
 struct Pieces<'a> {
     pieces: Vec<&'a [u8]>,
     at: usize,
@@ -243,7 +244,7 @@ impl<'a> Pieces<'a> {
         Self { pieces, at: 0 }
     }
 
-    /// What is left of the piece in which the next byte stands.
+    /// The unread bytes of the current piece.
     fn rest(&mut self) -> Option<&'a [u8]> {
         while self.pieces.get(self.at)?.is_empty() {
             self.at += 1;

@@ -39,7 +39,7 @@ pub(super) struct Xlsx {
 }
 
 impl Xlsx {
-    /// Reads which sheets there are, and what their cells share.
+    /// Reads the list of sheets and their shared data.
     pub(super) fn open(path: &Path, archive: Archive, workbook: Input) -> Result<Self, ImportError> {
         let part = |name: &str| Input::part(&archive, name)?.map(Document::open).transpose();
         let mut workbook = Document::open(workbook)?;

@@ -8,7 +8,7 @@ use quick_xml::encoding::DecodingReader;
 use crate::error::ImportError;
 use crate::input::Input;
 
-/// The declaration is within so many bytes.
+/// The declaration is within this many bytes.
 const START_BYTES: usize = 1024;
 
 /// The file's text as UTF-8. The encoding is fixed before reading, because the reader panics if a second declaration changes it later.
@@ -45,7 +45,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn declarations_are_believed_where_they_can_be_true() {
+    fn declared_encodings_are_used_if_plausible() {
         for (start, expected) in [
             ("<?xml version=\"1.0\" encoding=\"UTF-8\"?><a/>", Ok(Some("UTF-8"))),
             ("<?xml version='1.0' encoding = 'iso-8859-1'?><a/>", Ok(Some("windows-1252"))),

@@ -47,7 +47,7 @@ fn ways(contact: Contact, language: Language) -> Vec<AddressLine> {
     email.into_iter().chain(web).chain(post).collect()
 }
 
-/// INVARIANT: a link leads to one mailbox or to a page on `https`, whatever a member gave as its address.
+/// INVARIANT: a link is always one email address or an `https` URL, whatever a member gave as its address.
 fn mail_link(text: &str) -> Option<String> {
     let is_plain =
         |part: &str| !part.is_empty() && part.bytes().all(|b| b.is_ascii_alphanumeric() || b"._+-".contains(&b));
@@ -68,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_mailboxes_and_pages_on_https_are_links() {
+    fn only_email_addresses_and_https_urls_become_links() {
         let linked = |email: &str, web: &str| {
             let contact = Contact { email: Some(email.into()), web: Some(web.into()), post: Some("1 Street".into()) };
             ways(contact, Language::French).into_iter().filter_map(|way| way.link).collect::<Vec<_>>()

@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn the_day_after_a_date_is_the_first_that_it_cannot_mean() {
+    fn day_after_follows_the_last_day_of_a_partial_date() {
         let after = |text: &str| day_after(text.parse().unwrap()).unwrap().to_string();
         assert_eq!(
             [after("2026-02"), after("2024-02-28"), after("2026"), after("2026-11-30")],

@@ -278,7 +278,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_name_without_a_script_has_that_of_its_letters() {
+    fn the_script_is_detected_from_the_letters() {
         for (name, script) in
             [("AL-HASSAN, Bassam", "Latn"), ("بسام الحسن", "Arab"), ("Башар (B) Асад", "Cyrl"), ("김정은", "Hang")]
         {
@@ -288,7 +288,7 @@ mod tests {
     }
 
     #[test]
-    fn a_gender_is_a_word_of_the_page_where_it_is_known() {
+    fn known_genders_are_translated() {
         let said = |written| Language::ALL.map(|language| gender(written, language).text.into_owned());
         assert_eq!(said("Male"), ["Male", "Masculin", "ذكر"]);
         assert_eq!(said("f"), ["Female", "Féminin", "أنثى"]);

@@ -1,4 +1,4 @@
-//! What is known of something, as a list of labels and values.
+//! A list of labels and values.
 
 use std::borrow::Cow;
 

@@ -98,7 +98,7 @@ impl Site<'_> {
         name == START || name == ASSETS || Language::ALL.iter().any(|language| language.code() == name)
     }
 
-    /// Whether a folder has a site, by a file that nothing else has.
+    /// Whether a folder has a site. Checks for a file that only sites have.
     pub(crate) fn is_in(dir: &Path) -> bool {
         dir.join(ASSETS).join("position.js").is_file()
     }

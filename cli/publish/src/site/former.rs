@@ -85,7 +85,7 @@ impl<'a> FormerPage<'a> {
         let mut addressees = addressees(entry, site.proven, language);
         addressees.retain(|addressee| states.iter().any(|state| state.state == addressee.state));
         for addressee in &mut addressees {
-            // The proposer has nothing left to correct.
+            // The entry is no longer listed, so the proposer cannot correct it.
             addressee.is_proposer = false;
         }
         Self {

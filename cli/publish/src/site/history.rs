@@ -1,4 +1,4 @@
-//! What happened to an entry, or to the whole list.
+//! The history of an entry, or of the whole list.
 
 use comity_core::list::{Authority, EntryId, Publication, PublishedEvent};
 

@@ -54,9 +54,9 @@ impl<'a> SortedEntry<'a> {
 
 /// One page: entries, or links to longer prefixes.
 pub(crate) struct LetterPage<'a> {
-    /// What all names here begin with.
+    /// The common prefix of all names on this page.
     pub(crate) prefix: String,
-    /// Which page of that prefix it is, from 1, and of how many.
+    /// The number of this page among those of the prefix, from 1.
     pub(crate) number: usize,
     pub(crate) of: usize,
     pub(crate) entries: Vec<&'a PublicEntry>,
@@ -160,7 +160,7 @@ mod tests {
     use super::{FIRST_LETTERS, letters};
 
     #[test]
-    fn names_of_all_scripts_stand_under_latin_letters() {
+    fn names_of_all_scripts_are_sorted_under_latin_letters() {
         assert_eq!(
             [letters("Éa"), letters("Борис"), letters("='!"), letters("Абдуррахманов")],
             ["ea______", "boris___", "________", "abdurrak"]

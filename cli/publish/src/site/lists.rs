@@ -1,4 +1,4 @@
-//! Pages that lead to entries: by name, country, state and incident.
+//! Pages that list entries by name, country, state and incident.
 
 use std::collections::BTreeSet;
 

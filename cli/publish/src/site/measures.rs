@@ -26,15 +26,15 @@ pub(crate) struct MeasureView<'a> {
     pub(crate) stands: &'static str,
     /// Whether the page has hidden texts even for statuses that the measure can never have, as before the fifth edition.
     pub(crate) has_every_standing: bool,
-    /// The first day in force; empty where it never is.
+    /// The first day in force. Empty if it is never in force.
     pub(crate) from: String,
-    /// The last day in force, where it is known.
+    /// The last day in force, if known.
     pub(crate) until: String,
     /// The first day on which it is not in force, if its state ended it.
     pub(crate) ended: String,
-    /// What it imposes, and on what ground.
+    /// Its kinds and legal basis.
     pub(crate) facts: Vec<Fact<'a>>,
-    /// Who must do what while it is in force.
+    /// The duties while it is in force.
     pub(crate) duties: Vec<Fact<'a>>,
 }
 
@@ -119,7 +119,7 @@ pub(crate) fn stands(measure: &Measure, ended: Option<PartialDate>, now: Timesta
     }
 }
 
-/// Who must do what under a kind of measure, as a term of the group `asked`.
+/// The duty under a kind of measure, as a term of the group `asked`.
 fn duty_term(kind: &str) -> &'static str {
     match kind {
         "asset_freeze" | "funds_ban" => "freeze",

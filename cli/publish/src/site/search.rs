@@ -1,4 +1,4 @@
-//! What a browser searches: names, numbers, countries, states and incidents, as a script that sets one variable.
+//! The search index for browsers: names, numbers, countries, states and incidents, as a script that sets one variable.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -30,8 +30,8 @@ const LEFT: u8 = 0;
 const LISTED: u8 = 1;
 const MERGED: u8 = 2;
 
-/// Number, how it stands, names with the primary one first, numbers, countries, states with a measure in force,
-/// its incidents by their place in `incidents`, and dates of birth where there are any.
+/// Number, status, names with the primary one first, identifiers, countries, states with a measure in force, positions
+/// in `incidents`, and dates of birth if there are any.
 #[derive(Serialize)]
 struct Row<'a>(
     String,

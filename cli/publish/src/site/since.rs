@@ -18,7 +18,7 @@ use super::single::CHANGES_ON_A_PAGE;
 use super::sorted::{countries_in, members_of};
 use crate::proven::Proven;
 
-/// What the publications since an earlier position can have changed.
+/// The parts of the site that may have changed since an earlier position.
 pub(crate) struct Since {
     /// The size of the log at that position.
     size: u64,
@@ -126,7 +126,7 @@ impl Since {
 
     /// Whether a changed entry is or was on this page, or on one below it.
     fn is_on(&self, letter_page: &LetterPage<'_>) -> bool {
-        // Letters that begin with the prefix follow it.
+        // In sorted order, the letters that begin with the prefix come directly after it.
         let next =
             self.letters.range::<str, _>((Bound::Included(letter_page.prefix.as_str()), Bound::Unbounded)).next();
         next.is_some_and(|letters| letters.starts_with(&letter_page.prefix))

@@ -142,7 +142,7 @@ pub(crate) fn data<'a>(site: &Site<'a>, frame: Frame<'a>) -> TextPage<'a> {
         section(words.since, words.since_note, &since),
         section(words.stable, words.stable_note, &address),
     ];
-    // It is only there once a member has given an address.
+    // The file exists only if a member has given an address.
     let is_there = |name: &str| name != CONTACTS || !site.proven.contacts().is_empty();
     let files = words.files.iter().copied().filter(|(name, _)| is_there(name)).collect();
     TextPage { files, sections, ..TextPage::new(frame, words.data_note) }

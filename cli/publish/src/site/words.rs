@@ -1,4 +1,4 @@
-//! What the site itself says, in each of its languages. What the members decided stays in the language in which they wrote it.
+//! The site's own texts in each language. Texts that the members decided are not translated.
 
 mod ar;
 mod en;
@@ -140,7 +140,7 @@ mod tests {
 
     use super::*;
 
-    /// Where this fails, published folders with the changed name no longer verify. Keep its row in [`OWN_NAMES`].
+    /// If this fails, published folders with the changed name no longer verify. Keep its row in [`OWN_NAMES`].
     #[test]
     fn regions_scripts_and_languages_keep_their_names() {
         let names = |line: &'static str| {
@@ -179,7 +179,7 @@ mod tests {
 
     /// Otherwise a line could break before the sign.
     #[test]
-    fn french_signs_do_not_part_from_their_words() {
+    fn french_punctuation_uses_no_break_spaces() {
         let text = include_str!("words/fr.rs");
         for parted in [" :", " ;", " !", " ?", " »", "« "] {
             assert!(!text.contains(parted), "`{parted}`: write a no-break space");

@@ -56,7 +56,7 @@ const STYLES: &str = "<fonts count=\"2\"><font><sz val=\"11\"/><name val=\"Calib
     <xf numFmtId=\"49\" fontId=\"0\" fillId=\"0\" borderId=\"0\" xfId=\"0\" applyNumberFormat=\"1\" applyAlignment=\"1\"><alignment horizontal=\"{start}\" vertical=\"top\" wrapText=\"1\" readingOrder=\"{own}\"/></xf></cellXfs>\
     <cellStyles count=\"1\"><cellStyle name=\"Normal\" xfId=\"0\" builtinId=\"0\"/></cellStyles>";
 
-/// What an entry adds to a sheet, after its number and name.
+/// The rows of an entry in a sheet, without its number and name.
 type RowsOf = for<'e> fn(&Site<'_>, &'e PublicEntry, Language) -> Vec<Vec<Cell<'e>>>;
 
 fn sheets<'a>(site: &'a Site<'a>, language: Language) -> Vec<Sheet<'a>> {

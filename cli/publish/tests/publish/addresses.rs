@@ -1,4 +1,4 @@
-//! Addresses of the public site stay valid, whatever becomes of the entries that stood there.
+//! Addresses of the public site stay valid when their entries change or leave the list.
 
 use comity_core::list::Ground;
 use comity_core::testing::{Say, member};
@@ -6,7 +6,7 @@ use comity_core::testing::{Say, member};
 use crate::support::{Coalition, contents, person, text};
 
 #[test]
-fn who_left_the_list_keeps_an_address_and_says_only_what_may_be_said() {
+fn former_entries_keep_their_pages_and_annulled_names_are_erased() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -42,9 +42,9 @@ fn who_left_the_list_keeps_an_address_and_says_only_what_may_be_said() {
     assert!(index.contains("Former") && !index.contains(&wrong.to_string()) && !index.contains(&alias.to_string()));
 }
 
-/// Links are for ever: whoever looks there later is told that there is nobody.
+/// Links stay valid: the page says that it has no entries.
 #[test]
-fn pages_of_countries_and_states_stay_when_nobody_is_left_on_them() {
+fn pages_of_countries_and_states_stay_when_empty() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -69,13 +69,13 @@ fn pages_of_countries_and_states_stay_when_nobody_is_left_on_them() {
     assert!(!text(&files, "en/countries.html").contains("country/sy"));
 }
 
-/// Long lists are divided by letters. Their pages stay when the last name that began so is another, or left the list.
+/// Long lists are divided by letters. A page stays when its last name is changed or delisted.
 #[test]
-fn lists_from_a_to_z_stay_when_a_letter_has_no_name_any_more() {
+fn letter_pages_stay_when_empty() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
-    // So many names begin with one letter that the next one divides them.
+    // So many names have the same first letter that they are divided by the second.
     let many: Vec<_> = (0..205).map(|n| coalition.list(&person(&format!("Aa{n}")))).collect();
     let [amended, left, merged] = ["Ab", "Ac", "Quentin"].map(|name| coalition.list(&person(name)));
     coalition.publish_site(&dir);
@@ -100,10 +100,10 @@ fn lists_from_a_to_z_stay_when_a_letter_has_no_name_any_more() {
         );
     }
     assert!(text(&after, "en/names/begins-z.html").contains("Zoe"));
-    // Nobody is led to where nobody stands.
+    // No link leads to an empty page.
     assert!(!text(&after, "en/names/index.html").contains("begins-q"));
 
-    // An annulment alone takes a page away: it was made for a name of which nothing may be left.
+    // Only an annulment removes a page, because no trace of the name may remain.
     let wrong = coalition.list(&person("Ad"));
     coalition.publish_site(&dir);
     assert!(contents(&dir).contains_key("en/names/begins-ad.html"));

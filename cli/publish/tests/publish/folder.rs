@@ -1,4 +1,4 @@
-//! A folder is written whole, goes on from what was published before, and proves itself to the byte.
+//! A folder is written atomically, continues the previous publication, and is verified byte for byte.
 
 use std::fs;
 
@@ -9,7 +9,7 @@ use comity_publish::{PublishError, publish};
 use crate::support::{Coalition, FILES_ALONE, contents, full, person, replayed};
 
 #[test]
-fn what_was_published_is_proved_and_follows_from_the_export_alone() {
+fn a_published_folder_verifies_and_is_reproducible() {
     let home = tempfile::tempdir().unwrap();
     let (first, second) = (home.path().join("list"), home.path().join("again"));
     let mut coalition = Coalition::new();
@@ -28,9 +28,9 @@ fn what_was_published_is_proved_and_follows_from_the_export_alone() {
     assert_eq!(fs::read_dir(home.path()).unwrap().count(), 2, "nothing is left beside the folders");
 }
 
-/// By the first rules of published folders whatever had not ended was in force: such folders are proved still.
+/// In the first edition, every measure that was not ended was in force. Such folders still verify.
 #[test]
-fn a_measure_is_published_as_what_it_is() {
+fn measures_are_published_with_their_status() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -72,7 +72,7 @@ fn an_empty_list_is_published_too() {
 }
 
 #[test]
-fn each_change_is_a_delta_and_all_of_them_lead_to_the_full_file() {
+fn each_change_is_a_delta_and_all_deltas_give_the_full_file() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -87,7 +87,7 @@ fn each_change_is_a_delta_and_all_of_them_lead_to_the_full_file() {
     coalition.publish(&dir);
     coalition.history.say(member("FR"), Say::Review(ada.clone()));
     coalition.publish(&dir);
-    // The list is where it was: no delta more.
+    // The list has not changed, so no delta is added.
     let index = coalition.publish(&dir);
 
     let tallies: Vec<_> =
@@ -102,13 +102,13 @@ fn each_change_is_a_delta_and_all_of_them_lead_to_the_full_file() {
         ]
     );
     assert_eq!(replayed(&dir, &index), full(&dir));
-    // The measure went with the subject.
+    // The merge moved the measure to the remaining entry.
     assert!(full(&dir).contains("DE-1"));
     assert_eq!(coalition.problem(&dir), None);
 }
 
 #[test]
-fn what_was_annulled_is_gone_from_every_file_however_old() {
+fn annulled_names_are_erased_from_all_files_and_old_deltas() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -129,7 +129,7 @@ fn what_was_annulled_is_gone_from_every_file_however_old() {
         assert!(!text.contains("Wrongly"), "{name} still names who was annulled");
         assert!(name == "list.xsd" || name == "feed.atom" || !text.is_empty());
     }
-    // Whoever applied the older deltas before is told to take it away.
+    // Readers who applied the older deltas are told to delete the entry.
     let last = fs::read_to_string(dir.join("delta-3.json")).unwrap();
     assert_eq!(last, format!("{{\"op\":\"DEL\",\"entity\":{{\"id\":\"{wrong}\"}}}}\n"));
     assert!(full(&dir).contains(&right.to_string()));
@@ -138,7 +138,7 @@ fn what_was_annulled_is_gone_from_every_file_however_old() {
 }
 
 #[test]
-fn what_only_members_may_know_is_in_no_file() {
+fn members_commands_are_not_published() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -150,13 +150,13 @@ fn what_only_members_may_know_is_in_no_file() {
     assert_eq!(coalition.problem(&dir), None);
     let proof: serde_json::Value = serde_json::from_slice(&fs::read(dir.join("proof.json")).unwrap()).unwrap();
     assert!(proof.get("commands").is_none());
-    // Nor does a folder prove itself that holds them.
+    // A folder whose proof contains the commands fails verification.
     fs::write(dir.join("proof.json"), export).unwrap();
     assert_eq!(coalition.problem(&dir).unwrap(), "proof.json, line 1: not what follows from the proof");
 }
 
 #[test]
-fn any_byte_that_is_changed_is_found() {
+fn any_changed_byte_is_detected() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -167,7 +167,7 @@ fn any_byte_that_is_changed_is_found() {
     assert_eq!(coalition.problem(&dir), None);
     for (name, bytes) in contents(&dir) {
         let path = dir.join(&name);
-        // Every byte of what is short, and of what is long enough for each part of it to be met.
+        // Change every byte of a short file, and bytes at regular intervals of a long one.
         let step = (bytes.len() / 97).max(1);
         for at in (0..bytes.len()).step_by(step).chain([bytes.len() - 1]) {
             let mut changed = bytes.clone();
@@ -202,7 +202,7 @@ fn the_first_line_that_differs_is_named() {
 }
 
 #[test]
-fn nothing_is_overwritten_that_is_no_older_list_of_the_same_members() {
+fn only_an_older_list_of_the_same_federation_is_overwritten() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -227,7 +227,7 @@ fn nothing_is_overwritten_that_is_no_older_list_of_the_same_members() {
 }
 
 #[test]
-fn a_reader_never_sees_half_a_folder() {
+fn a_reader_never_sees_a_partial_folder() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -238,7 +238,8 @@ fn a_reader_never_sees_half_a_folder() {
         let reader = scope.spawn(|| {
             let mut looks = 0;
             while !done.load(std::sync::atomic::Ordering::Relaxed) {
-                // Whoever holds the folder open sees one and the same, until it is taken away under him; by its name it is always whole.
+                // An open folder keeps its contents until it is removed. Opened by its path, the folder is always
+                // complete.
                 let index: serde_json::Value =
                     serde_json::from_slice(&fs::read(dir.join("index.json")).unwrap()).unwrap();
                 assert_eq!(index["format"], "comity-published-list/1");
@@ -252,7 +253,7 @@ fn a_reader_never_sees_half_a_folder() {
         done.store(true, std::sync::atomic::Ordering::Relaxed);
         assert!(reader.join().unwrap() > 0);
     });
-    // A run that was killed leaves something beside the folder: the next one takes it away.
+    // A killed run leaves a temporary folder. The next run removes it.
     fs::create_dir(home.path().join(".list.part")).unwrap();
     fs::write(home.path().join(".list.part/index.json"), "half").unwrap();
     coalition.publish(&dir);

@@ -1,4 +1,4 @@
-//! FollowTheMoney's own library (PyPI: followthemoney) takes the entities, and loses nothing of them.
+//! FollowTheMoney's own library (PyPI: followthemoney) reads the entities without loss.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::process::Command;
@@ -7,11 +7,11 @@ use serde_json::json;
 
 use crate::support::{Coalition, person};
 
-/// Names a Python that has the library.
+/// The environment variable with the path of a Python that has the library.
 const PYTHON: &str = "COMITY_TEST_FOLLOWTHEMONEY";
 
 #[test]
-fn followthemoney_takes_every_entity_as_it_is() {
+fn followthemoney_reads_every_entity_unchanged() {
     let Some(python) = std::env::var_os(PYTHON) else {
         eprintln!("skipped: set {PYTHON} to a Python with the package followthemoney");
         return;
@@ -37,7 +37,7 @@ fn followthemoney_takes_every_entity_as_it_is() {
     );
 }
 
-/// A subject that has everything that a subject can have, much of which FollowTheMoney has no place for.
+/// A subject with all fields filled. FollowTheMoney has no property for many of them.
 fn all_of(kind: &str) -> serde_json::Value {
     let identifiers = [
         "passport",

@@ -1,4 +1,4 @@
-//! A disk that fills while a list is published: the old site stays whole, and nothing is left that takes room.
+//! If the disk fills during a publication, the old site stays complete and no temporary files remain.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::fs;
@@ -12,7 +12,7 @@ use crate::support::{Coalition, contents, person};
 
 const SITE: How = How { pages: Pages::With, replaces_edited: false };
 
-/// A file system of its own, which ends with this.
+/// A small file system. It is unmounted when dropped.
 struct SmallDisk<'a>(&'a Path);
 
 impl<'a> SmallDisk<'a> {
@@ -22,7 +22,7 @@ impl<'a> SmallDisk<'a> {
         mounted.is_ok_and(|status| status.success()).then_some(Self(at))
     }
 
-    /// Leaves so many bytes.
+    /// Fills the disk until `left` bytes are free.
     fn fill_up_to(&self, left: usize) {
         let path = self.0.join("ballast");
         let mut file = fs::File::create(&path).unwrap();
@@ -31,7 +31,8 @@ impl<'a> SmallDisk<'a> {
         file.set_len(size.saturating_sub(left as u64)).unwrap();
     }
 
-    /// Leaves more and more room, and says how often it was too little. The old site is whole each time.
+    /// Frees space step by step until the publication succeeds, and returns the number of failures. Checks the old site
+    /// after each.
     fn publish_until_there_is_room(
         &self,
         dir: &Path,
@@ -61,7 +62,7 @@ impl Drop for SmallDisk<'_> {
 }
 
 #[test]
-fn the_old_site_stays_whole_wherever_the_disk_is_full() {
+fn the_old_site_stays_complete_when_the_disk_is_full() {
     let home = tempfile::tempdir().unwrap();
     let Some(disk) = SmallDisk::mount(home.path(), "size=4m") else {
         eprintln!("skipped: no file system of its own can be mounted here");
@@ -74,14 +75,15 @@ fn the_old_site_stays_whole_wherever_the_disk_is_full() {
     folder.publish(&coalition.proven(), SITE).unwrap();
     let step = contents(&dir).values().map(Vec::len).sum::<usize>() / 20;
 
-    // Full at once, among the pages, and among the files; in the end there is just enough.
+    // The disk is full at the start, then while pages are written, then while files are written. At last there is just
+    // enough space.
     coalition.list(&person("Bob"));
     let proven = coalition.proven();
     let times_full = disk.publish_until_there_is_room(&dir, step, || publish(&dir, &proven, SITE));
     assert!(times_full > 5, "it was full {times_full} times only");
     assert_eq!(coalition.problem(&dir), None);
 
-    // The same while a folder stands beside it, which holds the same pages.
+    // Repeat with a second folder that has the same pages.
     disk.fill_up_to(step * 40);
     folder.publish(&proven, SITE).unwrap();
     assert!(folder.known().is_some());

@@ -1,4 +1,4 @@
-//! Whatever a subject's texts hold, each format says exactly that to a reader that knows nothing of comity.
+//! Independent readers of each format get a subject's texts unchanged, whatever these contain.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 
 use crate::support::{Coalition, full, replayed};
 
-/// A line of text that some format could take for something else. Control characters and overrides of direction cannot occur: no
-/// proposal that holds one is accepted.
+/// A line of text that some format could misread. It has no control characters or direction overrides, because
+/// proposals with these are refused.
 fn line() -> impl Strategy<Value = String> {
     let pieces = vec![
         "=1+1",
@@ -98,7 +98,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn every_format_says_what_went_in(parts in prop::collection::vec(part(), 1..4)) {
+    fn every_format_preserves_hostile_texts(parts in prop::collection::vec(part(), 1..4)) {
         let home = tempfile::tempdir().unwrap();
         let dir = home.path().join("list");
         let mut coalition = Coalition::new();
@@ -117,7 +117,7 @@ fn texts<'a>(part: &'a Value, path: &str, field: &str) -> Vec<&'a str> {
     part.pointer(path).unwrap().as_array().unwrap().iter().filter_map(|item| item[field].as_str()).collect()
 }
 
-/// What a spreadsheet's guard against formulas hides.
+/// Removes the guard against spreadsheet formulas.
 fn unguarded(text: &str) -> &str {
     let is_formula = text.trim_start_matches('\'').starts_with(['=', '+', '-', '@']);
     text.strip_prefix('\'').filter(|_| is_formula).unwrap_or(text)
@@ -138,7 +138,7 @@ fn csv_says(dir: &Path, entries: &BTreeMap<&str, &Value>) {
             assert!(is_number || !cell.starts_with(['=', '+', '-', '@']), "{column}: {cell} is a formula");
         }
         let cell = |column: &str| -> BTreeSet<String> {
-            // Something stands before it, lest a reader takes a byte order mark at the beginning for its own.
+            // Add a prefix, so that the reader does not strip a leading byte order mark.
             let text = format!(";{}", row[column]);
             let mut cells = csv::ReaderBuilder::new().delimiter(b';').has_headers(false).from_reader(text.as_bytes());
             let cells: Vec<csv::StringRecord> = cells.records().map(Result::unwrap).collect();
@@ -153,7 +153,7 @@ fn csv_says(dir: &Path, entries: &BTreeMap<&str, &Value>) {
     }
 }
 
-/// What no XML can hold is U+FFFD there.
+/// Replaces characters that XML does not allow with U+FFFD.
 fn as_xml(text: &str) -> String {
     text.replace(['\u{FFFE}', '\u{FFFF}'], "\u{FFFD}")
 }

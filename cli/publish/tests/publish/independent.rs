@@ -1,5 +1,5 @@
-//! The verifier that was written from `docs/proof.md` (`docs/examples/verify_list.py`) takes every folder that follows from its proof, and no
-//! other.
+//! The verifier that was written from `docs/proof.md` (`docs/examples/verify_list.py`) accepts a folder only if it is
+//! derived from its proof, and accepts all such folders.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::ffi::{OsStr, OsString};
@@ -20,7 +20,7 @@ use serde_json::{Value, json};
 
 use crate::support::{Coalition, FILES_ALONE, contents, person};
 
-/// Names a Python that has the package cryptography.
+/// The environment variable with the path of a Python that has the package cryptography.
 const PYTHON: &str = "COMITY_TEST_PYTHON";
 
 fn python() -> Option<OsString> {
@@ -31,7 +31,7 @@ fn python() -> Option<OsString> {
     python
 }
 
-/// Whether the verifier takes a folder, and what it says.
+/// Whether the verifier accepts a folder, and its output.
 fn verify(python: &OsStr, dir: &Path, genesis: &Path) -> (bool, String) {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/examples/verify_list.py");
     // Without -B, Python would leave its compiled files in the source tree.
@@ -40,7 +40,7 @@ fn verify(python: &OsStr, dir: &Path, genesis: &Path) -> (bool, String) {
     (output.status.success(), String::from_utf8_lossy(&said).into_owned())
 }
 
-/// A subject that has everything that a subject can have.
+/// A subject with all fields filled.
 fn everything(kind: &str) -> Value {
     let identifiers = [
         ("passport", "N 002/345-a"),
@@ -91,7 +91,7 @@ fn everything(kind: &str) -> Value {
 }
 
 #[test]
-fn what_the_page_says_makes_every_file() {
+fn the_independent_verifier_accepts_only_unchanged_folders() {
     let Some(python) = python() else { return };
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
@@ -126,7 +126,7 @@ fn what_the_page_says_makes_every_file() {
     let (taken, said) = verify(&python, &dir, &genesis);
     assert!(taken && said.contains("PROVEN") && said.contains("5 entries"), "{said}");
 
-    // Whatever is changed is found.
+    // A change to any file is detected.
     for (name, bytes) in contents(&dir) {
         let mut changed = bytes.clone();
         match changed.len() / 2 {
@@ -144,7 +144,7 @@ fn what_the_page_says_makes_every_file() {
     assert!(verify(&python, &dir, &genesis).0);
 }
 
-/// A member takes another decision key, or another node key.
+/// Rotates a member's decision key or node key.
 fn rotate(history: &mut History, who: MemberId, next: &MemberKeys, is_decision: bool) {
     let (serial, federation) = (history.serial(), history.federation.genesis.federation());
     let next = if is_decision { &next.decision } else { &next.node };
@@ -158,9 +158,10 @@ fn rotate(history: &mut History, who: MemberId, next: &MemberKeys, is_decision: 
     }
 }
 
-/// Members come, go, and change their keys and rules; some entries are decided by silence, and one that another was merged into is annulled.
+/// Members join, leave, and change their keys and rules. Some entries are decided by silence, and the target of a merge
+/// is annulled.
 #[test]
-fn the_members_history_is_followed() {
+fn the_verifier_follows_changes_of_members_keys_and_rules() {
     let Some(python) = python() else { return };
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
@@ -223,7 +224,7 @@ fn the_members_history_is_followed() {
     assert!(!taken && said.contains("2 members cosigned"), "{said}");
 }
 
-/// A member's lost node is replaced, on the word of its recovery key.
+/// Replaces a member's lost node, authorised by its recovery key.
 fn replace_node(history: &mut History, who: MemberId, next: &MemberKeys) {
     let command = comity_core::list::Command::ReplaceNode(ReplaceNode {
         federation: history.federation.genesis.federation(),
@@ -243,9 +244,9 @@ fn replace_node(history: &mut History, who: MemberId, next: &MemberKeys) {
     }
 }
 
-/// A delisting by three votes, told as if one had been enough, is taken only where it would have been.
+/// An export shows only one of the three votes for a delisting. It is accepted only if one vote was enough.
 #[test]
-fn one_consent_ends_a_mistake_only_where_its_proposer_proposed_all_that_was_merged() {
+fn one_consent_annuls_a_mistake_only_if_that_member_proposed_all_merged_entries() {
     let Some(python) = python() else { return };
     let [fr, de, ca, au] = ["FR", "DE", "CA", "AU"].map(member);
     let home = tempfile::tempdir().unwrap();
@@ -275,9 +276,9 @@ fn one_consent_ends_a_mistake_only_where_its_proposer_proposed_all_that_was_merg
     }
 }
 
-/// Delistings that end soon, or without members that were not heard of, and a listing by silence, under version 2 of the rules.
+/// Tests version 2 of the rules: delistings that are decided early or without absent members, and a listing by silence.
 #[test]
-fn the_second_version_of_the_rules_is_followed() {
+fn the_verifier_supports_version_2_of_the_rules() {
     let Some(python) = python() else { return };
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
@@ -297,7 +298,7 @@ fn the_second_version_of_the_rules_is_followed() {
             history.say(member, Say::Acknowledge(ballot));
         }
     }
-    // AU is waited for on the second day.
+    // On the second day, the ballot waits for AU.
     history.live(&[fr, de, ca], "2026-11-26T17:00:00Z");
     let entries: Vec<_> = history.state.entries_after(None).map(|entry| entry.id.clone()).collect();
     let [soon, mistaken, slowly] = entries.as_slice() else { panic!("{entries:?}") };

@@ -1,4 +1,4 @@
-//! Published folders, with a file for each subject.
+//! Tests of published folders, one module for each topic.
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 
 mod addresses;

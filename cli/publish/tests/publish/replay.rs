@@ -1,5 +1,5 @@
-//! Over random histories: whoever follows the deltas has the list, and a delta never changes afterwards, except that it forgets whom the
-//! members annulled. And a folder that takes over what did not change has the bytes of one that is made anew.
+//! Tests with random histories. Applying the deltas gives the list. A delta never changes, except that annulled entries
+//! are erased. An incrementally updated folder has the same bytes as a new one.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -46,7 +46,7 @@ fn step() -> impl Strategy<Value = Step> {
 
 const SITE: How = How { pages: Pages::With, replaces_edited: false };
 
-/// What the members did, and what somebody has who applies each delta on the day on which it appears.
+/// The members' history, and the state of a reader who applies each delta when it appears.
 #[derive(Clone)]
 struct World {
     coalition: Coalition,
@@ -119,8 +119,8 @@ impl World {
         }
     }
 
-    /// Publishes the folder that follows the list, and the same positions into one that is made anew each time, from what another node has:
-    /// the signatures of other members.
+    /// Publishes the same positions twice: incrementally, and from scratch with another node's export, which has other
+    /// members' signatures.
     fn publish_twice(&self, how: How, [ours, theirs]: [&Path; 2], (list, folder): &mut (FollowedList, FollowedFolder)) {
         let history = &self.coalition.history;
         let export = |cosigners: [&str; 2]| history.export(Depth::Public, &cosigners.map(member)).to_bytes();
@@ -161,7 +161,7 @@ impl World {
     }
 }
 
-/// Each with a country and an attack that some others share.
+/// A person who shares a country and an attack with some others.
 fn somebody(number: usize) -> Value {
     let mut part = person(&format!("{} Ada {number}", ["Ada", "Борис", "سلمى"][number % 3]));
     part["subject"]["addresses"][0]["country"] = ["SY", "LB", "RU"][number / 2 % 3].into();
@@ -169,7 +169,7 @@ fn somebody(number: usize) -> Value {
     part
 }
 
-/// Publishes a list after each of some steps into a folder that follows it, and into one that is made anew each time.
+/// Runs the steps, and after some of them publishes the list both incrementally and from scratch.
 fn follow(mut world: World, how: How, steps: &[Step]) {
     let home = tempfile::tempdir().unwrap();
     let (ours, theirs) = (home.path().join("ours"), home.path().join("theirs"));
@@ -188,7 +188,7 @@ fn follow(mut world: World, how: How, steps: &[Step]) {
     assert_eq!(fs::read_dir(home.path()).unwrap().count(), 2, "something is left beside the folders");
 }
 
-/// So many entries that each file consists of several pieces, most of which a change does not concern.
+/// A list so long that each file has several pieces. A change affects only a few of them.
 fn long_list() -> World {
     static WORLD: OnceLock<World> = OnceLock::new();
     let list = || {
@@ -208,7 +208,7 @@ proptest! {
     #![proptest_config(seeded(16))]
 
     #[test]
-    fn a_folder_that_follows_the_list_has_the_bytes_of_one_that_is_made_anew(steps in prop::collection::vec(step(), 1..40)) {
+    fn incremental_and_full_publication_give_the_same_bytes(steps in prop::collection::vec(step(), 1..40)) {
         follow(World::new(), SITE, &steps);
     }
 }
@@ -217,7 +217,7 @@ proptest! {
     #![proptest_config(seeded(4))]
 
     #[test]
-    fn so_have_the_files_of_a_long_list(steps in prop::collection::vec(step(), 1..12)) {
+    fn incremental_and_full_publication_of_a_long_list_give_the_same_bytes(steps in prop::collection::vec(step(), 1..12)) {
         follow(long_list(), FILES_ALONE, &steps);
     }
 }
@@ -226,7 +226,7 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 24, failure_persistence: None, ..ProptestConfig::default() })]
 
     #[test]
-    fn whoever_follows_the_deltas_has_the_list(steps in prop::collection::vec(step(), 1..40)) {
+    fn applying_the_deltas_gives_the_list(steps in prop::collection::vec(step(), 1..40)) {
         let home = tempfile::tempdir().unwrap();
         let dir = home.path().join("list");
         let mut world = World::new();

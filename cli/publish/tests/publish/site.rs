@@ -1,4 +1,4 @@
-//! The pages of the public site: what they say, to whom they lead, and what a change rewrites.
+//! The pages of the public site: their texts, their links, and the pages that a change rewrites.
 #![allow(clippy::print_stderr, reason = "a test says what it left out")]
 
 use std::collections::BTreeSet;
@@ -20,7 +20,7 @@ use crate::support::{Coalition, contents, person, text};
 
 const SITE: How = How { pages: Pages::With, replaces_edited: false };
 
-/// What `href` and `src` of a page name.
+/// The values of `href` and `src` in a page.
 fn links(page: &str) -> impl Iterator<Item = &str> {
     let after = page.split(" href=\"").skip(1).chain(page.split(" src=\"").skip(1));
     after.map(|rest| rest.split('"').next().unwrap())
@@ -44,7 +44,7 @@ fn target(page: &str, link: &str) -> String {
 }
 
 #[test]
-fn a_large_list_is_the_same_from_every_member_and_all_its_links_lead_somewhere() {
+fn a_large_site_is_the_same_from_every_member_and_has_no_broken_links() {
     let home = tempfile::tempdir().unwrap();
     let (ours, theirs) = (home.path().join("ours"), home.path().join("theirs"));
     let coalition = large_list();
@@ -57,7 +57,7 @@ fn a_large_list_is_the_same_from_every_member_and_all_its_links_lead_somewhere()
     let files = contents(&ours);
     let other = contents(&theirs).into_iter().filter(|(path, bytes)| files.get(path) != Some(bytes));
     assert_eq!(other.map(|(path, _)| path).collect::<Vec<_>>(), ["index.json", "proof.json"]);
-    // This proves the second export from its beginning, too.
+    // This also verifies the second export from its beginning.
     assert_eq!(coalition.problem(&theirs), None);
 
     for (path, bytes) in files.iter().filter(|(path, _)| path.ends_with(".html")) {
@@ -87,7 +87,7 @@ fn a_large_list_is_the_same_from_every_member_and_all_its_links_lead_somewhere()
 }
 
 #[test]
-fn an_entry_begins_with_the_answer_and_says_for_which_state() {
+fn an_entry_page_begins_with_its_status_and_names_the_states() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -149,7 +149,7 @@ fn the_commands_on_the_pages_find_an_entry_and_a_removal() {
 }
 
 #[test]
-fn the_workbook_opens_as_people_expect() {
+fn workbooks_have_translated_texts_real_dates_and_the_right_direction() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -171,10 +171,10 @@ fn the_workbook_opens_as_people_expect() {
         let measure = row(5);
         assert_eq!((measure[2].to_string(), measure[4].to_string()), (state.to_owned(), imposed.to_owned()));
         assert!(measure[8].is_datetime(), "{measure:?}");
-        // What the workbook itself says is read in its language's direction, though it begins with a word in other letters.
+        // The workbook's own texts have its language's direction, even if they begin with a word in another script.
         let direction = if language == "ar" { "readingOrder=\"2\"" } else { "readingOrder=\"1\"" };
         let bytes = fs::read(dir.join(language).join("list.xlsx")).unwrap();
-        // Its parts are stored as they are.
+        // The workbook's parts are not compressed.
         assert!(String::from_utf8_lossy(&bytes).contains(direction), "{language}");
     }
 }
@@ -198,13 +198,13 @@ fn a_small_change_rewrites_few_pages() {
     let made = folder.publish(&coalition.proven(), SITE).unwrap().made;
     let after = contents(&dir);
     assert_eq!(coalition.problem(&dir), None);
-    // Every file with the whole list has three pieces, and the ten entries stand in the first.
+    // Every file with the whole list has three pieces, and the ten entries are in the first.
     assert_eq!(
         (made.pieces * 3, whole.pages),
         (whole.pieces, before.keys().filter(|path| path.contains('/')).count() + 1)
     );
     assert!(made.pages < whole.pages / 5, "{made:?} of {whole:?}");
-    // Another run goes on from what this one kept.
+    // Another run continues from the saved state.
     let (again, _) = publish_after(&dir, &coalition.proven(), SITE, folder.end()).unwrap();
     assert_eq!(again.made, Made::default());
     let changed: Vec<&String> = after
@@ -212,18 +212,18 @@ fn a_small_change_rewrites_few_pages() {
         .filter(|(path, bytes)| path.ends_with(".html") && before.get(*path) != Some(bytes))
         .map(|(path, _)| path)
         .collect();
-    // Each entry's own, the incident's, the lists of states, the position and the changes: in three languages.
+    // The pages of the entries, the incident, the states, the position and the changes, in three languages.
     assert!(changed.len() <= 3 * (10 + 8), "{changed:#?}");
 }
 
-/// What did not change is taken over from the folder that this machine published, and every page is what the whole list gives all the same.
+/// Unchanged files are reused from the previous folder. Every page still equals the one made from scratch.
 #[test]
-fn a_folder_that_follows_the_list_has_the_same_bytes_as_one_that_is_made_anew() {
+fn incremental_and_full_publication_give_the_same_site() {
     const DAY_SECONDS: i64 = 24 * 3600;
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
-    // So many that their names just need a page for each letter.
+    // Just enough names to need a page for each letter.
     let entries: Vec<EntryId> = (0..203)
         .map(|n: u8| {
             coalition.list(&person(&format!("{}{} Person", char::from(b'A' + n % 26), char::from(b'a' + n / 26))))
@@ -275,7 +275,7 @@ fn a_folder_that_follows_the_list_has_the_same_bytes_as_one_that_is_made_anew() 
         assert_eq!(coalition.problem(&dir), None, "{what}");
     }
 
-    // Whoever edits a page and puts its time back is found out all the same.
+    // An edit is detected even if the page's modification time is restored.
     let page = dir.join(format!("en/entry/{}.html", entries[20]));
     let (bytes, modified) = (fs::read(&page).unwrap(), fs::metadata(&page).unwrap().modified().unwrap());
     fs::write(&page, [&bytes[..bytes.len() - 1], b"!"].concat()).unwrap();
@@ -284,9 +284,9 @@ fn a_folder_that_follows_the_list_has_the_same_bytes_as_one_that_is_made_anew() 
     assert!(matches!(&refused, Err(PublishError::Edited(edited)) if *edited == page), "{refused:?}");
 }
 
-/// What stands beside the folder saves time, and is never taken for more than it is.
+/// The second folder only saves time. Changes to it are never published.
 #[test]
-fn whatever_somebody_does_beside_a_followed_folder_is_not_published() {
+fn changes_to_the_second_folder_are_not_published() {
     let home = tempfile::tempdir().unwrap();
     let (dir, beside) = (home.path().join("list"), home.path().join(".list.part"));
     let mut coalition = Coalition::new();
@@ -304,7 +304,7 @@ fn whatever_somebody_does_beside_a_followed_folder_is_not_published() {
     ];
     followed.publish(&coalition.proven(), SITE).unwrap();
     for (number, (what, meddle)) in meddling.into_iter().enumerate() {
-        // What stands beside is there once the next publication is prepared.
+        // The second folder exists once the next publication is prepared.
         assert!(followed.known().is_some(), "{what}");
         meddle();
         coalition.attach("DE", &entries[1], &format!("DE-{number}"));
@@ -321,7 +321,7 @@ fn whatever_somebody_does_beside_a_followed_folder_is_not_published() {
 }
 
 #[test]
-fn who_left_the_list_may_have_a_states_own_measure_in_force() {
+fn a_former_entry_shows_state_measures_still_in_force() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -338,12 +338,12 @@ fn who_left_the_list_may_have_a_states_own_measure_in_force() {
     let files = contents(&dir);
     let page = text(&files, &format!("en/entry/{ada}.html"));
     assert!(page.contains("No longer on this list") && page.contains("<li data-state=\"DE\">"), "{page}");
-    // Its subject can write to Germany alone, which decides on its measure.
+    // The subject can write only to Germany, which decides on its own measure.
     assert_eq!(page.matches("It took a measure").count(), 1, "{page}");
     assert!(page.contains("<li><strong>Germany</strong>") && !page.contains("It proposed the entry"), "{page}");
     let annulled = text(&files, &format!("en/entry/{wrong}.html"));
     assert!(!annulled.contains("Germany") && !annulled.contains("DE/"), "{annulled}");
-    // List time passes the last day of a measure: nobody decided anything about the entry.
+    // List time passes the last day of a measure, without a decision on the entry.
     coalition.pass(400 * 24 * 3600);
     coalition.list(&person("Later"));
     coalition.publish_site(&dir);
@@ -351,7 +351,7 @@ fn who_left_the_list_may_have_a_states_own_measure_in_force() {
 }
 
 #[test]
-fn a_merged_entry_leads_on_and_is_not_said_to_have_left() {
+fn a_merged_entry_links_to_its_target_and_is_not_shown_as_delisted() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -429,7 +429,7 @@ fn an_edited_folder_is_named_and_replaced_only_when_asked() {
 }
 
 #[test]
-fn any_page_that_is_changed_or_missing_is_found() {
+fn any_changed_or_missing_page_is_detected() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -452,9 +452,9 @@ fn any_page_that_is_changed_or_missing_is_found() {
     assert_eq!(coalition.problem(&dir), None);
 }
 
-/// A folder stays as its readers can verify it, until somebody decides otherwise.
+/// By default a folder gets no pages if it had none, so that its readers can still verify it.
 #[test]
-fn a_folder_without_pages_stays_so_until_they_are_asked_for() {
+fn a_folder_without_pages_gets_them_only_on_request() {
     let home = tempfile::tempdir().unwrap();
     let (old, new) = (home.path().join("old"), home.path().join("new"));
     let mut coalition = Coalition::new();
@@ -497,9 +497,9 @@ fn markup_and_formulas_in_any_text_stay_text() {
     }
 }
 
-/// Another version made the pages, or somebody damaged the file that names them: neither lets anything be lost unseen.
+/// The list of pages is from another version, or is damaged. Unknown and edited files are still detected.
 #[test]
-fn strangers_and_edits_are_found_whatever_the_list_of_pages_says() {
+fn unknown_and_edited_files_are_detected_despite_a_bad_list_of_pages() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -537,7 +537,7 @@ fn strangers_and_edits_are_found_whatever_the_list_of_pages_says() {
         assert!(contents(&dir) == whole);
     }
 
-    // A whole folder of another edition goes on by itself.
+    // An unedited folder of another edition is updated without an option.
     edit(&names, &other_edition);
     publish(&dir, &proven, SITE).unwrap();
     let index = dir.join("index.json");
@@ -574,7 +574,7 @@ fn an_entry_says_where_to_write_to_the_proposer_and_to_each_state_with_a_measure
             assert!(page.contains(said), "{language}: {said}");
         }
         assert!(text(&files, &format!("{language}/data.html")).contains("href=\"../contacts.json\""), "{language}");
-        // Germany has said nothing.
+        // Germany has given no address.
         assert_eq!(page.matches(none).count(), 1, "{language}");
     }
 }

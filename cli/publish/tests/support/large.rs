@@ -5,7 +5,6 @@ use serde_json::{Value, json};
 
 use super::Coalition;
 
-/// How many are listed.
 const ENTRIES: usize = 2_000;
 
 /// Given names and family names, by script: Latin, Arabic, Cyrillic, Hangul.
@@ -24,7 +23,7 @@ const NAMES: [(&str, [&str; 6], [&str; 6]); 4] = [
     ("Kore", ["민준", "서연", "지훈", "하은", "도윤", "수아"], ["김", "이", "박", "최", "정", "강"]),
 ];
 
-/// A list of so many entries, some of which left it; three states have measures on every third.
+/// A list of `ENTRIES` entries, some of them delisted. Three states have measures on every third.
 pub fn large_list() -> Coalition {
     let mut coalition = Coalition::new();
     let mut entries = Vec::new();
@@ -46,7 +45,7 @@ fn numbered(n: usize) -> Value {
     let (script, given, family) = &NAMES[n % 4];
     let name = format!("{} {} {n}", family[n / 4 % 6], given[n / 24 % 6]);
     let name = if n == 7 { name.repeat(40).chars().take(500).collect() } else { name };
-    // Long names that begin alike, more than a page holds.
+    // Long names with a common prefix, more than fit on a page.
     let name = if n >= 1_600 && n % 4 == 2 {
         format!("{}{name}", "Акционерное общество ".repeat(22))
     } else {
@@ -65,7 +64,7 @@ fn numbered(n: usize) -> Value {
     })
 }
 
-/// A person of whom everything is known.
+/// A person with all fields filled.
 pub fn everything(name: &str) -> Value {
     json!({
         "subject": {

@@ -20,10 +20,9 @@ use comity_core::testing::{Depth, Federation, History, Say, measure, member};
 use comity_publish::{How, Index, Pages, Proven, PublishError, Published, publish, verify};
 use serde_json::{Value, json};
 
-/// What versions before the site published.
+/// Publishes without the site, like versions before it existed.
 pub const FILES_ALONE: How = How { pages: Pages::Without, replaces_edited: false };
 
-/// The coalition and its list.
 #[derive(Clone)]
 pub struct Coalition {
     pub history: History,
@@ -39,13 +38,13 @@ impl Coalition {
         self.history.list_text(member("FR"), serde_json::to_vec(part).unwrap())
     }
 
-    /// Gives an entry another text.
+    /// Replaces the text of an entry.
     pub fn amend(&mut self, entry: &EntryId, part: &Value) {
         self.history.amend_text(member("FR"), entry.clone(), serde_json::to_vec(part).unwrap());
     }
 
     pub fn delist(&mut self, entry: &EntryId, ground: Ground) {
-        // Its proposer would take it off by silence, which takes days.
+        // Its proposer would delist it by silence, which takes days.
         self.history.decide(member("DE"), Motion::Delist { entry: entry.clone(), ground });
     }
 
@@ -57,20 +56,20 @@ impl Coalition {
         self.history.say(member(who), Say::Attach(entry.clone(), measure(id)));
     }
 
-    /// Attaches a measure that is not like others.
+    /// Attaches a measure, with changes to the default one.
     pub fn attach_so(&mut self, who: &str, entry: &EntryId, id: &str, change: impl FnOnce(&mut Measure)) {
         let mut measure = measure(id);
         change(&mut measure);
         self.history.say(member(who), Say::Attach(entry.clone(), measure));
     }
 
-    /// Says where the public writes to a member.
+    /// Sets a member's address for the public.
     pub fn write_to(&mut self, who: &str, contact: Contact) {
         self.raise_version();
         self.history.say(member(who), Say::Contact(contact));
     }
 
-    /// Contacts are known from the second version of the rules on, which every member's node has to know.
+    /// Contacts need version 2 of the rules, which every member's node must support.
     fn raise_version(&mut self) {
         if self.history.state.rules_version() == 1 {
             self.pass(60);
@@ -78,7 +77,7 @@ impl Coalition {
         }
     }
 
-    /// Lets so many seconds of list time pass.
+    /// Advances list time.
     pub fn pass(&mut self, seconds: i64) {
         let history = &mut self.history;
         let later = Timestamp::from_micros(history.state.list_time().as_micros() + seconds * 1_000_000).unwrap();
@@ -111,13 +110,13 @@ impl Coalition {
         publish(dir, &self.proven(), How { pages: Pages::With, replaces_edited: false }).unwrap()
     }
 
-    /// What is wrong with a folder; nothing where it proves itself.
+    /// The verification error of a folder. `None` if it is valid.
     pub fn problem(&self, dir: &Path) -> Option<String> {
         verify(dir, &self.history.federation.genesis).err().map(|unproven| unproven.to_string())
     }
 }
 
-/// A person of that name, with a case against her.
+/// A person with this name, and reasons for the listing.
 pub fn person(name: &str) -> Value {
     json!({
         "subject": {
@@ -131,7 +130,7 @@ pub fn person(name: &str) -> Value {
     })
 }
 
-/// What somebody holds who has applied every delta: the lines of the full file.
+/// The result of applying all deltas: the lines of the full file.
 pub fn replayed(dir: &Path, index: &Index) -> String {
     let mut held = BTreeMap::new();
     for delta in &index.deltas {
@@ -140,7 +139,7 @@ pub fn replayed(dir: &Path, index: &Index) -> String {
     held.into_values().flatten().map(|line| line + "\n").collect()
 }
 
-/// Applies a delta to the lines that somebody holds, by entry.
+/// Applies a delta to the lines in `held`.
 pub fn apply(delta: &str, held: &mut BTreeMap<EntryId, Vec<String>>) {
     for line in delta.lines() {
         let line: Value = serde_json::from_str(line).unwrap();
@@ -166,7 +165,7 @@ pub fn full(dir: &Path) -> String {
     text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap().to_string() + "\n").collect()
 }
 
-/// Every byte of the folder, by file, those of the folders in it too.
+/// The contents of all files in the folder and its subfolders, by path.
 pub fn contents(dir: &Path) -> BTreeMap<String, Vec<u8>> {
     let mut contents = BTreeMap::new();
     for file in fs::read_dir(dir).unwrap() {
@@ -182,7 +181,7 @@ pub fn contents(dir: &Path) -> BTreeMap<String, Vec<u8>> {
     contents
 }
 
-/// A file of the folder that is text.
+/// The text of a file of the folder.
 pub fn text(contents: &BTreeMap<String, Vec<u8>>, path: &str) -> String {
     let bytes = contents.get(path).unwrap_or_else(|| panic!("{path} is missing"));
     String::from_utf8(bytes.clone()).unwrap()

@@ -2,7 +2,7 @@
 
 use std::io::Write as _;
 
-/// An archive of these files: `packed` ones deflated, the others as they are.
+/// An archive of these files, deflated if `packed`.
 pub(crate) fn zip(files: &[(&str, &[u8])], packed: bool) -> Vec<u8> {
     let (mut archive, mut table) = (Vec::new(), Vec::new());
     for (name, content) in files {
@@ -16,7 +16,7 @@ pub(crate) fn zip(files: &[(&str, &[u8])], packed: bool) -> Vec<u8> {
         } else {
             content.to_vec()
         };
-        // From the version that is needed to the length of the extra field, both entries are alike.
+        // Both headers have the same fields from "version needed" to "extra field length".
         let mut common = vec![20, 0, 0, 0, if packed { 8 } else { 0 }, 0, 0, 0, 0, 0];
         common.extend(checksum.sum().to_le_bytes());
         common.extend((data.len() as u32).to_le_bytes());

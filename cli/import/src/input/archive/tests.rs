@@ -1,4 +1,4 @@
-//! Archives made here, and what is done to them.
+//! Tests with generated archives, valid and damaged.
 
 use super::pack::zip;
 use super::*;
@@ -22,7 +22,7 @@ fn the_one_file_of_an_archive_is_read() {
 }
 
 #[test]
-fn an_archive_of_several_files_stays_one() {
+fn an_archive_of_several_files_is_not_unpacked() {
     let archive = zip(&[("a", b"1"), ("b", b"2")], false);
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, &archive).unwrap();
@@ -34,7 +34,7 @@ fn an_archive_of_several_files_stays_one() {
 }
 
 #[test]
-fn what_is_damaged_is_told() {
+fn damaged_archives_are_refused() {
     let archive = zip(&[("LIST.XML", b"<list>a text that is long enough to be packed, a text that is</list>")], true);
     for length in 4..archive.len() {
         let told = opened(&archive[..length]).unwrap_err();
@@ -49,7 +49,7 @@ fn what_is_damaged_is_told() {
 }
 
 #[test]
-fn a_table_of_contents_has_its_bound() {
+fn an_oversized_table_of_contents_is_refused() {
     let mut archive = zip(&[("a", b"1"), ("b", b"2")], false);
     let end = archive.len() - END_BYTES;
     archive[end + 12..end + 16].copy_from_slice(&(CONTENTS_MAX_BYTES as u32 + 1).to_le_bytes());

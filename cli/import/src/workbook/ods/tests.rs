@@ -23,7 +23,7 @@ fn told(sheets: &str, columns: &[&str]) -> Result<Vec<String>, String> {
 }
 
 #[test]
-fn cells_are_read_whichever_way_they_are_written() {
+fn all_cell_types_are_read() {
     let sheets = r#"<table:table table:name="Notes"><table:table-row><table:table-cell><text:p>Read me</text:p></table:table-cell></table:table-row></table:table>
         <table:table table:name="List"><table:table-column/>
         <table:table-header-rows><table:table-row><table:table-cell office:value-type="string"><text:p>Name</text:p></table:table-cell></table:table-row></table:table-header-rows>

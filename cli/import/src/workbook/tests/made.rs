@@ -1,4 +1,4 @@
-//! Workbooks of LibreOffice and of old versions of Excel, made here.
+//! Generates workbooks of LibreOffice and of old versions of Excel.
 
 use crate::input::{COMPOUND_FILE, pack::zip};
 
@@ -42,7 +42,7 @@ pub(crate) fn text(text: &str) -> Vec<u8> {
     (units.len() as u16).to_le_bytes().into_iter().chain([1]).chain(letters).collect()
 }
 
-/// The stream of an old workbook: what all sheets share, and each sheet with its records.
+/// The stream of an old workbook: the shared records, then each sheet with its records.
 pub(crate) fn stream(common: &[u8], sheets: &[(&str, Vec<u8>)]) -> Vec<u8> {
     let begin = |kind: u16| {
         let version = [0x0600, kind, 0, 0, 0, 0, 0, 0].into_iter().flat_map(u16::to_le_bytes).collect::<Vec<u8>>();

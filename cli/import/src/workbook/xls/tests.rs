@@ -22,7 +22,7 @@ fn told(stream: Vec<u8>) -> Result<Vec<String>, String> {
 
 fn sample() -> Vec<u8> {
     let short = |whole: i32| ((whole << 2) as u32 | 2).to_le_bytes();
-    // Texts that cells share: the second goes on in another record, in letters of another width.
+    // Shared texts: the second continues in another record, in letters of another width.
     let strings = [2_u32.to_le_bytes(), 2_u32.to_le_bytes()].concat();
     let strings = [strings, vec![4, 0, 0], b"Name".to_vec(), vec![6, 0, 0], b"Jos".to_vec()].concat();
     let rest: Vec<u8> = "é Ł".encode_utf16().flat_map(u16::to_le_bytes).collect();
@@ -55,7 +55,7 @@ fn sample() -> Vec<u8> {
 }
 
 #[test]
-fn cells_are_read_whichever_way_they_are_written() {
+fn all_cell_types_are_read() {
     let expected = [
         "Notes",
         "List",
@@ -69,7 +69,7 @@ fn cells_are_read_whichever_way_they_are_written() {
 }
 
 #[test]
-fn another_reader_finds_the_same_in_the_sample() {
+fn calamine_reads_the_same_cells_from_the_sample() {
     let file = xls(&sample());
     assert_eq!(compound::stream(&file, "WORKBOOK").unwrap()[..sample().len()], sample());
     let mut book = calamine::Xls::new(Cursor::new(file)).unwrap();
@@ -81,7 +81,7 @@ fn another_reader_finds_the_same_in_the_sample() {
 }
 
 #[test]
-fn what_cannot_be_read_is_told() {
+fn encrypted_old_and_damaged_workbooks_are_refused() {
     for (common, expected) in [
         (record(ENCRYPTED, &[1, 0]), "the workbook has a password"),
         (record(BEGIN, &[0, 5, 5, 0]), "a version before Excel 97"),
@@ -95,16 +95,16 @@ fn what_cannot_be_read_is_told() {
 }
 
 #[test]
-fn a_ring_of_sectors_ends() {
+fn reading_a_cycle_of_sectors_terminates() {
     let mut file = xls(&sample());
-    // The table of sectors is the first: the stream's second one leads back to itself.
+    // The first sector is the sector table. Make the stream's second sector point to itself.
     file[512 + 3 * 4..512 + 4 * 4].copy_from_slice(&3_u32.to_le_bytes());
     assert_eq!(compound::stream(&file, "Workbook").unwrap().len(), 4096);
 }
 
 proptest! {
     #[test]
-    fn nothing_in_a_file_is_too_much(at in 0_usize..6_000, bytes in prop::collection::vec(any::<u8>(), 1..20)) {
+    fn a_damaged_file_never_causes_a_panic(at in 0_usize..6_000, bytes in prop::collection::vec(any::<u8>(), 1..20)) {
         let mut file = xls(&sample());
         let at = at.min(file.len() - bytes.len());
         file[at..at + bytes.len()].copy_from_slice(&bytes);

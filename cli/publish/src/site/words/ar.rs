@@ -1,4 +1,4 @@
-//! Arabic, with the names of months that the United Nations write.
+//! Arabic, with the names of months that the United Nations use.
 
 use super::texts::Words;
 

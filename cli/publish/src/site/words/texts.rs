@@ -71,7 +71,7 @@ pub(crate) struct Words {
     pub(crate) from: &'static str,
     pub(crate) until: &'static str,
     pub(crate) ended: &'static str,
-    // Who it is.
+    // The subject.
     pub(crate) who: &'static str,
     pub(crate) as_decided: &'static str,
     pub(crate) all_names: &'static str,
@@ -88,7 +88,7 @@ pub(crate) struct Words {
     pub(crate) address: &'static str,
     pub(crate) other_lists: &'static str,
     pub(crate) remarks: &'static str,
-    // Why, and who decided.
+    // The reasons and the decision.
     pub(crate) why: &'static str,
     pub(crate) involvement: &'static str,
     pub(crate) asked_of_members: &'static str,
@@ -98,7 +98,7 @@ pub(crate) struct Words {
     pub(crate) silent: &'static str,
     pub(crate) history: &'static str,
     pub(crate) by_members: &'static str,
-    // Wrong, or not you?
+    // How to report an error.
     pub(crate) wrong: &'static str,
     pub(crate) wrong_namesake: &'static str,
     pub(crate) wrong_nothing: &'static str,
@@ -159,7 +159,7 @@ pub(crate) struct Words {
     pub(crate) since_note: &'static str,
     pub(crate) stable: &'static str,
     pub(crate) stable_note: &'static str,
-    // Check it yourself.
+    // How to verify the list.
     pub(crate) check_note: &'static str,
     pub(crate) with_comity: &'static str,
     pub(crate) with_comity_steps: &'static [&'static str],
