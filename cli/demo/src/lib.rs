@@ -116,7 +116,7 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
 /// Delays the connections between the nodes as if they were in the members' cities, and prints by how much.
 async fn delay_connections(federation: &Federation, output: &mut Output) -> Result<Net, FederationError> {
     let net = Net::lay(federation).await?;
-    net.stand_in_cities(100);
+    net.simulate_city_distances(100);
     let mut distances = Vec::new();
     for (n, host) in federation.hosts.iter().enumerate() {
         for other in federation.hosts.iter().skip(n + 1) {

@@ -114,7 +114,7 @@ impl Net {
 
     /// Delays the connections as if the nodes were in the [cities] of the members' governments, in percent of the real delay. Does nothing
     /// for members without a city in the table.
-    pub fn stand_in_cities(&self, percent: u32) {
+    pub fn simulate_city_distances(&self, percent: u32) {
         for (one, member) in self.members.iter().enumerate() {
             for (other, partner) in self.members.iter().enumerate().take(one) {
                 if let Some(round_trip) = cities::round_trip(*member, *partner) {

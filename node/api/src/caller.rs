@@ -1,4 +1,4 @@
-//! Who calls and what the call touches, as handlers are given them.
+//! The caller and the touched resources, as handlers receive them.
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -22,7 +22,7 @@ pub struct Caller {
     pub lifetime: Lifetime,
 }
 
-/// Where a handler notes what it touched. The layer writes it down, durably, before the answer leaves.
+/// Collects the resources that a handler touched. The layer records them durably before the answer is sent.
 #[derive(Debug, Clone, Default)]
 pub struct AccessScope(Arc<Mutex<Vec<Touched>>>);
 
@@ -48,7 +48,7 @@ impl AccessScope {
     }
 }
 
-/// What every handler takes out of its request first.
+/// The values that every handler takes from its request first.
 pub(crate) fn context<T>(request: &tonic::Request<T>) -> Result<(Caller, AccessScope), Status> {
     let extensions = request.extensions();
     match (extensions.get::<Caller>(), extensions.get::<AccessScope>()) {

@@ -99,7 +99,7 @@ impl Drop for Registration {
     }
 }
 
-/// What tonic hands to each request of a connection.
+/// The connection data that tonic adds to each request.
 #[derive(Debug, Clone)]
 pub struct ConnectionInfo {
     pub(crate) peer: Peer,

@@ -1,4 +1,4 @@
-//! Wire types in and out. Parsing names the field; nothing of prost goes further than this crate.
+//! Converts to and from wire types. Parse errors name the field. No prost type leaves this crate.
 
 mod ballots;
 mod fields;

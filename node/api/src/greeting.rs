@@ -1,4 +1,4 @@
-//! Short calls to each partner's node: how far away it is, what time it is there, how its consensus is timed.
+//! Short calls that ask each partner's node for round-trip time, clock and consensus timing.
 
 use std::collections::BTreeMap;
 use std::error::Error as _;
@@ -150,7 +150,7 @@ async fn greet(channel: Channel, message: v1::GreetRequest) -> Result<Greeting, 
     }
 }
 
-/// A call that ran out of time says nothing of the connection.
+/// A timeout does not show that the connection is broken.
 fn why(status: &Status) -> Unanswered {
     if comity_consensus::ran_out_of_time(status) { Unanswered::Slow } else { Unanswered::Unreachable }
 }

@@ -217,7 +217,7 @@ impl Shared {
         if !rpc.roles.contains(&info.peer.role()) {
             return Err(status::role_not_allowed(rpc.name, info.peer.role(), rpc.roles));
         }
-        // INVARIANT: nothing is served or signed before others have said how far they saw the access log.
+        // INVARIANT: nothing is served or signed before other members have reported their heads of this access log.
         let standing = self.node.confirmation.standing();
         if standing != Standing::Serving && !rpc.while_held {
             return Err(status::not_serving(&standing, self.listener));

@@ -63,7 +63,7 @@ where
     K: Clone,
     Fut: Future<Output = Result<Vec<T>, AppError>>,
 {
-    // One more than is shown tells whether there is another page.
+    // One extra item shows whether there is another page.
     let at_once = size.saturating_add(1);
     let (mut page, mut looked_at) = (Vec::new(), 0);
     while looked_at < SCANNED_MAX {

@@ -18,7 +18,7 @@ pub const AGE_HEADER: &str = "comity-list-age-ms";
 pub(crate) enum Reading {
     /// Everything that was acknowledged before.
     Linearizable,
-    /// What this node knows.
+    /// This node's local state, which may be out of date.
     Stale,
 }
 
@@ -64,7 +64,7 @@ mod tests {
     }
 
     #[test]
-    fn the_age_is_told_where_it_is_known() {
+    fn the_age_header_is_set_only_if_the_age_is_known() {
         let mut answer = Response::new(Body::empty());
         add_age_header(&mut answer, None);
         assert!(answer.headers().get(AGE_HEADER).is_none());

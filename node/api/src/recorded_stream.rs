@@ -30,7 +30,7 @@ pub(crate) struct RecordedStream {
 }
 
 impl RecordedStream {
-    /// Passes answers on for as long as the log can be written, then says why no more come.
+    /// Forwards answers while the log can be written, then ends with an error.
     pub(crate) fn new(node: Arc<Node>, listener: Listener, answers: Body) -> Self {
         let refusal = Box::pin(async move {
             let (_, why) = node.access_log.wait_for_write_failure().await;

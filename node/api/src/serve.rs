@@ -35,14 +35,14 @@ pub struct ListenerLimits {
     pub connection_age_max: Duration,
 }
 
-/// What both listeners are made from.
+/// The parts that both listeners need.
 #[derive(Debug, Clone)]
 pub struct ListenerParts {
     /// The node that they serve.
     pub node: Arc<Node>,
     /// The node's certificate.
     pub credentials: SharedCredentials,
-    /// What the operator port shows to callers that ask for a DNS name, where there is such a certificate.
+    /// The certificate, if any, that the operator port shows to callers that ask for a DNS name.
     pub dns: Option<SharedDnsCredentials>,
     /// Whom it trusts.
     pub trust: SharedTrust,

@@ -38,7 +38,7 @@ fn invalid(violations: &Violations) -> Status {
     Status::with_error_details(Code::InvalidArgument, headers::summary(&words.join("; "), &end), details)
 }
 
-/// Turns a use case's error into what the caller is told.
+/// Turns a use case's error into a status for the caller.
 pub fn of(error: AppError) -> Status {
     match error {
         AppError::Invalid(violations) => invalid(&violations),

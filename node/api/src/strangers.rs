@@ -18,7 +18,7 @@ use crate::table::Listener;
 const SOURCES_MAX: usize = 256;
 /// How long refused handshakes are gathered.
 const COALESCE: Duration = Duration::from_secs(60);
-/// What a leaf takes on disk beside its record: salt, hashes, and the columns and indices by which it is found.
+/// The disk space of a leaf without its record: salt, hashes, and the columns and indices for searches.
 const LEAF_OVERHEAD_BYTES: u64 = 640;
 
 /// The disk quota for records of refused handshakes, shared by both listeners.
@@ -162,7 +162,7 @@ fn record(listener: Listener, (source, reason): &Kind, count: u64) -> AccessReco
     }
 }
 
-/// What a record takes of the quota.
+/// The part of the quota that a record uses.
 fn disk_bytes(record: &AccessRecord) -> u64 {
     let bytes = u64::try_from(canonical::to_vec(record).len()).unwrap_or(u64::MAX);
     bytes.saturating_add(LEAF_OVERHEAD_BYTES)
@@ -217,7 +217,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_is_written_at_once_and_the_others_together() {
+    fn the_first_refusal_is_written_at_once_and_later_ones_together() {
         let mut gathered = Gathered::default();
         let room = |_| true;
         let first = gathered.refused(kind(1), Listener::Operator, room).unwrap();

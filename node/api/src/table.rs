@@ -24,7 +24,7 @@ impl Listener {
     }
 }
 
-/// How an RPC goes into the access log.
+/// How an RPC is recorded in the access log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Recording {
     /// A leaf for each call, durable before anything is answered.
@@ -40,7 +40,7 @@ pub struct Rpc {
     pub name: &'static str,
     /// Where it is served.
     pub listener: Listener,
-    /// Who may call it.
+    /// The roles that may call it.
     pub roles: &'static [Role],
     /// How it is recorded.
     pub recording: Recording,
@@ -307,7 +307,7 @@ mod tests {
     }
 
     #[test]
-    fn no_role_proposes_and_audits() {
+    fn roles_fit_their_listener_and_auditing_is_a_separate_role() {
         for rpc in RPCS {
             assert!(!rpc.roles.is_empty(), "{}", rpc.name);
             assert_eq!(rpc.listener == Listener::Peer, rpc.roles == [Role::Node], "{}", rpc.name);
@@ -321,7 +321,7 @@ mod tests {
     }
 
     #[test]
-    fn a_path_is_served_on_its_own_listener_alone() {
+    fn a_path_is_served_only_on_its_own_listener() {
         assert!(find(Listener::Operator, "/comity.v1.ListService/GetEntry").is_some());
         assert!(find(Listener::Peer, "/comity.v1.ListService/GetEntry").is_none());
         assert!(find(Listener::Operator, "/comity.v1.PeerService/Exchange").is_none());

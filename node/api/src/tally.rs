@@ -97,7 +97,7 @@ impl Tally {
         self.wakeup.try_send(()).ok();
     }
 
-    /// Counts a call of somebody unknown, which is written when the interval is over.
+    /// Counts a call of an unknown caller. The count is written when the interval is over.
     pub(crate) fn count(&self, from: String, rpc: &'static str, allowed: bool) {
         let key = CounterKey { who: None, member: None, from, rpc, allowed };
         self.counters.lock().unwrap_or_else(PoisonError::into_inner).add(key, 1);
@@ -259,7 +259,7 @@ mod tests {
     }
 
     #[test]
-    fn however_many_connections_end_every_call_is_counted() {
+    fn counters_are_limited_and_every_call_is_counted() {
         let mut counters = Counters { max: COUNTERS_MAX, counts: BTreeMap::new() };
         for n in 0..100_000 {
             counters.add(key(n), 3);

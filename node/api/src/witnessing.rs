@@ -1,4 +1,4 @@
-//! Having this node's own access log cosigned: the other members are asked what they saw of it before anything is served, and
+//! Gets this node's access log cosigned. Other members are asked for their heads of it before anything is served, and are
 //! offered a head at fixed intervals while it grows.
 
 use std::collections::BTreeMap;
@@ -23,13 +23,13 @@ use tonic_types::StatusExt as _;
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 /// The timeout for asking other witnesses about a fork. It is short because the log's node waits meanwhile.
 const COMPARISON_TIMEOUT: Duration = Duration::from_secs(1);
-/// The first and the longest pause before those are asked again that have not answered.
+/// The first and the longest pause before members that have not answered are asked again.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(5);
 /// How often a head is offered to a member that names another previous head than expected.
 const TRIES: usize = 3;
 
-/// Asks the other members what they saw of this node's log until it may serve. The remaining members' heads are checked
+/// Asks the other members for their heads of this node's log until it may serve. The remaining members' heads are checked
 /// later.
 ///
 /// # Errors
@@ -68,7 +68,7 @@ pub async fn confirm_log(node: &Arc<Node>) -> Result<(), AppError> {
     }
 }
 
-/// Where a person had the node serve before enough members had answered, goes on asking until they have.
+/// After an unconfirmed start, keeps asking until enough members have answered.
 pub async fn confirm_late(node: Arc<Node>, shutdown: CancellationToken) {
     while node.confirmation.unconfirmed().is_some() {
         let asked = async {
@@ -137,7 +137,7 @@ async fn ask_unheard(node: &Arc<Node>) {
     ask(node, node.confirmation.unheard_witnesses()).await;
 }
 
-/// Asks members what they saw of this node's log.
+/// Asks members for their heads of this node's log.
 async fn ask(node: &Arc<Node>, members: Vec<MemberId>) {
     let mut answers = JoinSet::new();
     for member in members {
@@ -163,7 +163,7 @@ async fn ask(node: &Arc<Node>, members: Vec<MemberId>) {
 }
 
 async fn hear(node: &Arc<Node>, member: MemberId, answer: v1::GetWitnessedResponse) -> Result<(), AppError> {
-    node.confirmation.note_vouched(member, &answer.older)?;
+    node.confirmation.note_older_heads(member, &answer.older)?;
     node.confirmation.note_witness_heads(member, answer.notes).await
 }
 
@@ -199,7 +199,7 @@ pub async fn offer_head_with_timeout(node: &Arc<Node>) -> Result<SignedCheckpoin
     }
 }
 
-/// Signs the log as it is now and offers it to everybody who has not cosigned it yet. Returns it with the cosignatures that came.
+/// Signs the current head and offers it to the members that have not cosigned it yet. Returns it with the received cosignatures.
 ///
 /// # Errors
 /// The log cannot be read or written.
@@ -259,7 +259,7 @@ async fn offer_round(
 
 /// Why a member's cosignature did not come.
 enum Uncosigned {
-    /// It was asked and said no.
+    /// The member refused.
     Refused(String),
     /// It did not answer, or could not be asked.
     Failed(String),
@@ -312,7 +312,7 @@ async fn offer_to(
     Err(Uncosigned::Refused("it does not cosign what continues the head that it names".to_owned()))
 }
 
-/// Asks the other witnesses of a member's log whether it showed them another head of this size. Who does not answer soon is not waited for.
+/// Asks the other witnesses of a member's log whether it showed them another head of this size. Slow witnesses are skipped.
 pub(crate) async fn ask_others(node: &Arc<Node>, member: MemberId, head: &TakenHead) -> Vec<Vec<u8>> {
     let mut answers = JoinSet::new();
     for other in node.access_log.witnesses().into_keys().filter(|other| *other != member) {
@@ -361,7 +361,7 @@ fn timed<T>(message: T) -> Request<T> {
     request
 }
 
-/// For the administrator: a reason where there is one, else what kind of failure it was.
+/// Describes a failure for the administrator: its reason if there is one, else its kind.
 fn problem(status: &Status) -> String {
     match status.get_details_error_info() {
         Some(info) => info.reason,
@@ -377,7 +377,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_slow_witness_is_told_from_one_that_is_gone() {
+    fn timeouts_and_lost_connections_are_reported_differently() {
         assert_eq!(problem(&Status::from_error(Box::new(tonic::TimeoutExpired(())))), "no answer in time");
         let reset = std::io::Error::from(std::io::ErrorKind::ConnectionReset);
         assert_eq!(problem(&Status::from_error(Box::new(reset))), "no connection");

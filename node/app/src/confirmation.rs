@@ -139,14 +139,14 @@ impl Confirmation {
     ///
     /// # Errors
     /// A head was not signed by this member's node. The whole answer is then ignored.
-    pub fn note_vouched(&self, from: MemberId, notes: &[Vec<u8>]) -> Result<(), AppError> {
+    pub fn note_older_heads(&self, from: MemberId, notes: &[Vec<u8>]) -> Result<(), AppError> {
         let mut heads = Vec::with_capacity(notes.len());
         for note in notes {
             let note = SignedCheckpoint::from_bytes(note).map_err(|e| unsigned(from, e))?;
             self.ensure_own_signature(&note).map_err(|e| unsigned(from, e))?;
             heads.push(note.checkpoint);
         }
-        self.witnesses.lock().unwrap_or_else(PoisonError::into_inner).vouched.insert(from, heads);
+        self.witnesses.lock().unwrap_or_else(PoisonError::into_inner).older_heads.insert(from, heads);
         Ok(())
     }
 

@@ -22,7 +22,7 @@ pub use records::{Exchange, Store};
 
 use crate::notify::Notify;
 
-/// What the file says. Paths are relative to the file's folder.
+/// The content of the configuration file. Paths are relative to the file's folder.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Config {

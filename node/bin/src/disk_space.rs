@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// What the write-ahead logs of the three databases need until the node serves.
+/// The space that the write-ahead logs of the three databases need until the node serves.
 const NEEDED_MIB: u64 = 2;
 const CHECK_EVERY: Duration = Duration::from_secs(1);
 

@@ -16,7 +16,7 @@ const AGAIN_AFTER_MAX: Duration = Duration::from_secs(5);
 
 /// The node as a whole.
 pub(crate) const NODE: &str = "";
-/// Whether the access log can be written, and contains what other members have seen of it.
+/// Whether the access log can be written, and contains the leaves that other members have seen.
 const ACCESS_LOG: &str = "access-log";
 /// Not serving if a person started the node before enough members had confirmed its access log.
 const CONFIRMED: &str = "access-log-confirmed";
@@ -90,7 +90,7 @@ pub(crate) async fn try_log_again(node: Arc<Node>, shutdown: CancellationToken) 
     }
 }
 
-/// Writes what could not be written to the access log when it happened, as soon as it can be.
+/// Writes buffered records as soon as the access log can be written again.
 pub(crate) async fn write_unwritten(node: Arc<Node>, shutdown: CancellationToken) {
     loop {
         tokio::select! {

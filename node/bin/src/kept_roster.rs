@@ -45,7 +45,7 @@ pub(crate) async fn follow(node: Arc<Node>, data_dir: PathBuf, shutdown: Cancell
         if kept != Some(version) {
             let written = match node.agreed_list.consensus().roster_to_keep() {
                 Some(roster) => write(&data_dir.join(FILE), &roster.to_bytes(node.members.genesis().federation())),
-                // What is in the file is newer than the list that this node holds so far.
+                // The file is newer than this node's current list.
                 None => Ok(()),
             };
             if let Err(error) = &written {

@@ -19,7 +19,7 @@ pub(crate) struct LocalStatus {
     member: String,
     /// `starting`, `waiting`, `serving`, `behind`, `put-back` or `stopping`.
     standing: String,
-    /// What it waits for while it starts.
+    /// The reason why the start is delayed.
     waits_for: String,
     /// Why the access log cannot be written; empty where it can.
     access_log_problem: String,
@@ -29,7 +29,7 @@ pub(crate) struct LocalStatus {
     recipient: bool,
     certificate_ends: Option<Timestamp>,
     warnings: Vec<Notice>,
-    /// What keeps this node from reaching others, by member.
+    /// Why this node cannot reach others, by member.
     unreachable: Vec<Notice>,
 }
 
@@ -134,7 +134,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_wrong_stands_in_it_for_people() {
+    fn the_status_text_lists_problems_and_warnings() {
         let mut status = LocalStatus::of("FR", "serving");
         status.certificate_ends = Some("2026-12-31T12:00:00Z".parse().unwrap());
         assert!(status.lines().last().unwrap().contains("none is known"));

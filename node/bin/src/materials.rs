@@ -60,7 +60,7 @@ impl Materials {
     /// Reads and checks everything.
     ///
     /// # Errors
-    /// Names the setting, the file, what was found and what was expected.
+    /// Names the setting, the file, and the found and expected values.
     pub fn load(config: &Config) -> Result<Self, StartError> {
         let path = config.genesis.clone();
         let bytes = std::fs::read(&path).map_err(|source| StartError::GenesisFile { path: path.clone(), source })?;

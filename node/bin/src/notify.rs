@@ -28,28 +28,28 @@ const PAUSE_MAX: Duration = Duration::from_secs(3_600);
 /// How long shutdown waits for a message that is being sent. An interrupted one is sent again after the next start.
 const LAST: Duration = Duration::from_secs(2);
 
-/// Somebody could not be told.
+/// A notification that failed.
 struct Failure {
     times: u32,
     again: Instant,
     why: String,
 }
 
-/// Tells people until shutdown.
+/// Sends notifications until shutdown.
 pub(crate) async fn follow(node: Arc<Node>, notify: Notify, shutdown: CancellationToken) {
     let domain = node.members.roster_row().trust_domain;
     let id = |person: &Person| SpiffeId::new(domain.clone(), person.role, &person.name).ok();
     let people = notify.people.iter().filter_map(|person| Some((id(person)?, person.clone()))).collect();
-    let mut telling = Telling { node, notify, people, failures: BTreeMap::new() };
+    let mut notifier = Notifier { node, notify, people, failures: BTreeMap::new() };
     loop {
-        let pause = Duration::from_secs(telling.notify.interval_s);
+        let pause = Duration::from_secs(notifier.notify.interval_s);
         {
-            let told = telling.tell();
-            tokio::pin!(told);
+            let sending = notifier.send_due();
+            tokio::pin!(sending);
             tokio::select! {
-                () = &mut told => {}
+                () = &mut sending => {}
                 () = shutdown.cancelled() => {
-                    let _ = tokio::time::timeout(LAST, told).await;
+                    let _ = tokio::time::timeout(LAST, sending).await;
                     return;
                 }
             }
@@ -61,16 +61,16 @@ pub(crate) async fn follow(node: Arc<Node>, notify: Notify, shutdown: Cancellati
     }
 }
 
-struct Telling {
+struct Notifier {
     node: Arc<Node>,
     notify: Notify,
     people: BTreeMap<SpiffeId, Person>,
     failures: BTreeMap<SpiffeId, Failure>,
 }
 
-impl Telling {
-    /// Tells everybody who is to be told now, and says who could not be.
-    async fn tell(&mut self) {
+impl Notifier {
+    /// Sends all due notifications and reports the failed ones.
+    async fn send_due(&mut self) {
         let all: Vec<SpiffeId> = self.people.keys().cloned().collect();
         let reminders = match self.node.reminders.due(&all).await {
             Ok(reminders) => reminders,
@@ -79,7 +79,7 @@ impl Telling {
                 return;
             }
         };
-        // Where nothing waits any more, nobody need be told.
+        // People with no waiting items need no notification any more.
         self.failures.retain(|person, _| reminders.iter().any(|reminder| reminder.person == *person));
         let now = Instant::now();
         let is_due = |it: &Reminder| self.failures.get(&it.person).is_none_or(|failure| failure.again <= now);

@@ -26,7 +26,7 @@ const LOOK_EVERY: Duration = Duration::from_secs(2);
 /// More than a federation has members.
 const POLICY_FILES_MAX: usize = 1_024;
 
-/// What can be reloaded.
+/// The parts that can be reloaded.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Part {
     Certificate,
@@ -249,7 +249,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whatever_is_done_to_a_file_is_another_state() {
+    fn creating_replacing_or_rewriting_a_file_is_detected() {
         let folder = tempfile::tempdir().unwrap();
         let (file, link) = (folder.path().join("node.pem"), folder.path().join("link.pem"));
         let mut states = vec![identity_of(&file)];

@@ -109,7 +109,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     tasks.spawn(kept_roster::follow(Arc::clone(&node), config.data_dir.clone(), shutdown.clone()));
     // Before partners are answered, so that records are not queued again while a partner pulls them.
     node.exchange.apply_equivalences().await.map_err(StartError::Anew)?;
-    // INVARIANT: nothing is signed, and nothing but this is served, before others have said how far they saw the access log.
+    // INVARIANT: nothing is signed, and nothing else is served, before other members have reported their heads of this access log.
     tokio::select! {
         confirmed = confirm_log(&node) => confirmed.map_err(StartError::Unconfirmed)?,
         () = &mut stop => {
@@ -174,7 +174,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     if behind { Err(StartError::Behind) } else { Ok(()) }
 }
 
-/// What the node does by itself.
+/// The node's background tasks.
 fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, tasks: &mut JoinSet<()>) {
     let backoff_max = Duration::from_millis(config.exchange.backoff_max_ms);
     let recalls = tokio::sync::watch::Sender::new(0);
@@ -210,7 +210,7 @@ async fn requeue_expired(node: Arc<Node>, shutdown: CancellationToken) {
                 Duration::from_secs(1)
             }
         };
-        // What is released meanwhile may end sooner.
+        // An access that is released meanwhile may end sooner.
         tokio::select! {
             () = tokio::time::sleep(pause.min(VALIDITY_EVERY)) => {}
             () = shutdown.cancelled() => return,

@@ -77,7 +77,7 @@ impl fmt::Display for WrongKey {
     }
 }
 
-/// What is known of the roster.
+/// The known part of the roster.
 struct Known<'a> {
     /// The member's row, and others of its own that may be in force soon.
     rows: Vec<RosterMember>,

@@ -6,7 +6,7 @@ use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
 const FILES: [&str; 3] = ["national.db", "consensus.db", "checkpoints.db"];
-/// What SQLite's file format (sqlite.org/fileformat2.html, section 1.3) has at the beginning.
+/// The beginning of every SQLite file (sqlite.org/fileformat2.html, section 1.3).
 const HEADER_BYTES: usize = 100;
 const MAGIC: &[u8] = b"SQLite format 3\0";
 
@@ -25,7 +25,7 @@ pub struct HalfCopied {
 /// Looks at the length of each database.
 ///
 /// # Errors
-/// Names the first that is shorter than it says.
+/// Names the first database that is shorter than its header says.
 pub(crate) fn ensure(data_dir: &Path) -> Result<(), HalfCopied> {
     for name in FILES {
         let path = data_dir.join(name);

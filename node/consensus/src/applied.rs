@@ -327,7 +327,7 @@ mod tests {
     use super::*;
 
     #[tokio::test]
-    async fn a_wait_that_is_given_up_is_forgotten() {
+    async fn a_dropped_wait_is_removed() {
         let list = ListState::new(Arc::clone(&Federation::new(1).genesis));
         let applied = Applied::new(list, 0, Leaves::default(), None);
         let wait = || applied.wait_for(Hex32([1; 32]), command_id(1));

@@ -103,7 +103,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_default_holds_over_the_longest_round_trip() {
+    fn the_default_timing_allows_the_longest_round_trip() {
         let timing = Timing::default();
         assert!(timing.is_consistent());
         assert!(timing.reaches_ms() >= FARTHEST_ROUND_TRIP_MS);
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn what_earlier_versions_ran_with_goes_with_the_default() {
+    fn the_timing_of_earlier_versions_is_compatible_with_the_default() {
         let earlier = Timing { heartbeat_ms: 150, election_min_ms: 800, election_max_ms: 1_600 };
         assert!(earlier.is_consistent());
         assert!(earlier.reaches_ms() < FARTHEST_ROUND_TRIP_MS);

@@ -94,7 +94,7 @@ pub enum CosignError {
     },
 }
 
-/// Signs heads, and stores what was signed and what is agreed.
+/// Signs heads, and stores the signed and the agreed ones.
 #[derive(Debug)]
 pub struct Cosigner {
     own: RosterMember,

@@ -41,7 +41,7 @@ fn heads(federation: &Federation, root: u8) -> Heads {
 }
 
 #[tokio::test]
-async fn nobody_signs_two_roots_of_one_size() {
+async fn a_node_never_signs_two_roots_of_one_size() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let first = cosigner(folder.path(), &federation, 0).await;
     first.sign(heads(&federation, 1), at()).await.unwrap();
@@ -101,7 +101,7 @@ async fn a_position_is_agreed_once_enough_members_signed_it() {
 }
 
 #[tokio::test]
-async fn a_root_that_was_cosigned_after_a_failed_sync_outlives_a_power_cut() {
+async fn a_root_cosigned_after_a_failed_sync_survives_a_power_cut() {
     const FILE: &str = "checkpoints.db";
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let at_size = |size, root| {

@@ -246,7 +246,7 @@ impl LogStore {
         Ok(texts)
     }
 
-    /// What is known of a text without reading the file: `Some(None)` if it was erased, or the text if its command is recent.
+    /// Looks for a text in memory: `Some(None)` if it was erased, or the text if its command is recent.
     fn recent_text(&self, digest: Hex32) -> Option<Option<PublicText>> {
         let state = lock(&self.0.state);
         if state.erased.contains(&digest) {
@@ -255,7 +255,7 @@ impl LogStore {
         state.recent.with_text(digest).map(|command| command.submission().public_text.clone())
     }
 
-    /// Those of the texts that are missing and were not erased.
+    /// The given texts that are missing and were not erased.
     pub(crate) async fn without_text(&self, wanted: impl Iterator<Item = Hex32>) -> io::Result<Vec<Hex32>> {
         let wanted: Vec<Hex32> = {
             let state = lock(&self.0.state);

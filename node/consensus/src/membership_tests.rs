@@ -20,19 +20,19 @@ fn decide(history: &mut History, motion: Motion) {
 }
 
 /// The list with three members, after JP was admitted, and after CA was expelled.
-struct Told {
+struct Lists {
     three: ListState,
     four: ListState,
     without: ListState,
 }
 
-fn told() -> Told {
+fn lists() -> Lists {
     let mut history = History::new(Federation::new(3));
     let three = history.state.clone();
     decide(&mut history, Motion::Admit { member: Box::new(roster_member(7, member("JP"))) });
     let four = history.state.clone();
     decide(&mut history, Motion::Expel { target: member("CA") });
-    Told { three, four, without: history.state }
+    Lists { three, four, without: history.state }
 }
 
 fn asked_for(list: &ListState, current: &Membership, proposed: &Membership) -> bool {
@@ -40,8 +40,8 @@ fn asked_for(list: &ListState, current: &Membership, proposed: &Membership) -> b
 }
 
 #[test]
-fn only_what_the_roster_asks_for_is_taken() {
-    let Told { three: before, four, without } = told();
+fn only_memberships_that_follow_from_the_roster_are_accepted() {
+    let Lists { three: before, four, without } = lists();
     let three = membership(&[&["FR", "DE", "CA"]], &[]);
     let all = membership(&[&["FR", "DE", "CA", "JP"]], &[]);
     let learner = membership(&[&["FR", "DE", "CA"]], &["JP"]);
@@ -112,7 +112,7 @@ fn a_federation_that_grew_is_not_shrunk_again() {
 
 #[test]
 fn steps_lead_to_the_roster_and_then_end() {
-    let Told { four, without, .. } = told();
+    let Lists { four, without, .. } = lists();
     let three = membership(&[&["FR", "DE", "CA"]], &[]);
     let jp = comity_core::roster::node_id(member("JP"), 1);
     let near = |_| Some(0);

@@ -1,4 +1,4 @@
-//! What is checked of a peer's answer before openraft gets it: some answers would stop this node.
+//! Checks a peer's answer before openraft gets it: some answers would stop this node.
 
 use crate::types::{LogId, Vote};
 use crate::wire::{AppendRequest, AppendResponse};
@@ -74,7 +74,7 @@ impl ConfirmedEntries {
     }
 }
 
-/// What must be known of a request to check its answer: the vote, and the indexes of the entry before and of the last one.
+/// The parts of a request that are needed to check its answer: the vote, and the indexes of the previous and the last entry.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct SentEntries {
     vote: Vote,

@@ -5,7 +5,7 @@ fn asked(term: u64, prev: Option<u64>, last: Option<u64>) -> SentEntries {
 }
 
 #[test]
-fn answers_that_would_end_this_node_are_not_believed() {
+fn answers_that_would_stop_this_node_are_rejected() {
     let mut confirmed = ConfirmedEntries::default();
     let conflict = AppendResponse::Conflict;
     assert!(matches!(

@@ -142,7 +142,7 @@ pub(crate) enum CallError {
     NoSuchNode(NodeId),
 }
 
-/// What a peer does in consensus, according to the roster.
+/// The role of a peer in consensus, according to the roster.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum PeerRole {
     Voting,

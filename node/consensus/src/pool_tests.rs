@@ -11,7 +11,7 @@ fn applied(list: ListState) -> Applied {
 }
 
 #[tokio::test]
-async fn nobody_crowds_the_others_out() {
+async fn one_member_cannot_fill_the_pool() {
     let (federation, pool) = (Federation::new(3), Pool::new(1_000));
     let applied = applied(ListState::new(Arc::clone(&federation.genesis)));
     let add = |from: &str, serial| {
@@ -34,7 +34,7 @@ async fn nobody_crowds_the_others_out() {
 }
 
 #[tokio::test]
-async fn what_is_not_decided_is_due_again_and_again() {
+async fn undecided_commands_are_resubmitted_repeatedly() {
     let (federation, pool) = (Federation::new(3), Pool::new(60_000));
     let applied = applied(ListState::new(Arc::clone(&federation.genesis)));
     pool.add(Command::arriving(federation.table(member("FR"), 1).0), &applied, Origin::Own);
@@ -48,7 +48,7 @@ async fn what_is_not_decided_is_due_again_and_again() {
 }
 
 #[tokio::test]
-async fn what_the_list_holds_is_not_kept_and_what_is_kept_was_checked() {
+async fn the_pool_keeps_only_new_checked_and_recent_commands() {
     let (federation, pool) = (Federation::new(3), Pool::new(1_000));
     let mut list = ListState::new(Arc::clone(&federation.genesis));
     let (tabling, ballot) = federation.table(member("FR"), 1);

@@ -91,7 +91,7 @@ mod tests {
     }
 
     #[tokio::test(start_paused = true)]
-    async fn a_connection_that_never_ends_does_not_keep_its_place() {
+    async fn a_half_closed_connection_releases_its_slot() {
         let (near, far) = tokio::io::duplex(1_000);
         let place = std::sync::Arc::new(());
         let answers = pass_on(far, futures::stream::empty(), |data| data, std::sync::Arc::clone(&place));

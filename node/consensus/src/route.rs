@@ -70,12 +70,12 @@ pub(crate) struct Route {
     member: MemberId,
     connector: MemberConnector,
     others: RelayCandidates,
-    tried: Arc<Mutex<Tried>>,
+    attempts: Arc<Mutex<Attempts>>,
     detour: SharedDetour,
 }
 
 #[derive(Debug, Default)]
-struct Tried {
+struct Attempts {
     /// Since when the direct connection fails.
     unreached_since: Option<Instant>,
     searched: Option<Instant>,
@@ -88,21 +88,21 @@ impl Route {
         others: RelayCandidates,
         detour: SharedDetour,
     ) -> Self {
-        Self { member, connector, others, tried: Arc::default(), detour }
+        Self { member, connector, others, attempts: Arc::default(), detour }
     }
 
     fn note(&self, detour: Option<Detour>) {
         *self.detour.lock().unwrap_or_else(PoisonError::into_inner) = detour;
     }
 
-    fn tried(&self) -> MutexGuard<'_, Tried> {
-        self.tried.lock().unwrap_or_else(PoisonError::into_inner)
+    fn attempts(&self) -> MutexGuard<'_, Attempts> {
+        self.attempts.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     async fn connect(self, address: String) -> io::Result<Line> {
         let unreached = match self.connector.connect(&address).await {
             Ok(stream) => {
-                self.tried().unreached_since = None;
+                self.attempts().unreached_since = None;
                 return Ok(Box::new(Bounded::new(stream)?));
             }
             Err(error) if ConnectError::is_unreached(&error) => error,
@@ -118,12 +118,12 @@ impl Route {
     }
 
     fn is_search_due(&self) -> bool {
-        let (now, mut tried) = (Instant::now(), self.tried());
-        let since = *tried.unreached_since.get_or_insert(now);
+        let (now, mut attempts) = (Instant::now(), self.attempts());
+        let since = *attempts.unreached_since.get_or_insert(now);
         let is_due = now.duration_since(since) >= DIRECTLY_ALONE
-            && tried.searched.is_none_or(|at| now.duration_since(at) >= SEARCH_EVERY);
+            && attempts.searched.is_none_or(|at| now.duration_since(at) >= SEARCH_EVERY);
         if is_due {
-            tried.searched = Some(now);
+            attempts.searched = Some(now);
         }
         is_due
     }

@@ -1,4 +1,4 @@
-//! Who sent a message.
+//! The sender of a message.
 
 use comity_core::MemberId;
 

@@ -1,4 +1,4 @@
-//! What the deterministic simulation needs of this crate: random numbers from a seed, a disk in memory, and simulated connections.
+//! Support for the deterministic simulation: random numbers from a seed, a disk in memory, and simulated connections.
 //!
 //! Everything else in a simulated node is the same code as in a real one. Only built with the `simulation` feature.
 

@@ -14,7 +14,7 @@ fn entry(index: u64, payload: Payload) -> io::Result<EntryResponder<TypeConfig>>
 }
 
 #[tokio::test]
-async fn refusals_are_outcomes_and_leaves_are_found_again() {
+async fn refusals_are_reported_and_only_accepted_commands_become_leaves() {
     let federation = Federation::new(3);
     let folder = tempfile::tempdir().unwrap();
     let owner = LogOwner { federation: federation.genesis.federation(), member: member("FR"), node: 1 };

@@ -7,12 +7,12 @@ use crate::types::{Entry, RaftLeaderId, Vote};
 
 /// A follower at a certain distance.
 #[derive(Clone)]
-struct Told {
+struct FakeFollower {
     round_trip: Duration,
     in_order: bool,
     /// The message at which entries are missing.
     misses: Option<usize>,
-    told: Arc<Mutex<Messages>>,
+    messages: Arc<Mutex<Messages>>,
 }
 
 #[derive(Default)]
@@ -22,28 +22,33 @@ struct Messages {
     most_underway: usize,
 }
 
-impl Told {
+impl FakeFollower {
     fn at(round_trip_ms: u64) -> Self {
-        Self { round_trip: Duration::from_millis(round_trip_ms), in_order: true, misses: None, told: Arc::default() }
+        Self {
+            round_trip: Duration::from_millis(round_trip_ms),
+            in_order: true,
+            misses: None,
+            messages: Arc::default(),
+        }
     }
 
     fn most_underway(&self) -> usize {
-        self.told.lock().unwrap().most_underway
+        self.messages.lock().unwrap().most_underway
     }
 }
 
-impl Follower for Told {
+impl Follower for FakeFollower {
     async fn append(&self, _: AppendRequest, _: RPCOption, follows: bool) -> Result<FollowerAnswer, RpcError> {
         let at = {
-            let mut told = self.told.lock().unwrap();
-            assert_eq!(follows, told.underway > 0);
-            told.count += 1;
-            told.underway += 1;
-            told.most_underway = told.most_underway.max(told.underway);
-            told.count
+            let mut messages = self.messages.lock().unwrap();
+            assert_eq!(follows, messages.underway > 0);
+            messages.count += 1;
+            messages.underway += 1;
+            messages.most_underway = messages.most_underway.max(messages.underway);
+            messages.count
         };
         tokio::time::sleep(self.round_trip).await;
-        self.told.lock().unwrap().underway -= 1;
+        self.messages.lock().unwrap().underway -= 1;
         let answer = if self.misses == Some(at) { AppendResponse::Conflict } else { AppendResponse::Success };
         Ok(FollowerAnswer { answer, in_order: self.in_order })
     }
@@ -58,7 +63,7 @@ fn log_id(index: u64) -> LogId {
 }
 
 /// Sends a hundred messages with one entry each. Returns up to which entries they were accepted.
-async fn taken(told: &Told) -> Vec<Result<u64, u64>> {
+async fn taken(follower: &FakeFollower) -> Vec<Result<u64, u64>> {
     let message = |index| AppendRequest {
         vote: Vote::new_committed(1, 1),
         prev_log_id: Some(log_id(index)),
@@ -66,7 +71,7 @@ async fn taken(told: &Told) -> Vec<Result<u64, u64>> {
         leader_commit: None,
     };
     let messages = futures::stream::iter((0..100).map(message));
-    let answers = answers(told.clone(), messages, RPCOption::new(Duration::from_millis(600)));
+    let answers = answers(follower.clone(), messages, RPCOption::new(Duration::from_millis(600)));
     let taken = answers.map(|answer| match answer.unwrap() {
         Ok(last) => Ok(last.unwrap().index),
         Err(StreamAppendError::Conflict(at)) => Err(at.index),
@@ -77,22 +82,22 @@ async fn taken(told: &Told) -> Vec<Result<u64, u64>> {
 
 #[tokio::test(start_paused = true)]
 async fn a_command_does_not_wait_for_a_far_nodes_answer_to_the_message_before_it() {
-    let far = Told::at(300);
+    let far = FakeFollower::at(300);
     assert_eq!(taken(&far).await, (1..=100).map(Ok).collect::<Vec<_>>());
     assert_eq!(far.most_underway(), 15);
 }
 
 #[tokio::test(start_paused = true)]
-async fn near_nodes_and_those_of_earlier_versions_are_sent_one_message_at_a_time() {
-    for told in [Told::at(3), Told { in_order: false, ..Told::at(300) }] {
-        assert_eq!(taken(&told).await.len(), 100);
-        assert_eq!(told.most_underway(), 1);
+async fn near_or_older_nodes_get_one_message_at_a_time() {
+    for follower in [FakeFollower::at(3), FakeFollower { in_order: false, ..FakeFollower::at(300) }] {
+        assert_eq!(taken(&follower).await.len(), 100);
+        assert_eq!(follower.most_underway(), 1);
     }
 }
 
 #[tokio::test(start_paused = true)]
-async fn what_was_not_taken_is_told_but_where_it_came_too_early() {
+async fn a_conflict_is_reported_only_for_the_first_message() {
     // openraft starts again after the accepted entries.
-    assert_eq!(taken(&Told { misses: Some(3), ..Told::at(300) }).await, [Ok(1), Ok(2)]);
-    assert_eq!(taken(&Told { misses: Some(1), ..Told::at(300) }).await, [Err(0)]);
+    assert_eq!(taken(&FakeFollower { misses: Some(3), ..FakeFollower::at(300) }).await, [Ok(1), Ok(2)]);
+    assert_eq!(taken(&FakeFollower { misses: Some(1), ..FakeFollower::at(300) }).await, [Err(0)]);
 }

@@ -31,7 +31,7 @@ fn request() -> AppendRequest {
 }
 
 #[test]
-fn messages_come_through_as_they_were_sent() {
+fn messages_decode_unchanged() {
     let sent = request();
     let message = from_append_request(SENDER, &sent);
     assert_eq!(sender(message.sender.as_ref()), Ok(SENDER));
@@ -59,7 +59,7 @@ fn messages_come_through_as_they_were_sent() {
 }
 
 #[test]
-fn only_below_the_commit_may_a_text_be_missing() {
+fn only_committed_entries_may_lack_their_text() {
     let federation = Federation::new(3);
     let bare = |index: u64, commit: Option<u64>| {
         let mut sent = request();
@@ -80,7 +80,7 @@ fn only_below_the_commit_may_a_text_be_missing() {
 }
 
 #[test]
-fn snapshots_and_pages_come_through_as_they_were_sent() {
+fn snapshots_and_pages_decode_unchanged() {
     let federation = Federation::new(3);
     let membership =
         StoredMembership::new(Some(id(1, 4)), Membership::from(crate::membership::founders(&federation.genesis)));
@@ -121,7 +121,7 @@ fn snapshots_and_pages_come_through_as_they_were_sent() {
 }
 
 #[test]
-fn what_does_not_fit_together_is_named() {
+fn invalid_messages_are_refused_with_the_reason() {
     let broken = |change: fn(&mut v1::AppendEntriesRequest)| {
         let mut message = from_append_request(SENDER, &request());
         change(&mut message);

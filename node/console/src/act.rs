@@ -115,7 +115,7 @@ impl Language {
         reason.map_or(said.clone(), |reason| fill(Words::of(self).because, &[&format!("{said}."), reason]))
     }
 
-    /// All that a measure says, on one line.
+    /// All fields of a measure, on one line.
     fn measure(self, measure: &Measure) -> String {
         let words = Words::of(self);
         let imposes = measure.imposes.iter().map(|kind| self.term("imposes", kind.as_str()));
@@ -170,12 +170,12 @@ fn record(language: Language, title: &str) -> String {
     }
 }
 
-/// What an action is about.
+/// The subject of an action.
 fn name<'a>(act: &'a Act, resource: &'a str) -> &'a str {
     if act.subject.is_empty() { if act.entry.is_empty() { resource } else { &act.entry } } else { &act.subject }
 }
 
-/// What the ballot of an action decides.
+/// The motion of an action's ballot.
 fn ballot(language: Language, act: &Act, resource: &str) -> String {
     act.motion
         .as_ref()
@@ -226,7 +226,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_kind_of_approval_is_said_in_either_language() {
+    fn each_kind_of_approval_is_described_in_both_languages() {
         for kind in ActionName::ALL.iter().map(|name| name.as_str()) {
             let act = Act { kind: kind.to_owned(), subject: "X".into(), parties: vec!["DE".into()], ..Act::default() };
             let [english, french] = Language::ALL.map(|language| said(language, &act, "FR-P-1").unwrap());
@@ -236,14 +236,14 @@ mod tests {
     }
 
     #[test]
-    fn a_request_to_pass_a_record_on_is_said_in_the_language_of_the_page() {
+    fn a_request_to_pass_a_record_on_is_translated() {
         let said = record(Language::French, "FR-P-8K3M9QXT2V4N6R7W for DE");
         assert_eq!(said, "une demande de transmettre FR-P-8K3M9QXT2V4N6R7W à cet État : Allemagne");
         assert_eq!(record(Language::French, "Centre for Research"), "Centre for Research");
     }
 
     #[test]
-    fn a_question_is_said_in_the_language_of_the_page() {
+    fn a_question_is_translated() {
         let act = |subject: &str| Act {
             kind: "share".into(),
             subject: subject.into(),
@@ -257,14 +257,14 @@ mod tests {
     }
 
     #[test]
-    fn a_request_for_delisting_is_said_in_the_language_of_the_page() {
+    fn a_request_for_delisting_is_translated() {
         let (entry, day) = ("CW-2026-0001".parse().unwrap(), jiff::civil::date(2026, 5, 3));
         let request = DelistingRequest { entry, received: day, due: day, note: "Décédé.".into() };
         assert!(Language::French.opinion_text(request.to_text()).ends_with("pour le 3 mai 2026.\nDécédé."));
     }
 
     #[test]
-    fn a_vote_says_what_the_ballot_decides() {
+    fn the_description_of_a_vote_has_the_motion() {
         let motion = Motion::Amend {
             entry: "CW-2026-0001".parse().unwrap(),
             proposal: "FR-P-8K3M9QXT2V4N6R7W".parse().unwrap(),

@@ -263,14 +263,14 @@ mod tests {
     }
 
     #[test]
-    fn an_unfinished_text_says_so_in_the_language_of_the_page() {
+    fn the_note_on_an_unfinished_text_is_translated() {
         let unfinished = part(&["A"], &format!("{} les motifs.", Proposal::TO_BE_COMPLETED));
         let shown = &Case::new(Language::French, &unfinished).statement[0].text;
         assert!(shown.starts_with("À compléter") && shown.ends_with(": les motifs."), "{shown}");
     }
 
     #[test]
-    fn a_change_is_told_in_the_words_of_the_page_and_what_stays_is_not_called_gone() {
+    fn a_change_has_translated_labels_and_marks_only_changed_values() {
         let (old, new) = (part(&["A", "B"], "He signed."), part(&["A", "C"], "He signed twice."));
         let change = Case::change(Language::French, "x", &old, &new);
         let rows: Vec<&str> = change.rows.iter().map(|row| row.field.as_str()).collect();

@@ -70,12 +70,12 @@ mod tests {
     }
 
     #[test]
-    fn markup_stays_text() {
+    fn markup_is_escaped() {
         assert_eq!(shown("<b title='\"'>&"), "&#60;b title=&#39;&#34;&#39;&#62;&#38;");
     }
 
     #[test]
-    fn what_nobody_sees_is_marked() {
+    fn invisible_characters_are_marked() {
         assert_eq!(shown("\u{202E}eod ,adA\u{0}"), "‹U+202E›eod ,adA‹U+0000›");
         assert_eq!(shown("a\u{200D}b"), "a‹U+200D›b");
         for plain in ["عباس، أمجد", "می\u{200C}خواهم", "1\u{202F}234", "two\nlines"] {

@@ -59,7 +59,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_keep_what_was_typed() {
+    fn fields_keep_the_typed_values() {
         let fields = Fields::read("with=DE&with=CA&reason=%20two%0D%0Alines%20&x=%D8%B9".as_bytes());
         assert_eq!(fields.all("with").collect::<Vec<_>>(), ["DE", "CA"]);
         assert_eq!((fields.get("reason"), fields.raw("reason")), ("two\nlines", Some(" two\nlines ")));

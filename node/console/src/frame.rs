@@ -62,7 +62,7 @@ struct Who {
     member: String,
 }
 
-/// What the header of every page needs.
+/// The data for the header of every page.
 pub(crate) struct Frame {
     language: Language,
     shared: Arc<Shared>,
@@ -90,7 +90,7 @@ struct WrongField {
 }
 
 impl WrongField {
-    /// What stands between the label and the description, in the language with this code.
+    /// The separator between the label and the description, in the language with this code.
     fn colon(&self, code: &str) -> &'static str {
         match code {
             _ if self.label.ends_with('?') => "",
@@ -142,7 +142,7 @@ impl Frame {
         let status = visit.problem.as_ref().map_or(StatusCode::OK, Problem::status);
         let wrong = visit.problem.as_ref().map(|problem| self.wrong(problem, visit));
         let mut page = self.empty(&shown);
-        // INVARIANT: the tab names nobody who is not on the list, because browsers keep titles in their history and copy it to their makers.
+        // INVARIANT: the title names only listed people, because browsers keep titles in their history and send it to their vendors.
         if let Some(id) = visit.ids.values().next()
             && !PUBLIC_TITLES.iter().any(|public| self.path.starts_with(public))
         {
@@ -217,7 +217,7 @@ impl Frame {
         self.session_form("/people")
     }
 
-    /// A form that belongs to the session, whoever acts in it.
+    /// A form that belongs to the session and not to one person.
     fn session_form(&self, action: &str) -> Form {
         let request_id = self.shared.secrets.fresh();
         let session = self.session.as_deref().unwrap_or_default();

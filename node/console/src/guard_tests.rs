@@ -60,7 +60,7 @@ async fn entered(shared: &Arc<Shared>, files: &mut LinkFiles) -> String {
 }
 
 #[tokio::test]
-async fn a_link_lets_one_browser_in_and_signing_out_ends_it() {
+async fn a_link_signs_in_one_browser_until_it_signs_out() {
     let (shared, mut files) = console().await;
     let file = files.recv().await.unwrap();
     let path = link(&file);
@@ -73,7 +73,7 @@ async fn a_link_lets_one_browser_in_and_signing_out_ends_it() {
     let origin = format!("http://{}", shared.address);
     assert_eq!(ask(&shared, "POST", "/sign-in", &[("origin", &origin)], "").await.status, StatusCode::OK);
     let cookie = entered(&shared, &mut files).await;
-    // The node is not there: the page says so, in words.
+    // The node is not running, and the page explains that.
     let page = ask(&shared, "GET", "/", &[("cookie", &cookie)], "").await;
     assert_eq!(page.status, StatusCode::SERVICE_UNAVAILABLE);
     assert!(page.text.contains("cannot be reached") && page.text.contains("France"), "{}", page.text);
@@ -91,7 +91,7 @@ async fn a_link_lets_one_browser_in_and_signing_out_ends_it() {
 }
 
 #[tokio::test]
-async fn what_comes_from_elsewhere_reaches_no_page() {
+async fn requests_from_other_sites_are_refused() {
     let (shared, mut files) = console().await;
     let cookie = entered(&shared, &mut files).await;
     let own = format!("http://{}", shared.address);
@@ -118,7 +118,7 @@ async fn what_comes_from_elsewhere_reaches_no_page() {
 }
 
 #[tokio::test]
-async fn every_answer_has_the_headers() {
+async fn every_answer_has_the_security_headers() {
     let (shared, mut files) = console().await;
     let cookie = entered(&shared, &mut files).await;
     for (path, headers) in [
@@ -139,7 +139,7 @@ async fn every_answer_has_the_headers() {
 }
 
 #[tokio::test]
-async fn whoever_was_signed_out_loses_nothing_typed() {
+async fn typed_values_are_kept_after_a_session_ends() {
     let (shared, _files) = console().await;
     let own = format!("http://{}", shared.address);
     let form = "reason=%22%3E%3Cscript%3E%0D%0Atwo+lines%E2%80%AE&with=DE&with=CA";
@@ -147,7 +147,7 @@ async fn whoever_was_signed_out_loses_nothing_typed() {
     assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
     for kept in [
         "action=\"/approvals/A-1\"",
-        // Exactly as it was typed: what reorders text is not replaced in what goes back.
+        // Exactly as typed: characters that reorder text are not replaced in values that are sent back.
         "name=\"reason\" value=\"&#34;&#62;&#60;script&#62;\ntwo lines\u{202E}\"",
         "name=\"with\" value=\"DE\"",
         "name=\"with\" value=\"CA\"",
@@ -157,7 +157,7 @@ async fn whoever_was_signed_out_loses_nothing_typed() {
 }
 
 #[tokio::test]
-async fn the_language_is_the_browsers_until_one_is_chosen() {
+async fn the_browser_language_is_used_until_another_is_chosen() {
     let (shared, _files) = console().await;
     let french = ask(&shared, "GET", "/", &[("accept-language", "fr-CA,fr;q=0.9,en;q=0.8")], "").await;
     assert!(french.text.contains("lang=\"fr\"") && french.text.contains("Vous êtes déconnecté"), "{}", french.text);

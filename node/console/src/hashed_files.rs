@@ -215,8 +215,8 @@ mod tests {
     }
 
     #[test]
-    fn a_file_becomes_its_hash_however_its_form_is_cut() {
-        // The boundary of this form is another one: what only begins like it belongs to the file.
+    fn the_hash_of_a_file_does_not_depend_on_the_chunk_size() {
+        // This form has another boundary. Bytes that match only its beginning belong to the file.
         let form = FORM.replace("\r\n--xyz is no", "\r\n--xz is no");
         let content = b"\r\n--x\r\n--xz is no\r\nend";
         for step in [1, 2, 3, 7, 50, 10_000] {
@@ -229,7 +229,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_cut_short_or_too_long_is_not_taken() {
+    fn truncated_or_too_long_forms_are_refused() {
         assert_eq!(read_by(&FORM.as_bytes()[..200], 50).unwrap_err(), Unread::Broken);
         let long =
             format!("--xy\r\nContent-Disposition: form-data; name=\"a\"\r\n\r\n{}", "x".repeat(TEXTS_MAX_BYTES + 100));

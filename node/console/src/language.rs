@@ -33,7 +33,7 @@ static NAMES: LazyLock<HashMap<&str, [&str; 2]>> = LazyLock::new(|| {
     include_str!("../../core/data/names.tsv").lines().filter_map(row).collect()
 });
 
-/// What official texts call states, besides their usual names.
+/// The names of states in official texts, besides their usual names.
 const OTHER_NAMES: [(&str, &[&str]); 12] = [
     ("AE", &["UAE", "EAU"]),
     ("CD", &["DRC", "DR Congo", "RDC", "Congo-Kinshasa"]),
@@ -213,13 +213,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_browser_gets_the_first_language_that_there_is() {
+    fn a_browser_gets_its_first_supported_language() {
         assert_eq!(Language::of_browser("de-DE,de;q=0.9,fr-CA;q=0.8,en;q=0.7"), Some(Language::French));
         assert_eq!(Language::of_browser("de, é"), None);
     }
 
     #[test]
-    fn times_say_their_zone_and_ends_their_day() {
+    fn times_have_their_zone_and_an_end_at_midnight_is_24_00() {
         let midnight = "2027-03-04T23:00:00Z".parse().ok();
         let paris = TimeZone::get("Europe/Paris").unwrap();
         assert_eq!(Language::English.time_in(midnight, &paris, false), "5 March 2027, 00:00 (Paris time)");

@@ -37,7 +37,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_its_user_reads_it_and_it_goes_away() {
+    fn the_file_is_private_and_deleted_on_drop() {
         let file = LinkFile::write("http://127.0.0.1:1/enter?key=a&b").unwrap();
         let path = file.path().to_owned();
         assert_eq!(std::fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);

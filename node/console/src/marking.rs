@@ -80,7 +80,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_page_is_marked_as_strictly_as_all_that_it_shows() {
+    fn a_page_has_the_combined_marking_of_its_content() {
         let lines = ["RESTRICTED//ORCON//REL TO CA, DE", "TOP SECRET//TIGER//REL TO DE"];
         assert_eq!(HighestMarking::of(lines).line(), "TOP SECRET//ORCON//TIGER//REL TO DE");
         assert_eq!(HighestMarking::of([lines[0]]).line(), lines[0]);

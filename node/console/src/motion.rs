@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_rule_is_said_with_all_its_numbers() {
+    fn the_description_of_a_rule_has_all_its_numbers() {
         assert_eq!(
             rule_in_words(Language::English, &"no_objection(off=2027-01-01)".parse().unwrap()),
             "silence for 10 working days; 2/3 of the states must take notice within 5 working days; days end at 17:00 UTC; \

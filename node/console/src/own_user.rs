@@ -126,7 +126,7 @@ mod tests {
 
     #[test]
     #[cfg(target_endian = "little")]
-    fn the_owner_is_that_of_the_open_socket_at_the_client_end() {
+    fn the_owner_is_read_from_the_open_client_socket() {
         let (client, server) = ("127.0.0.1:40000".parse().unwrap(), "127.0.0.1:8080".parse().unwrap());
         let row = |from: &str, to: &str, user: u32, inode: u32| {
             format!("  1: {from} {to} 01 00000000:00000000 00:00000000 00000000 {user} 0 {inode} 1\n")

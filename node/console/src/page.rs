@@ -38,7 +38,7 @@ pub(crate) struct PageContent {
     pub(crate) marking: HighestMarking,
     pub(crate) content: String,
     pub(crate) waiting: usize,
-    /// Links to what a second person still has to decide about the subject of the page.
+    /// Links to the pending approvals about the subject of the page.
     pub(crate) undecided: Vec<Cell>,
     /// A file instead of a page.
     pub(crate) file: Option<File>,
@@ -107,7 +107,7 @@ impl Done {
         Self { marking: HighestMarking::of([banner]), ..self }
     }
 
-    /// Nothing was carried out. The next page shows what was typed.
+    /// Nothing was carried out. The next page shows the typed values.
     pub(crate) fn go_on(to: impl Into<String>) -> Self {
         Self::new(to, "")
     }

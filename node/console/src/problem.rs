@@ -276,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn no_refusal_is_a_code_alone() {
+    fn every_refusal_is_explained_in_words() {
         for (code, reason) in [
             (Code::PermissionDenied, "ROLE_NOT_ALLOWED"),
             (Code::NotFound, "NOT_FOUND"),

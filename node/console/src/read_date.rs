@@ -14,10 +14,10 @@ texts! { struct Words {
 
 /// The shortest abbreviation of a month.
 const MONTH_MIN_LETTERS: usize = 3;
-/// What stands before an approximate date. Longer words come first.
+/// The words before an approximate date. Longer words come first.
 const ABOUT: [&str; 12] =
     ["about", "around", "approximately", "approx", "circa", "ca", "c", "vers", "environ", "env", "autour de", "~"];
-/// What stands before the first date of a range, and between its dates.
+/// The words before the first date of a range, and between its dates.
 const RANGES: [(&str, &str); 9] = [
     ("between ", " and "),
     ("entre ", " et "),
@@ -139,7 +139,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn people_write_dates_in_many_ways() {
+    fn common_date_formats_are_read() {
         for (text, date) in [
             ("3 February 2026", "2026-02-03"),
             ("February 3rd, 2026", "2026-02-03"),

@@ -63,7 +63,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn whatever_stands_in_a_table_stays_text() {
+    fn formulas_in_cells_are_saved_as_text() {
         let rows = vec![
             vec![Cell::from("=HYPERLINK(\"x\")").note("-1"), Cell::from("today").saved("2026-12-22 14:05:00")],
             vec![Cell::from("عباس\u{202E}\n<b>"), Cell::from("\r\n=1+1")],

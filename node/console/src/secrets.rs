@@ -50,7 +50,7 @@ impl Secrets {
     }
 }
 
-/// What a form's token is valid for.
+/// The values that a form's token is bound to.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct FormOf<'a> {
     pub(crate) session: &'a str,
@@ -72,7 +72,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_token_is_one_forms() {
+    fn a_token_is_valid_for_one_form_only() {
         let secrets = Secrets::new().unwrap();
         let form = FormOf { session: "s", person: "p", action: "/a", request_id: "r" };
         let token = secrets.token(&form);

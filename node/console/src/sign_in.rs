@@ -173,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn browsers_are_bounded_and_what_was_done_is_said_once() {
+    fn sessions_are_limited_and_a_result_is_shown_once() {
         let (secrets, sign_in, now) = (Secrets::new().unwrap(), SignIn::new(), Instant::now());
         let key = sign_in.permanent_link(&secrets);
         let ids: Vec<String> = (0..=SESSIONS_MAX).map(|_| sign_in.enter(&secrets, &key, None, now).unwrap()).collect();

@@ -44,7 +44,7 @@ pub(crate) async fn deferred(
     Ok(Done::new(to, fill(words.signed, &[&what])).marked(&approval.banner))
 }
 
-/// Signs what waits for approval. Its text must be known.
+/// Signs a pending request. Its text must be known.
 pub(crate) fn sign(visit: &Visit, waiting: &ToSign) -> Result<v1::PersonalSignature, Problem> {
     waiting.ensure_text()?;
     Ok(signing::sign(&waiting.command, &key(visit)?))

@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_code_of_a_closed_list_has_a_word_of_its_own() {
+    fn every_known_code_has_a_translation() {
         let codes = [
             ("imposes", Measure::KINDS.to_vec()),
             ("ground", Ground::ALL.map(Ground::as_str).to_vec()),

@@ -56,7 +56,7 @@ mod tests {
     use super::fill;
 
     #[test]
-    fn values_stand_where_they_belong_and_are_not_read_again() {
+    fn placeholders_are_filled_in_order_and_only_once() {
         assert_eq!(fill("{} gets {}.", &["{}", "x"]), "{} gets x.");
         assert_eq!(fill("plain", &[]), "plain");
     }

@@ -21,7 +21,7 @@ pub(crate) const REQUEST_ID: &str = "request_id";
 /// How many rows a page shows of a list that was read completely.
 const ROWS: usize = 100;
 
-/// What the functions of a page receive.
+/// The input of a page's functions.
 pub(crate) struct Visit {
     pub(crate) language: Language,
     /// The signed-in person.

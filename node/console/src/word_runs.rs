@@ -67,7 +67,7 @@ impl WordRuns {
     }
 }
 
-/// What stands between the spaces of a text, unchanged.
+/// The words of a text, split at spaces and unchanged.
 pub(crate) fn between_spaces(text: &str) -> Vec<Word> {
     let (mut words, mut begin) = (Vec::new(), None);
     for (at, c) in text.char_indices().chain([(text.len(), ' ')]) {
@@ -88,7 +88,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_touches_is_one_place() {
+    fn adjacent_runs_are_merged() {
         let known = WordRuns::of(3, &[between_spaces], ["One two three four", "six seven eight"]);
         let text = "And One  two\nthree four five six seven eight.";
         let found: Vec<&str> = known.places_in(text).into_iter().map(|place| &text[place]).collect();

@@ -62,7 +62,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_the_node_says_of_a_field_is_said_in_the_readers_language() {
+    fn field_errors_of_the_node_are_translated() {
         for (said, english, french) in [
             (
                 "`` is not a date: expected 1961, 1961-02",

@@ -172,7 +172,7 @@ mod tests {
     }
 
     #[test]
-    fn what_i_json_forbids_is_refused() {
+    fn invalid_i_json_is_refused() {
         assert!(from_slice::<Doc>(br#"{"count":1}"#).is_ok());
         for (bad, path) in [
             (&br#"{"count":1,"count":1}"#[..], "document"),

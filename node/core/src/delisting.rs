@@ -146,7 +146,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_written_can_be_read_again() {
+    fn requests_and_refusals_are_read_as_they_were_written() {
         let request = request();
         let text = request.to_text();
         assert!(

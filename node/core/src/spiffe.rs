@@ -193,7 +193,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_printed_can_be_parsed() {
+    fn an_id_that_is_parsed_and_printed_is_the_same() {
         for text in ["spiffe://fr.comity.example/node/paris-1", "spiffe://fr.comity.example/operator/desk-7"] {
             assert_eq!(text.parse::<SpiffeId>().unwrap().to_string(), text);
         }

@@ -70,7 +70,7 @@ fn a_server_certificate_has_its_names_and_cannot_dial() {
 }
 
 #[test]
-fn what_standard_clients_would_refuse_is_found() {
+fn certificates_that_standard_clients_would_refuse_are_found() {
     let (fr, de) = (authority("FR", "fr.comity.example"), authority("DE", "de.comity.example"));
     let trust = SharedTrust::new(TrustStore::new(&[fr.anchors(), de.anchors()]).unwrap());
     let check = |issued: &crate::pki::Issued| load(issued).unwrap().check(&trust, fr.member(), now());

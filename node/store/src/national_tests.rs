@@ -68,7 +68,7 @@ async fn a_folder_that_is_missing_is_named() {
 }
 
 #[tokio::test]
-async fn what_was_acknowledged_outlives_a_crash() {
+async fn acknowledged_writes_survive_a_crash() {
     if skipped_without_a_file() {
         return;
     }

@@ -1,4 +1,4 @@
-//! Numbered migrations. A published migration never changes: a new one follows it.
+//! Numbered migrations. They are checksummed: never edit a published one, not even its comments. Add a new one.
 
 use sqlx::migrate::{MigrateError, Migration, MigrationType, Migrator};
 use sqlx::{AssertSqlSafe, SqlSafeStr as _};

@@ -38,7 +38,7 @@ impl Far {
         let mut setup =
             Setup::run_by(&plan, NodeProgram { program: program(), arguments: vec![NODE_PROCESS.to_owned()] });
         let net = Net::lay(&setup.federation).await.unwrap();
-        net.stand_in_cities(distance_percent());
+        net.simulate_city_distances(distance_percent());
         setup.federation.start(PATIENCE).await.unwrap();
         Self { setup, net }
     }

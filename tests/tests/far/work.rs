@@ -61,7 +61,7 @@ async fn seven_members_do_everything_over_long_connections_that_break() {
     let invite = setup.file_at("invite.json").display().to_string();
     setup.ok("FR", Admin, &["member", "invite", "-O", &invite]).await;
     let place = net.add("DE".parse().unwrap(), &setup.file_at("de").join("node.toml")).await.unwrap();
-    net.stand_in_cities(distance_percent());
+    net.simulate_city_distances(distance_percent());
     let mut de = Joined::start_behind(&setup, "DE", &invite, "de", &place);
     let row = de.row().await;
     let ballot = setup.moved("FR", &["member", "admit", &row, "--statement", "Germany has asked to take part."]).await;

@@ -53,7 +53,7 @@ async fn assert_linearizable(ballots: usize, distance_percent: u32) {
     let seed = Seed::take().unwrap();
     let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
     let net = Net::lay(&setup.federation).await.unwrap();
-    net.stand_in_cities(distance_percent);
+    net.simulate_city_distances(distance_percent);
     setup.federation.start(PATIENCE).await.unwrap();
 
     let office = Arc::new(Office {

@@ -126,10 +126,10 @@ fn gone(_: watch::error::RecvError) -> io::Error {
 /// Data on its way.
 struct Piece {
     arrives: Instant,
-    what: What,
+    event: Event,
 }
 
-enum What {
+enum Event {
     Data(Vec<u8>, OwnedSemaphorePermit),
     /// The sender has closed its side.
     End,
@@ -162,17 +162,17 @@ impl Direction {
         let mut buffer = vec![0; PIECE_MAX_BYTES];
         let mut last = Instant::now();
         loop {
-            let what = match from.read(&mut buffer).await {
-                Ok(0) => What::End,
+            let event = match from.read(&mut buffer).await {
+                Ok(0) => Event::End,
                 Ok(count) => {
                     let size = u32::try_from(count).unwrap_or(u32::MAX);
                     let permit = Arc::clone(&room).acquire_many_owned(size).await;
                     let permit = permit.map_err(|_| io::ErrorKind::ConnectionAborted)?;
-                    What::Data(buffer.get(..count).unwrap_or_default().to_vec(), permit)
+                    Event::Data(buffer.get(..count).unwrap_or_default().to_vec(), permit)
                 }
-                Err(_) => What::Broken,
+                Err(_) => Event::Broken,
             };
-            let is_last = !matches!(what, What::Data(..));
+            let is_last = !matches!(event, Event::Data(..));
             let (delay, lost_one_in) = {
                 let lines = self.lines.borrow();
                 (lines.delay(self.way), lines.chance.lost_one_in)
@@ -184,7 +184,7 @@ impl Direction {
             // Data never overtakes earlier data.
             last = last.max(arrives);
             // If the receiver is gone, the other direction reports it.
-            if sent.send(Piece { arrives: last, what }).is_err() || is_last {
+            if sent.send(Piece { arrives: last, event }).is_err() || is_last {
                 return Ok(());
             }
         }
@@ -202,14 +202,14 @@ impl Direction {
                 let delay = lines.wait_for(|lines| lines.is_open(self.way)).await.map_err(gone)?.delay(self.way);
                 sleep(delay).await;
             }
-            match piece.what {
-                What::Data(data, _permit) => {
+            match piece.event {
+                Event::Data(data, _permit) => {
                     if to.write_all(&data).await.is_err() {
                         return Ok(());
                     }
                 }
-                What::End => return to.shutdown().await.or(Ok(())),
-                What::Broken => return Err(io::ErrorKind::ConnectionReset.into()),
+                Event::End => return to.shutdown().await.or(Ok(())),
+                Event::Broken => return Err(io::ErrorKind::ConnectionReset.into()),
             }
         }
         Ok(())

@@ -163,7 +163,7 @@ mod tests {
     }
 
     #[test]
-    fn silence_shows_who_is_absent_and_what_happens_next() {
+    fn a_ballot_by_silence_shows_absent_members_and_deadlines() {
         let federation = Federation::ruled(4, "no_objection(period=10,notice=5)");
         let voters = federation.voters();
         let mut list = ListState::new(federation.genesis.clone());
@@ -206,7 +206,7 @@ mod tests {
     }
 
     #[test]
-    fn a_ballot_by_votes_names_how_many_adopt() {
+    fn a_ballot_by_votes_shows_the_needed_votes() {
         let federation = Federation::new(3);
         let voters = federation.voters();
         let mut list = ListState::new(federation.genesis.clone());

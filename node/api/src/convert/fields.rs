@@ -35,7 +35,7 @@ pub(crate) fn page_size(size: i32) -> Result<usize, Status> {
     limit("page_size", size, 50, 200)
 }
 
-/// How many are wanted, within bounds. AIP-158: 0 is the default, what is too large is cut.
+/// The requested count, within bounds. AIP-158: 0 means the default, and larger values are reduced to `most`.
 pub(crate) fn limit(field: &str, wanted: i32, default: usize, most: usize) -> Result<usize, Status> {
     match usize::try_from(wanted) {
         Ok(0) => Ok(default),

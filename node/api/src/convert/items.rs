@@ -1,4 +1,4 @@
-//! Items of pages, and what proves them.
+//! Items of pages and their proofs.
 
 use comity_core::canonical::Hex32;
 use comity_core::view::{PAGE_MAX_ITEMS, ProvenItem, SealedItem};
@@ -21,7 +21,7 @@ pub(crate) fn held_copy(item: ProvenItem) -> v1::HeldCopy {
     }
 }
 
-/// Copies that somebody says it holds.
+/// Reads the copies that a partner claims to hold.
 pub(crate) fn proven_items(field: &str, copies: Vec<v1::HeldCopy>) -> Result<Vec<ProvenItem>, Status> {
     if copies.len() > PAGE_MAX_ITEMS {
         return Err(status::field(field, format!("{} copies: at most {PAGE_MAX_ITEMS} at one time", copies.len())));

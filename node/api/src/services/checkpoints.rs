@@ -1,4 +1,4 @@
-//! `CheckpointService`: cosigning what this node computed itself.
+//! `CheckpointService`: cosigns the heads that this node computed itself.
 
 use std::sync::Arc;
 use std::time::Duration;

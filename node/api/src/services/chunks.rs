@@ -13,7 +13,7 @@ use crate::status;
 /// How much of a file goes into one message, in bytes.
 pub(crate) const CHUNK_BYTES: usize = 256 * 1024;
 
-/// What a streaming RPC answers.
+/// The answer stream of an RPC.
 pub(crate) type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;
 
 /// Gathers pieces into chunks of [`CHUNK_BYTES`], the last of which may be smaller.

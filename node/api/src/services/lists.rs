@@ -118,7 +118,7 @@ impl v1::list_service_server::ListService for Lists {
         if entry.is_none() {
             scope.touch(Touched::resource("list"));
         }
-        // One more than is shown tells whether there is another page, and where it begins.
+        // One extra item shows whether there is another page, and where it begins.
         let mut found = self.node.agreed_list.publications(from, entry.as_ref(), size + 1).await.map_err(status::of)?;
         let next_page_token = found.get(size).map(|next| next.leaf.to_string()).unwrap_or_default();
         found.truncate(size);

@@ -18,7 +18,7 @@ use crate::services::chunks::{Answers, chunks, within};
 use crate::services::service::service;
 use crate::status;
 
-/// How long an invitation waits for what was decided last to be agreed.
+/// How long an invitation waits until the latest decision is agreed.
 const AGREEMENT_TIMEOUT: Duration = Duration::from_secs(10);
 
 service!(Members);

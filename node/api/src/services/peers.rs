@@ -1,4 +1,4 @@
-//! `PeerService`: what one node gives another.
+//! `PeerService`: calls between nodes.
 
 use std::collections::VecDeque;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -36,7 +36,7 @@ impl Peers {
     }
 }
 
-/// A node with another genesis is told so before anything else.
+/// The genesis is checked first, and a node with another one gets that reason.
 pub(crate) fn ensure_federation(node: &comity_app::Node, theirs: &[u8]) -> Result<(), Status> {
     let ours = node.members.genesis().federation();
     if theirs == ours.0 {

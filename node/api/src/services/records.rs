@@ -26,7 +26,7 @@ pub(crate) fn record_id(field: &str, text: &str, scope: &AccessScope) -> Result<
     Ok(id)
 }
 
-/// Which version of a record somebody is shown and, of a partner's, how much of it this member has.
+/// The shown version of a record and, for a partner's record, how much of it this member has.
 fn seen(record: &RecordView) -> Touched {
     match record {
         RecordView::Own(own) => Touched::record(own.row.id, Some(own.row.version)),

@@ -1,4 +1,4 @@
-//! What all services have in common.
+//! The parts that all services share.
 
 /// Declares a service that holds the node.
 macro_rules! service {

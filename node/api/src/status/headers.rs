@@ -35,7 +35,7 @@ pub(super) fn message(text: &str) -> String {
     cut(text, MESSAGE_MAX_BYTES, encoded_bytes)
 }
 
-/// A message that goes with violations, and an end that is never cut.
+/// Shortens the message that is sent with violations. `end` is appended and never shortened.
 pub(super) fn summary(text: &str, end: &str) -> String {
     cut(text, SUMMARY_MAX_BYTES, encoded_bytes) + end
 }
@@ -65,7 +65,7 @@ mod tests {
 
     use super::*;
 
-    /// What HTTP/2 counts of each header beside its name and value (RFC 9113, 6.5.2).
+    /// The bytes that HTTP/2 adds to the name and value of each header (RFC 9113, 6.5.2).
     const HEADER_OVERHEAD_BYTES: usize = 32;
     const CLIENTS_TAKE_BYTES: usize = 8 * 1024;
 

@@ -15,7 +15,7 @@ fn from_checkout(path: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)
 }
 
-/// What the protos say of each service and, as `Service/Method`, of each call.
+/// The proto comments of each service and, under `Service/Method`, of each call.
 fn comments() -> BTreeMap<String, String> {
     let mut comments = BTreeMap::new();
     for file in std::fs::read_dir(from_checkout("proto/comity/v1")).unwrap() {

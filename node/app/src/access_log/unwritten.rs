@@ -151,7 +151,7 @@ mod tests {
     }
 
     #[test]
-    fn however_many_there_are_each_is_kept_or_counted() {
+    fn every_record_is_kept_or_counted_when_the_buffer_is_full() {
         let mut kept = Buffer::default();
         for n in 0..20_000 {
             kept.keep(withheld(act(n)));

@@ -10,7 +10,7 @@ fn far() -> Timestamp {
 }
 
 #[test]
-fn a_command_that_would_count_holds_the_time_back() {
+fn a_valid_pending_command_delays_list_time() {
     let federation = Federation::ruled(3, SILENT);
     let voters = federation.voters();
     let (fr, de) = (voters[0], voters[1]);

@@ -94,7 +94,7 @@ mod tests {
     }
 
     #[test]
-    fn whoever_is_on_the_list_or_on_a_ballot_is_named() {
+    fn entries_and_ballots_about_the_same_subject_are_named() {
         let own = record("proposal", "FR-P-1".to_owned()).unwrap();
         let profiles = vec![
             Profile::of_part(own.clone(), &part("Mira Orlante", "1962-01-14")),

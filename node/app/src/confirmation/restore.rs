@@ -62,17 +62,17 @@ impl Confirmation {
         }
         // The loss begins after the newest head that the member has and that matches this log. Its last heads of other
         // incarnations may include leaves that were lost earlier, so those count only if it also lists them in
-        // `vouched`.
-        let mut vouched = {
+        // `older_heads`.
+        let mut candidates = {
             let witnesses = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner);
             let heads = witnesses.heard.get(&member).into_iter().flatten().map(|note| &note.checkpoint);
             let heads = heads.filter(|head| head.origin == known.origin);
-            let heads = heads.chain(witnesses.vouched.get(&member).into_iter().flatten());
+            let heads = heads.chain(witnesses.older_heads.get(&member).into_iter().flatten());
             heads.filter(|head| head.size <= size.min(known.size)).cloned().collect::<Vec<Checkpoint>>()
         };
-        vouched.sort_by_key(|head| std::cmp::Reverse(head.size));
+        candidates.sort_by_key(|head| std::cmp::Reverse(head.size));
         let mut first = 0;
-        for head in vouched {
+        for head in candidates {
             if self.access_log.root_at(head.size).await? == head.root {
                 first = head.size;
                 break;

@@ -60,7 +60,7 @@ pub(super) struct Witnesses {
     /// The heads that each member reported: the last of each incarnation.
     pub(super) heard: BTreeMap<MemberId, Vec<SignedCheckpoint>>,
     /// The earlier heads that each said it can confirm.
-    pub(super) vouched: BTreeMap<MemberId, Vec<Checkpoint>>,
+    pub(super) older_heads: BTreeMap<MemberId, Vec<Checkpoint>>,
     pub(super) health: BTreeMap<MemberId, WitnessHealth>,
 }
 

@@ -145,7 +145,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn pages_shrink_to_what_fitted_and_grow_again() {
+    fn pages_shrink_to_the_size_that_fitted_and_grow_again() {
         let mut paging = PagingState::default();
         let mut after = |count, fitted| {
             paging.update_page_size(count, fitted);

@@ -17,7 +17,7 @@ pub struct AccessLog {
     pub counts_interval_s: u64,
     /// Where archived leaves are put: `access-archive` in the data folder, unless it is named.
     pub archive_dir: Option<PathBuf>,
-    /// Leaves younger than this are not archived, in days, whoever asks.
+    /// Leaves younger than this many days are never archived, even on request.
     pub archive_after_days: u32,
 }
 

@@ -1,4 +1,4 @@
-//! What can be wrong with a configuration.
+//! Errors in a configuration.
 
 use std::path::PathBuf;
 
@@ -15,5 +15,5 @@ pub enum ConfigError {
     Value { path: PathBuf, key: &'static str, problem: String },
 }
 
-/// The key that has a value which does not work, dotted, and what is wrong with it.
+/// The dotted key of an invalid value, and the problem.
 pub(super) type Problem = (&'static str, String);

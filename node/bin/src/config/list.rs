@@ -25,7 +25,7 @@ pub struct Consensus {
 
 /// Longer waits for an election leave members without decisions for too long.
 const LONGEST_ELECTION_MS: u64 = 10_000;
-/// With longer pauses between rounds of cosigning, what was decided does not become binding for hours.
+/// With longer pauses between rounds of cosigning, decisions do not become binding for hours.
 const LONGEST_COSIGN_INTERVAL_MS: u64 = 3_600_000;
 /// The defaults that the sample configuration of comity 0.1.0 spelled out. They are replaced by today's defaults, because they fail with a
 /// round trip of more than 100 ms.

@@ -20,7 +20,7 @@ pub struct Store {
     pub password_file: Option<PathBuf>,
     /// The key that wraps the keys of records: outside the database, made at the first start, mode 0600.
     pub key_file: PathBuf,
-    /// For how many days backups of this node keep what was destroyed: said in answers to recalls.
+    /// For how many days backups of this node keep destroyed records. Answers to recalls report it.
     pub backup_days: u32,
 }
 

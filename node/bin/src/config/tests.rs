@@ -50,14 +50,14 @@ fn a_misspelt_key_is_named() {
 }
 
 #[test]
-fn variables_lie_over_the_file() {
+fn variables_override_the_file() {
     let config = load(GOOD, &[("COMITY__OPERATOR__LISTEN", "127.0.0.1:9"), ("COMITY__SHUTDOWN_DEADLINE_MS", "5")]);
     let config = config.unwrap();
     assert_eq!((config.operator.listen.as_str(), config.shutdown_deadline_ms), ("127.0.0.1:9", 5));
 }
 
 #[test]
-fn values_that_cannot_work_are_refused() {
+fn invalid_values_are_refused() {
     for (from, to, key) in [
         ("member = \"FR\"", "member = \"France\"", "member"),
         ("127.0.0.1:7101", "localhost", "peer.listen"),
@@ -88,12 +88,12 @@ fn values_that_cannot_work_are_refused() {
 }
 
 #[test]
-fn times_that_do_not_hold_between_continents_are_told_from_the_default() {
+fn timings_too_short_for_distant_nodes_are_reported() {
     let consensus = |times: &str| {
         let text = GOOD.replace("[keys]", &format!("[consensus]\n{times}\n[keys]"));
         load(&text, &[]).unwrap().consensus
     };
-    // What the sample of 0.1.0 wrote out is the default of today.
+    // The values from the sample of 0.1.0 are read as the current default.
     let copied = consensus("heartbeat_ms = 150\nelection_min_ms = 800\nelection_max_ms = 1600");
     assert_eq!((copied.timing(), copied.unfit()), (Timing::default(), None));
     assert_eq!((consensus("").timing(), consensus("").unfit()), (Timing::default(), None));
@@ -113,7 +113,7 @@ fn times_that_do_not_hold_between_continents_are_told_from_the_default() {
 }
 
 #[test]
-fn a_time_for_handshakes_that_shuts_out_far_members_is_told() {
+fn a_handshake_timeout_too_short_for_distant_nodes_is_reported() {
     let with = |ms: u64| {
         let text = GOOD.replace("[peer]", &format!("[peer]\nhandshake_timeout_ms = {ms}"));
         load(&text, &[]).unwrap().unfit(true)
@@ -124,7 +124,7 @@ fn a_time_for_handshakes_that_shuts_out_far_members_is_told() {
 }
 
 #[test]
-fn times_for_receipts_and_cosigning_that_cannot_work_are_told() {
+fn unusable_receipt_and_cosigning_times_are_reported() {
     let unfit = |section: &str| load(&GOOD.replace("[keys]", &format!("{section}\n[keys]")), &[]).unwrap().unfit(true);
     let (key, problem) = unfit("[exchange]\nreceipt_timeout_ms = 500").unwrap();
     assert!(key == "exchange" && problem.contains("write 60000"), "{problem}");
@@ -134,7 +134,7 @@ fn times_for_receipts_and_cosigning_that_cannot_work_are_told() {
 }
 
 #[test]
-fn the_commented_sample_is_a_configuration() {
+fn the_sample_configuration_is_valid() {
     let sample = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/node.toml");
     Config::load(Path::new(sample), std::iter::empty()).unwrap();
 }

@@ -17,7 +17,7 @@ const ANSWER_WITHIN: Duration = Duration::from_secs(10);
 /// Far more than the answer for the largest roster.
 const ANSWER_MAX_BYTES: u64 = 4 * 1024 * 1024;
 
-/// Why nobody answered.
+/// Why there was no answer.
 #[derive(Debug, thiserror::Error)]
 pub enum AskError {
     #[error("no node is running on {}: nothing in its configuration keeps it from starting; its log says why it ended", data_dir.display())]

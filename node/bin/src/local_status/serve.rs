@@ -15,7 +15,7 @@ use tokio::sync::watch;
 use super::{LocalStatus, address, own_user};
 use crate::config::Config;
 
-/// How long somebody may take to read an answer.
+/// How long a client may take to read an answer.
 const READ_WITHIN: Duration = Duration::from_secs(5);
 /// The pause after a failure, for example when no more files can be opened.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -28,7 +28,7 @@ pub(crate) enum Phase {
     Stopping,
 }
 
-/// Answers until it is dropped. While this is not possible, as before the last node on this machine has ended, the node goes on without.
+/// Answers status requests until dropped. Retries while it cannot listen, e.g. while the previous process still runs. The node does not wait for it.
 pub(crate) async fn serve(config: Arc<Config>, phase: watch::Receiver<Phase>) {
     let mut is_logged = false;
     let (listener, own) = loop {
@@ -62,7 +62,7 @@ pub(crate) async fn serve(config: Arc<Config>, phase: watch::Receiver<Phase>) {
             }
             Phase::Stopping => LocalStatus::of(config.member.as_str(), "stopping"),
         };
-        // Who does not read it is not waited for.
+        // A client that does not read is dropped.
         let _ = tokio::time::timeout(READ_WITHIN, answer(stream, &status)).await;
     }
 }

@@ -8,7 +8,7 @@ use serde::Deserialize;
 /// RFC 2045, section 6.7: a line has at most 76 characters, including the `=` of a soft line break.
 const ENCODED_LINE_MAX: usize = 75;
 
-/// In which language somebody is told.
+/// The language of a notification.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Language {
@@ -168,7 +168,7 @@ mod tests {
     }
 
     #[test]
-    fn it_says_until_when_in_words_and_nothing_of_what() {
+    fn a_message_has_the_deadline_and_no_details() {
         let until = Some("2027-08-01T04:05:59Z".parse().unwrap());
         let english = Message::waits(Language::En, until).text;
         assert!(
@@ -181,7 +181,7 @@ mod tests {
     }
 
     #[test]
-    fn a_mail_is_ascii_with_short_lines_and_says_the_same() {
+    fn a_mail_is_ascii_with_short_lines_and_decodes_to_its_text() {
         for message in [Message::waits(Language::Fr, Some(Timestamp::MAX)), Message::test(Language::Fr)] {
             let mail = message.to_mail(Some("comity@ministry.example"), "desk@ministry.example");
             assert!(mail.is_ascii() && !mail.contains('\r'), "{mail}");
@@ -194,7 +194,7 @@ mod tests {
     }
 
     #[test]
-    fn every_text_outlives_the_encoding() {
+    fn encoded_texts_decode_unchanged() {
         for text in ["", ".\n", "a = b \n", "é".repeat(100).as_str(), &format!("{}\n\n x", "a".repeat(76)), "\t\r\n "]
         {
             let encoded = quoted_printable(text);

@@ -16,7 +16,7 @@ const SAID_MAX_BYTES: usize = 1024 * 1024;
 /// How much of its standard error is shown.
 const SHOWN_MAX_CHARS: usize = 200;
 
-/// A program, what it is given as arguments, and what it reads.
+/// A program with its arguments and input.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Call {
     pub(crate) program: PathBuf,
@@ -29,7 +29,7 @@ pub(crate) struct Call {
 pub(crate) struct NotTaken {
     program: PathBuf,
     why: Why,
-    /// What it wrote to standard error, in short.
+    /// Its standard error, shortened.
     said: String,
 }
 
@@ -42,12 +42,12 @@ enum Why {
 }
 
 impl NotTaken {
-    /// What the program said itself. It may name addresses.
+    /// The program's own error output. It may contain addresses.
     pub(crate) fn said(&self) -> &str {
         &self.said
     }
 
-    /// What the node's restricted rights may have to do with it, to be added to the message.
+    /// A hint about the node's restricted rights, to be added to the message.
     pub(crate) fn hint(&self) -> &'static str {
         restrictions::hint(&self.program)
     }
@@ -87,7 +87,7 @@ pub(crate) async fn run(call: Call, limit: Duration) -> Result<(), NotTaken> {
         let (stdin, stderr) = (child.stdin.take(), child.stderr.take());
         let work = async {
             if let Some(mut stdin) = stdin {
-                // A program may end without reading all of it, and its exit code says what that means.
+                // A program may end without reading all input. Only its exit code counts.
                 let _ = stdin.write_all(input.as_bytes()).await;
             }
             child.wait().await
@@ -169,7 +169,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_program_reads_the_text_and_its_exit_code_counts() {
+    async fn a_program_gets_the_text_and_its_exit_code_is_checked() {
         run(shell("read line && test \"$line\" = text"), LIMIT).await.unwrap();
         // A program need not read its input.
         run(shell("exit 0"), LIMIT).await.unwrap();
@@ -183,7 +183,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn a_program_that_hangs_or_floods_is_stopped_with_all_that_it_started() {
+    async fn a_program_that_hangs_or_writes_too_much_is_stopped_with_its_children() {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("pid");
         let hangs = format!("sleep 600 & echo $! > '{}'; wait", file.display());
@@ -202,7 +202,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn what_a_program_leaves_running_is_not_waited_for() {
+    async fn background_processes_are_not_waited_for() {
         run(shell("sleep 5 & exit 0"), LIMIT).await.unwrap();
     }
 }

@@ -6,7 +6,7 @@ use std::path::Path;
 /// The bits of a file's mode for `setuid` and `setgid`.
 const OTHER_USER_OR_GROUP: u32 = 0o6000;
 
-/// What to add to the message when this program failed. Empty if this process may give programs other rights than its own.
+/// A hint for the message when this program failed. Empty if this process may give programs other rights than its own.
 pub(super) fn hint(program: &Path) -> &'static str {
     // If it cannot be read, nothing is known.
     let status = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
@@ -35,7 +35,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_cause_is_named_only_where_rights_are_restricted() {
+    fn a_hint_is_given_only_if_rights_are_restricted() {
         let folder = tempfile::tempdir().unwrap();
         let program = folder.path().join("sendmail");
         fs::write(&program, "").unwrap();

@@ -1,4 +1,4 @@
-//! `[notify]` of the configuration: whom the node tells that something waits for them, and how.
+//! `[notify]` of the configuration: the people to notify, and the method.
 
 use std::collections::BTreeSet;
 use std::os::unix::fs::PermissionsExt as _;
@@ -12,12 +12,12 @@ use super::message::{Language, Message};
 use super::program::Call;
 use super::restrictions;
 
-/// The most people that are told.
+/// The maximum number of people to notify.
 const PEOPLE_MAX: usize = 200;
 /// The limit of RFC 5321.
 const ADDRESS_MAX_BYTES: usize = 254;
 
-/// Whom the node tells that something waits for them, and how: by mail, or by a program of the member's own.
+/// The people to notify, and the method: mail, or a program of the member's own.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Notify {
@@ -30,18 +30,18 @@ pub struct Notify {
     /// In the place of mail: a program and its first arguments. The address and the person follow them, and the text comes on its standard input.
     #[serde(default)]
     pub command: Vec<String>,
-    /// How often the node looks at what waits, in seconds. What came in between makes one message.
+    /// How often the node checks for waiting items, in seconds. All new items since the last check make one message.
     #[serde(default = "default_interval_s")]
     pub interval_s: u64,
     /// A program that takes longer is stopped, in seconds.
     #[serde(default = "default_time_limit_s")]
     pub time_limit_s: u64,
-    /// Whom to tell.
+    /// The people to notify.
     #[serde(default)]
     pub people: Vec<Person>,
 }
 
-/// Somebody to tell.
+/// A person to notify.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Person {
@@ -51,7 +51,7 @@ pub struct Person {
     pub role: Role,
     /// Their e-mail address.
     pub email: String,
-    /// In which language they are told.
+    /// The language of their messages.
     #[serde(default)]
     pub language: Language,
 }
@@ -129,7 +129,7 @@ impl Notify {
         }
     }
 
-    /// What is run to hand a message to somebody.
+    /// The program call that delivers a message to a person.
     pub(crate) fn call(&self, person: &Person, message: &Message) -> Call {
         match (&self.sendmail, self.command.split_first()) {
             (None, Some((program, first))) => Call {
@@ -203,7 +203,7 @@ mod tests {
     }
 
     #[test]
-    fn what_cannot_work_is_refused_by_name() {
+    fn invalid_settings_are_refused_by_name() {
         assert_eq!(checked(GOOD).unwrap().people[1].language, Language::En);
         for (from, to, named) in [
             ("sendmail = ", "command = [\"/bin/tell\"]\nsendmail = ", "notify: expected either"),
@@ -256,7 +256,7 @@ mod tests {
     }
 
     #[test]
-    fn the_sample_is_right_once_its_lines_are_uncommented() {
+    fn the_uncommented_sample_is_valid() {
         let sample = std::fs::read_to_string(concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/node.toml")).unwrap();
         let lines = sample.lines().skip_while(|line| *line != "# [notify]").skip(1).take_while(|line| !line.is_empty());
         let text: Vec<String> =

@@ -10,7 +10,7 @@ use comity_core::testing::Federation;
 const FILE: &str = "consensus.db";
 
 #[tokio::test]
-async fn a_vote_and_an_entry_acknowledged_after_a_failed_sync_outlive_a_power_cut() {
+async fn a_vote_and_an_entry_acknowledged_after_a_failed_sync_survive_a_power_cut() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     log.blocking_append([blank(1, 0)]).await.unwrap();

@@ -73,7 +73,7 @@ fn entries(federation: &Federation, count: u64) -> (Vec<Entry>, Vec<Submission>,
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_accepted_stays_at_hand_and_the_rest_goes() {
+async fn purging_keeps_only_accepted_commands() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     let mut machine = machine(&federation, &log);
@@ -143,7 +143,7 @@ async fn a_crash_while_purging_loses_nothing() {
 }
 
 #[tokio::test]
-async fn what_is_not_applied_is_not_purged() {
+async fn unapplied_entries_are_not_purged() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     let entries: Vec<Entry> = (0..5).map(|index| table(&federation, 1, index)).collect();
@@ -162,7 +162,7 @@ async fn what_is_not_applied_is_not_purged() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn an_erased_text_comes_back_with_nothing() {
+async fn an_erased_text_is_gone_from_disk_and_stays_erased() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     let mut machine = machine(&federation, &log);
@@ -209,7 +209,7 @@ impl LogStore {
 }
 
 #[tokio::test]
-async fn what_was_staged_is_installed_or_forgotten() {
+async fn staged_commands_are_installed_or_discarded() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     let mut machine = machine(&federation, &log);

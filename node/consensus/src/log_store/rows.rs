@@ -151,7 +151,7 @@ pub(super) async fn text(db: &SqlitePool, digest: Hex32) -> io::Result<Option<Pu
 /// How many texts one statement reads.
 const TEXTS_AT_ONCE: usize = 256;
 
-/// Those of the texts that exist.
+/// The given texts that exist.
 pub(super) async fn texts(db: &SqlitePool, digests: &[Hex32]) -> io::Result<HashMap<Hex32, PublicText>> {
     let mut found = HashMap::with_capacity(digests.len());
     for digests in digests.chunks(TEXTS_AT_ONCE) {

@@ -1,4 +1,4 @@
-//! What the log keeps in memory, shared by its writer and its readers.
+//! The log's state in memory, shared by its writer and its readers.
 
 use std::collections::HashSet;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -8,7 +8,7 @@ use comity_core::canonical::Hex32;
 use super::recent::Recent;
 use crate::types::{LogId, Vote};
 
-/// What is known without reading the file.
+/// The state that is known without reading the file.
 #[derive(Debug, Default)]
 pub(super) struct State {
     pub(super) vote: Option<Vote>,

@@ -92,7 +92,7 @@ impl RaftLogStorage<TypeConfig> for LogStore {
     async fn save_committed(&mut self, committed: Option<LogId>) -> io::Result<()> {
         lock(&self.0.state).committed = committed;
         match self.0.writer.try_send(Write::Committed) {
-            // If the queue is full, it is written together with what waits there.
+            // If the queue is full, it is written together with the queued writes.
             Ok(()) | Err(TrySendError::Full(_)) => Ok(()),
             Err(TrySendError::Closed(_)) => Err(gone()),
         }

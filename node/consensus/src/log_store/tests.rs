@@ -65,12 +65,12 @@ impl StoreBuilder<TypeConfig, LogStore, StateMachine, tempfile::TempDir> for Bui
 
 /// All tests of openraft for log stores. They only use entries without commands.
 #[tokio::test(flavor = "multi_thread")]
-async fn openrafts_suite() {
+async fn passes_the_storage_tests_of_openraft() {
     Suite::<TypeConfig, LogStore, StateMachine, Builder, tempfile::TempDir>::test_all(Builder).await.unwrap();
 }
 
 #[tokio::test]
-async fn what_was_answered_is_there_after_a_restart() {
+async fn acknowledged_writes_survive_a_restart() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     let membership = crate::types::Membership::from(crate::membership::founders(&federation.genesis));
@@ -94,7 +94,7 @@ async fn what_was_answered_is_there_after_a_restart() {
 }
 
 #[tokio::test]
-async fn many_texts_are_read_as_each_is_alone() {
+async fn batch_and_single_reads_give_the_same_texts() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     let entries: Vec<Entry> = (0..300).map(|index| table(&federation, 1, index)).collect();
@@ -115,7 +115,7 @@ async fn many_texts_are_read_as_each_is_alone() {
 }
 
 #[tokio::test]
-async fn a_commit_beyond_what_is_durable_is_not_written() {
+async fn a_commit_beyond_the_durable_entries_is_not_written() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     log.blocking_append([blank(1, 0), blank(1, 1)]).await.unwrap();
@@ -128,7 +128,7 @@ async fn a_commit_beyond_what_is_durable_is_not_written() {
 }
 
 #[tokio::test]
-async fn batches_are_bounded_wherever_the_entries_are() {
+async fn batches_from_memory_and_disk_are_bounded() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     let entries: Vec<Entry> = (0..300).map(|index| table(&federation, 1, index)).collect();
@@ -156,7 +156,7 @@ async fn batches_are_bounded_wherever_the_entries_are() {
 }
 
 #[tokio::test]
-async fn what_is_cut_off_takes_its_text_along() {
+async fn truncation_deletes_the_text() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let mut log = open(&folder, &federation).await;
     let entries: Vec<Entry> = (0..4).map(|index| table(&federation, 1, index)).collect();
@@ -176,7 +176,7 @@ async fn what_is_cut_off_takes_its_text_along() {
 }
 
 #[tokio::test]
-async fn memory_keeps_what_is_not_durable_and_little_else() {
+async fn entries_leave_memory_only_once_they_are_durable() {
     let federation = Federation::new(3);
     let mut recent = Recent::above(0);
     let large = |index| {
@@ -229,7 +229,7 @@ async fn an_older_schema_is_brought_up_to_date() {
 }
 
 #[tokio::test]
-async fn how_far_the_access_log_was_offered_is_remembered() {
+async fn the_largest_offered_size_of_the_access_log_is_stored() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let log = open(&folder, &federation).await;
     assert_eq!(log.mark_before(), None);
@@ -242,7 +242,7 @@ async fn how_far_the_access_log_was_offered_is_remembered() {
 }
 
 #[tokio::test]
-async fn what_was_cosigned_last_of_each_log_is_remembered() {
+async fn the_last_cosigned_head_of_each_log_is_stored() {
     let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
     let log = open(&folder, &federation).await;
     assert_eq!(log.witnessed_before(), []);

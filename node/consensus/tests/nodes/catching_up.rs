@@ -84,7 +84,7 @@ async fn a_node_that_was_away_over_a_purge_catches_up_by_snapshot() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_failed_is_not_kept_whoever_still_serves_its_text() {
+async fn the_text_of_a_rejected_ballot_is_not_kept_even_if_a_peer_sends_it() {
     let mut offered = Offered::new(2).await;
     let world = &offered.world;
     let (failed, ballot) = world.federation.table(member("CA"), 500);
@@ -108,7 +108,7 @@ async fn what_failed_is_not_kept_whoever_still_serves_its_text() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_text_that_is_left_out_is_asked_for_until_somebody_has_it() {
+async fn a_missing_text_is_requested_until_a_peer_sends_it() {
     let mut offered = Offered::new(2).await;
     let (tabling, _) = offered.world.federation.table(member("CA"), 500);
     offered.history.apply(&tabling).unwrap();
@@ -186,7 +186,7 @@ impl Offered {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_broken_pull_goes_on_from_where_it_broke() {
+async fn an_interrupted_pull_is_resumed() {
     let offered = Offered::new(20).await;
     offered.fake.tell(|told| told.breaks_after = Some(6));
     assert_eq!(offered.offer(|_| {}).await.as_deref(), Some("SNAPSHOT_NOT_PULLED"));
@@ -217,7 +217,7 @@ async fn a_broken_pull_goes_on_from_where_it_broke() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_snapshot_that_does_not_hold_is_refused() {
+async fn an_invalid_snapshot_is_refused() {
     let offered = Offered::new(10).await;
     let refused = async |change: fn(&mut v1::InstallSnapshotRequest)| {
         let reason = offered.offer(change).await;

@@ -19,7 +19,7 @@ use tonic::Code;
 use tonic_types::StatusExt as _;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn three_nodes_decide_from_any_of_them() {
+async fn each_of_three_nodes_accepts_commands() {
     let world = World::new(3);
     let nodes = start_all(&world).await;
     let [fr, de, ca] = [0, 1, 2].map(|n| &nodes[n].consensus);
@@ -127,7 +127,7 @@ async fn a_killed_leader_loses_nothing_that_was_acknowledged() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_federation_of_one_decides_alone_and_remembers() {
+async fn a_single_node_decides_and_keeps_its_list_over_a_restart() {
     let world = World::new(1);
     let fr = member("FR");
     let node = world.start(fr).await;
@@ -202,7 +202,7 @@ async fn a_recipients_node_observes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_with_another_genesis_is_told_so() {
+async fn a_node_with_another_genesis_is_refused_with_the_reason() {
     let world = World::new(3);
     // The same members and keys with another name are another federation.
     let (fr, de) = (world.start(member("FR")).await, world.start(member("DE")).await);
@@ -231,7 +231,7 @@ async fn a_node_with_another_genesis_is_told_so() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leader_whose_node_has_ended_is_replaced_before_its_silence_tells() {
+async fn a_killed_leader_is_replaced_before_the_election_timeout() {
     let world = World::new(3);
     let config = |n: usize, timing: Timing| {
         let member = world.federation.voters()[n];
@@ -306,7 +306,7 @@ impl<'a> Liar<'a> {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_lying_leader_forges_and_rewrites_nothing() {
+async fn a_lying_leader_cannot_forge_or_rewrite_entries() {
     let world = World::new(3);
     let nodes = start_all(&world).await;
     for serial in 1..=3 {

@@ -83,7 +83,7 @@ async fn a_new_member_joins_and_decides() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_newcomer_pulls_what_is_purged() {
+async fn a_new_member_pulls_purged_commands() {
     let mut world = World::new(3);
     world.tuning = Tuning { snapshot_every_entries: 20, keep_entries: 2, ..Tuning::default() };
     let mut nodes = start_all(&world).await;
@@ -101,7 +101,7 @@ async fn a_newcomer_pulls_what_is_purged() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn nobody_waits_for_a_newcomer_who_does_not_come() {
+async fn an_absent_new_member_blocks_nothing() {
     let mut world = World::new(3);
     let mut nodes = start_all(&world).await;
     let motion = admit(&mut world, "JP");
@@ -198,7 +198,7 @@ async fn a_suspended_member_decides_nothing_until_it_is_readmitted() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn the_member_that_leads_is_expelled_and_another_leads() {
+async fn an_expelled_leader_is_replaced() {
     let world = World::new(4);
     let mut nodes = start_all(&world).await;
     table(&nodes[0], &world, "FR", 2).await;
@@ -314,7 +314,7 @@ async fn a_recovery_key_alone_brings_a_lost_member_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_only_later_rules_know_never_reaches_the_log() {
+async fn commands_that_need_newer_rules_never_reach_the_log() {
     let world = World::new(3);
     let nodes = start_all(&world).await;
     table(&nodes[0], &world, "FR", 1).await;
@@ -327,7 +327,7 @@ async fn what_only_later_rules_know_never_reaches_the_log() {
         assert!(matches!(refused, SubmitError::Refused(Refusal::RulesTooOld { needed: 2, .. })), "{refused}");
     }
     assert_eq!(nodes.iter().map(entries).collect::<Vec<_>>(), before);
-    // Submitted by another node, which believes that the rules know it.
+    // The same holds if another node submits it without checking the rules version.
     let leads = leader(&nodes).await;
     let from = nodes[(leads + 1) % 3].consensus.member();
     let mut speaker = Speaker::new(&world, from, nodes[leads].consensus.member());
@@ -392,7 +392,7 @@ async fn two_members_become_three() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_was_away_while_others_came_hears_them_though_they_lead() {
+async fn a_returning_node_accepts_a_new_member_as_leader() {
     let mut world = World::new(4);
     let mut nodes = start_all(&world).await;
     table(&nodes[0], &world, "FR", 2).await;
@@ -426,7 +426,7 @@ async fn who_was_away_while_others_came_hears_them_though_they_lead() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn who_was_expelled_comes_back_as_another_node() {
+async fn an_expelled_member_rejoins_with_a_new_node() {
     let mut world = World::new(3);
     let mut nodes = start_all(&world).await;
     table(&nodes[0], &world, "CA", 2).await;

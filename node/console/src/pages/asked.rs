@@ -1,4 +1,4 @@
-//! What was asked for and has not happened, shown to those who would otherwise ask again or wait in vain.
+//! Pending and unsuccessful approvals, shown so that people do not ask twice or wait for a request that has ended.
 
 use comity_client::answer::Approval;
 use comity_core::Role;
@@ -24,7 +24,7 @@ texts! { struct Words {
 
 /// How many waiting approvals are read.
 const PENDING_MAX: i32 = 200;
-/// Among how many of the newest approvals those are searched that ended without being done.
+/// How many of the newest approvals are searched for refused, failed or expired ones.
 const NEWEST_MAX: i32 = 50;
 /// How long these are shown.
 const ENDED_SHOWN: SignedDuration = SignedDuration::from_hours(7 * 24);
@@ -33,7 +33,7 @@ const ENDED_SHOWN: SignedDuration = SignedDuration::from_hours(7 * 24);
 pub(super) struct Asked(Vec<Approval>);
 
 impl Asked {
-    /// All that waits in the ministry, and what an operator asked for in vain and nobody has asked for again.
+    /// The ministry's pending approvals, and an operator's own unsuccessful ones that were not requested again.
     pub(super) async fn of_person(visit: &Visit) -> Result<Self, Problem> {
         let (mut ended, pending) = match visit.person.role {
             Role::Operator => futures::try_join!(Self::ended(visit), Self::pending(visit, ""))?,
@@ -72,12 +72,12 @@ impl Asked {
         Ok(asked)
     }
 
-    /// Whether a task is done but for the second person.
+    /// Whether a task only needs its approval.
     pub(super) fn covers(&self, task: &Task) -> bool {
         self.0.iter().filter(|approval| approval.state == "pending").any(|approval| {
             let page = match approval.kind.as_str() {
                 "share" | "table" => "/proposals/",
-                // A deadline stays in sight until the vote is given.
+                // A task with a deadline is shown until the vote is cast.
                 "vote" if task.due.is_none() => "/ballots/",
                 _ => return false,
             };
@@ -110,7 +110,7 @@ impl Asked {
 }
 
 impl PageContent {
-    /// Adds links to what waits for a second person about a record, ballot, entry or policy.
+    /// Adds links to the pending approvals about a record, ballot, entry or policy.
     pub(super) async fn with_undecided(self, visit: &Visit, about: &str) -> Result<Self, Problem> {
         let may_see = match visit.person.role {
             Role::Operator | Role::Approver => true,

@@ -1,4 +1,4 @@
-//! Ballots: how each one stands, and the answers of this ministry.
+//! Ballots: the state of each, and the answers of this ministry.
 
 mod next;
 mod read;

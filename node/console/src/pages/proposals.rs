@@ -188,7 +188,7 @@ async fn questions(visit: &Visit) -> Result<Vec<Task>, Problem> {
         let mut later = opinions
             .iter()
             .filter(|it| is_own(it) && it.about == question.about && it.write_time() > question.write_time());
-        // An answer that was refused, or went to another partner, is none.
+        // An answer counts only if it was shared with the partner that asked.
         later.any(|answer| answer.all_shares.iter().any(|share| share.party == question.originator))
     };
     // The title of an opinion from the node is its stance and its proposal.

@@ -55,7 +55,7 @@ const PAGES: &[Page] = &[
     },
 ];
 
-/// The requests that this ministry must answer, and those that its own rules keep from the state that must.
+/// The requests that this ministry must answer, and those that its own rules withhold from the state that must answer.
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     // Recipients have no list.
     if visit.person.role != Role::Operator || !visit.node().row().voting {

@@ -131,7 +131,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn days_left_are_those_of_the_readers_calendar() {
+    fn days_left_are_counted_in_the_readers_time_zone() {
         let (now, paris) = ("2027-03-04T20:00:00Z".parse().unwrap(), TimeZone::get("Europe/Paris").unwrap());
         for (due, said) in
             [("04T19:59", "overdue"), ("04T23:00", "today"), ("04T23:01", "tomorrow"), ("09T08:00", "5 days left")]

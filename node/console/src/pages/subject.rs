@@ -1,4 +1,4 @@
-//! What the file of each subject provides.
+//! The items that the module of each subject provides.
 
 use jiff::Timestamp;
 

@@ -156,7 +156,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_typed_goes_before_what_was_there() {
+    fn typed_values_override_stored_ones() {
         let field =
             |typed| Field::new(Language::English, "subject.names[0]", "Name", typed, String::new()).value("old");
         assert_eq!((field(None).value.as_str(), field(Some("")).value.as_str()), ("old", ""));

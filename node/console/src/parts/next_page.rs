@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_list_keeps_what_it_was_asked_for_on_every_page() {
+    fn page_links_keep_the_query() {
         let query = Fields::read(b"name=a%26b&page=1");
         let pages = NextPage::new(Language::English, "/list", &query, "t=2");
         assert_eq!((pages.first.as_str(), pages.next.as_str()), ("/list?name=a%26b", "/list?name=a%26b&page=t%3D2"));

@@ -71,7 +71,7 @@ mod tests {
     }
 
     #[test]
-    fn nothing_of_a_text_is_lost() {
+    fn the_runs_contain_the_whole_text() {
         let text = "عباس، أمجد and others";
         let runs = Run::of(text, &[0..8, 20..23]);
         assert_eq!(runs.iter().map(|run| run.text.as_str()).collect::<String>(), text);

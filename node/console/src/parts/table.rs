@@ -177,7 +177,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn nothing_of_a_document_is_left_out() {
+    fn every_field_of_a_document_is_shown() {
         let facts = facts_of(&json!({ "a_b": { "c": [{ "d": 1 }, { "d": "x" }], "e": ["f", true] } }));
         let lines: Vec<String> = facts
             .iter()

@@ -152,7 +152,7 @@ proptest! {
 
     /// Items that are removed from one side are reported, and no others. Each page has one item here.
     #[test]
-    fn exactly_what_one_side_lacks_is_named(
+    fn exactly_the_items_missing_on_one_side_are_named(
         pages in 1_u64..40,
         unreceived in prop::collection::btree_set(1_u64..40, 0..6),
         unreleased in prop::collection::btree_set(1_u64..40, 0..6),

@@ -88,7 +88,7 @@ pub enum Unwitnessed {
     /// The leaves that a restored log says it kept do not end at a checkpoint that this witness cosigned. They may be right: other
     /// witnesses can confirm them.
     #[error("leaves that are called kept, for which neither this witness nor enough others vouch yet")]
-    Unvouched,
+    KeptUnconfirmed,
 }
 
 impl Unwitnessed {
@@ -105,7 +105,7 @@ impl Unwitnessed {
             Self::OtherRoot => "other_root",
             Self::NotContinued => "not_continued",
             Self::NotDeclared => "not_declared",
-            Self::Unvouched => "unvouched",
+            Self::KeptUnconfirmed => "unvouched",
         }
     }
 }
@@ -196,7 +196,7 @@ impl Offered {
                 let before = known.iter().rev().find(|known| known.head.size <= least && !is_lost(known));
                 before.map_or(Ok(Some(0)), |before| self.check_continues_from(before).map(|_| Some(before.head.size)))
             }
-            None => Err(Refusal { why: Unwitnessed::Unvouched, known: Some(last) }),
+            None => Err(Refusal { why: Unwitnessed::KeptUnconfirmed, known: Some(last) }),
         }
     }
 

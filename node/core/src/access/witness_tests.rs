@@ -118,7 +118,7 @@ fn lost(log: &Log, first: u64, end: u64) -> LostRange {
 proptest! {
     /// Whatever is offered in whatever order, the checkpoints that a witness cosigns belong to one history.
     #[test]
-    fn what_is_cosigned_is_one_history(
+    fn a_witness_cosigns_only_one_history(
         fork in 0_u64..60,
         offers in proptest::collection::vec((any::<bool>(), 0_u64..60, 0_u64..60), 1..40),
     ) {
@@ -145,7 +145,7 @@ proptest! {
     /// A witness cosigns a restored log only if the declaration includes its last checkpoint or the log lost nothing of it, and only if the
     /// kept leaves have not changed. Witnesses may have cosigned several checkpoints and missed any of three restores.
     #[test]
-    fn a_loss_is_declared_to_whoever_saw_it(
+    fn a_loss_must_be_declared_to_a_witness_of_the_lost_leaves(
         seen in proptest::collection::btree_set(1_u64..40, 1..5),
         lives in proptest::collection::vec((0_u64..40, 0_u64..40, 0_u64..40, 0_u64..3, any::<bool>(), 1_u64..6), 1..4),
         fork in 0_u64..40,
@@ -216,7 +216,7 @@ proptest! {
 #[test]
 fn kept_leaves_must_be_those_that_the_witness_cosigned() {
     let before = Log::new(40, 40);
-    let refused = Err(Unwitnessed::Unvouched);
+    let refused = Err(Unwitnessed::KeptUnconfirmed);
     for (seen, first, fork, expected) in [
         (vec![10, 30], 10, 40, Ok(())),
         (vec![10, 30], 0, 20, Ok(())),
@@ -245,7 +245,10 @@ fn a_witness_that_cannot_confirm_kept_leaves_needs_half_of_the_others() {
     let offered = after.offers(26, 0);
     let judged =
         |cosigned| offered.judge(&witness.0, &OtherWitnesses { others: 3, cosigned }).map_err(|refusal| refusal.why);
-    assert_eq!([0, 1, 2].map(judged), [Err(Unwitnessed::Unvouched), Err(Unwitnessed::Unvouched), Ok(Some(0))]);
+    assert_eq!(
+        [0, 1, 2].map(judged),
+        [Err(Unwitnessed::KeptUnconfirmed), Err(Unwitnessed::KeptUnconfirmed), Ok(Some(0))]
+    );
 }
 
 /// If the other witnesses know less than this one, its own checkpoints count first.

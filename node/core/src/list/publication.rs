@@ -127,7 +127,6 @@ pub struct Consent {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Authority {
-    /// A ballot.
     Ballot(Box<Decided>),
     /// One member alone.
     Member(Consent),

@@ -128,7 +128,7 @@ async fn concurrent_callers_share_a_transaction_and_each_gets_its_leaf() {
 }
 
 #[tokio::test]
-async fn what_was_acknowledged_outlives_a_crash() {
+async fn acknowledged_writes_survive_a_crash() {
     if skipped_without_a_file() {
         return;
     }

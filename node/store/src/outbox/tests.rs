@@ -246,7 +246,7 @@ async fn links_to_a_record_are_decided_again_when_its_terms_change() {
 }
 
 #[tokio::test]
-async fn what_exceeds_the_limit_of_a_release_stays_queued() {
+async fn records_over_the_limit_of_a_release_stay_queued() {
     let test = TestStore::with_drafts(5).await;
     let (outbox, de) = (test.store.outbox(), member("DE"));
     for n in 1..=5 {

@@ -22,9 +22,9 @@ pub(crate) fn wire(submission: &Submission) -> v1::RaftCommand {
     v1::RaftCommand { envelope: submission.envelope.clone(), public_text: submission.public_text.as_ref().map(text) }
 }
 
-/// What a fake peer serves and what it was asked.
+/// The data that a fake peer serves, and the requests that it received.
 #[derive(Default)]
-pub(crate) struct Told {
+pub(crate) struct FakeState {
     pub(crate) leaves: Vec<Submission>,
     /// A false root for the leaves before the requested ones.
     pub(crate) root_before: Option<Hex32>,
@@ -38,7 +38,7 @@ pub(crate) struct Told {
 #[derive(Clone)]
 pub(crate) struct Fake {
     pub(crate) federation: Federation,
-    pub(crate) told: Arc<Mutex<Told>>,
+    pub(crate) told: Arc<Mutex<FakeState>>,
 }
 
 impl Fake {
@@ -46,7 +46,7 @@ impl Fake {
         Self { federation: federation.clone(), told: Arc::default() }
     }
 
-    pub(crate) fn tell(&self, tell: impl FnOnce(&mut Told)) {
+    pub(crate) fn tell(&self, tell: impl FnOnce(&mut FakeState)) {
         tell(&mut self.told.lock().unwrap());
     }
 

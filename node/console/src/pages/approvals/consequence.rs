@@ -84,7 +84,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_those_who_see_something_are_named_as_receivers() {
+    fn only_partners_with_access_are_named_as_receivers() {
         let details = json!({
             "action": { "share": {} },
             "reaches": [{ "party": "DE", "sees": "read" }, { "party": "CA", "sees": null }, { "party": "DE", "sees": "read" }],

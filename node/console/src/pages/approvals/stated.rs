@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn an_approver_reads_what_others_will_read() {
+    fn an_approver_sees_the_reasons_and_measures_of_an_action() {
         let vote = json!({
             "action": { "vote": { "ballot": "a6", "choice": "no", "reason": "C’est lui.", "replaces": null, "command_id": "90" } },
             "statement": "Somebody else was meant.",

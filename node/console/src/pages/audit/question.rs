@@ -173,7 +173,7 @@ impl Question {
             Kind::Record if touch.resource != self.filter.resource => None,
             Kind::Person if touch.resource.is_empty() => None,
             Kind::Partner if !matches!(touch.part, Part::Sent | Part::TakenBack) => None,
-            // The port says nothing about the caller.
+            // The port does not identify the caller.
             Kind::Refused | Kind::Record => Some(Touch { who: host(&touch.who).to_owned(), ..touch }),
             Kind::Person | Kind::Partner => Some(touch),
         }
@@ -220,7 +220,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_are_looked_for_whole_and_as_the_log_has_them() {
+    fn ids_are_normalized_and_incomplete_ones_are_refused() {
         let hash = "ab".repeat(32);
         for (typed, found) in [
             ("fr-p-8k3m9qxt2v4n6r7w", Some("FR-P-8K3M9QXT2V4N6R7W")),
@@ -236,7 +236,7 @@ mod tests {
     }
 
     #[test]
-    fn a_day_is_whole() {
+    fn a_day_ends_at_its_last_microsecond() {
         let day = jiff::civil::date(2026, 12, 1);
         let length = end(day).unwrap().duration_since(begin(day).unwrap());
         assert_eq!(length, SignedDuration::from_hours(24) - SignedDuration::from_micros(1));

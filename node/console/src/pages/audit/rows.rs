@@ -208,7 +208,7 @@ mod tests {
         assert!(table.rows[0][4].saved.starts_with("2027-01-1"), "{:?}", table.rows[0][4]);
     }
     #[test]
-    fn names_with_values_in_them_are_said_in_words() {
+    fn names_with_values_are_translated() {
         let at = Timestamp::from_micros(1_800_000_000_000_000).unwrap();
         let touch = |action: &str, resource: &str| {
             let touched = vec![Touched::resource(resource)];

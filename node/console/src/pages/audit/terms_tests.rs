@@ -139,7 +139,7 @@ fn rpcs() -> Vec<String> {
 }
 
 #[test]
-fn every_name_that_the_access_log_can_have_is_said_in_words() {
+fn every_name_in_the_access_log_has_a_translation() {
     let mut names = written();
     assert!(names.contains(&("resource".to_owned(), "gaps".to_owned())), "{names:?}");
     assert!(names.contains(&("action".to_owned(), "declare loss".to_owned())), "{names:?}");

@@ -1,4 +1,4 @@
-//! One ballot: what happens next, what it decides, who has said what.
+//! One ballot: its next step, its motion, and each member's answer.
 
 use askama::Template;
 use comity_client::TabledText;

@@ -1,4 +1,4 @@
-//! Reads an entry, and says how it stands.
+//! Reads an entry and describes its state.
 
 use comity_client::answer::Entry;
 

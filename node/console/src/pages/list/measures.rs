@@ -1,4 +1,4 @@
-//! What each state has imposed on the subject of an entry.
+//! The measures that each state has imposed on the subject of an entry.
 
 use comity_client::answer::{Entry, Measure};
 use comity_core::list::MeasureStanding;

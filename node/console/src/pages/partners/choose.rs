@@ -181,7 +181,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_was_chosen_goes_from_page_to_page() {
+    fn choices_are_passed_to_the_next_page() {
         let party = "DE".parse().unwrap();
         let typed = Fields::read(b"records=incidents&records=proposals&up_to=secret&sources=no&until=7+February+2099");
         let chosen = read(Language::English, party, &typed).unwrap();
@@ -193,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn what_lacks_is_asked_for_at_its_field() {
+    fn missing_or_invalid_values_are_reported_at_their_field() {
         let party = "DE".parse().unwrap();
         for (typed, field) in [
             ("records=proposals&sources=no", "up_to"),

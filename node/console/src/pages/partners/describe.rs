@@ -12,7 +12,7 @@ pub(super) fn record(language: Language, id: &str) -> Cell {
     kind.map_or_else(|_| Cell::from(id), |kind| Cell::from(kind).note(id))
 }
 
-/// What a partner sees of a record whose text is not at hand. Whoever reads a proposal reads its assessment, too.
+/// Describes a partner's view of a record whose text is not loaded. Read access to a proposal includes its assessment.
 pub(crate) fn sees(language: Language, id: &str, level: &str) -> String {
     let is_proposal = id.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Proposal);
     let of_proposal = language.known_term("sees_of_proposal", level).filter(|_| is_proposal);

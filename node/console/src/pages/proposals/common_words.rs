@@ -59,7 +59,7 @@ fn at_punctuation(text: &str) -> Vec<Word> {
     compared(words)
 }
 
-/// The words without punctuation, capitals and accents. Those of which nothing is left are ignored.
+/// The words without punctuation, capitals and accents. Words that become empty are ignored.
 fn compared(words: Vec<Word>) -> Vec<Word> {
     let plain = |word: &str| {
         let letters = word.chars().filter(|c| c.is_alphanumeric() && !is_accent(*c)).flat_map(char::to_lowercase);
@@ -97,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn eight_words_in_a_row_are_found_whatever_stands_around_them_and_in_both_places() {
+    fn eight_words_in_a_row_from_an_assessment_or_source_are_found() {
         let secret = "Our man says: he signed for the precursors on 4 April, at night, in person.";
         let public = "It is known that he signed, for the PRECURSORS on 4 April at night. He gave the order.";
         for (assessment, source) in [(secret, ""), ("", secret)] {
@@ -127,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn where_a_source_is_kept_is_secret_too() {
+    fn the_locator_of_a_source_is_secret_too() {
         let place = "with the officer in the third office of Branch 450";
         let mut proposal = proposal(place, "", "A defector");
         proposal.sources[0].locator = Some(place.to_owned());

@@ -174,7 +174,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         request_id: visit.request_id(),
     };
     let approval = visit.node().records().give_opinion(request).await?.into_inner();
-    // Only this call says whom it reaches.
+    // Only this call returns its receivers.
     let whole = Approval::get(visit.node(), &approval.id).await;
     let is_blind = whole.is_ok_and(|whole| is_seen_by_nobody(&whole));
     let done = signatures::deferred(visit, format!("/proposals/{}", proposal.id), approval, |_| false).await?;
@@ -189,7 +189,7 @@ fn is_seen_by_nobody(approval: &Approval) -> bool {
     !reaches.is_empty() && reaches.iter().all(|reached| reached.sees.is_empty())
 }
 
-/// Answers those who asked.
+/// Answers the partners that asked.
 async fn answer(visit: &Visit, proposal: &Record) -> Result<Done, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let parties: Vec<String> = visit.typed.all("parties").map(str::to_owned).collect();

@@ -35,7 +35,7 @@ pub(super) fn read<T: Line>(language: Language, typed: &str, before: &[T]) -> Re
     let lines = typed.lines().map(str::trim).filter(|line| !line.is_empty());
     let (mut items, mut wrong) = (Vec::new(), Vec::new());
     for line in lines {
-        // Two items may differ only in what their lines do not show.
+        // Two items may differ only in fields that their lines do not show.
         let same = before.iter().filter(|item| item.write(language) == line).min_by_key(|item| items.contains(*item));
         match same.map_or_else(|| T::read(language, &line.replace('\t', " ")), |item| Ok(item.clone())) {
             Ok(item) if items.contains(&item) => {}
@@ -137,7 +137,7 @@ pub(super) fn name(full: &str, kind: NameKind) -> Name {
     Name { full: full.to_owned(), kind, quality: NameQuality::Strong, script, language: None }
 }
 
-/// What people write for a kind of number, besides its full words.
+/// Other spellings for a kind of number, besides its full name.
 fn short_kind(text: &str) -> Option<&'static str> {
     match text.to_lowercase().replace('’', "'").as_str() {
         "imo" | "omi" => Some("imo_number"),
@@ -246,7 +246,7 @@ mod tests {
     }
 
     #[test]
-    fn a_name_of_two_states_is_asked_about_wherever_it_stands() {
+    fn an_ambiguous_country_name_is_refused_in_every_field() {
         let french = Language::French;
         for wrong in [
             CountryCode::read(french, "Congo").err(),
@@ -260,7 +260,7 @@ mod tests {
     }
 
     #[test]
-    fn a_line_that_stands_as_before_keeps_what_it_does_not_show() {
+    fn an_unchanged_line_keeps_its_hidden_fields() {
         let before = vec![Name { quality: NameQuality::Weak, ..name("ABU SAHN", NameKind::Former) }];
         let names = read(Language::English, "ABU SAHN\n\n بحور قصرلي ", &before).unwrap();
         assert_eq!(names[0], before[0]);

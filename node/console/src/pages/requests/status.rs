@@ -1,4 +1,4 @@
-//! Reads the requests, and says how each one stands.
+//! Reads the requests and describes the state of each.
 
 use comity_client::answer::{DelistingRequest, Entry, Record};
 use comity_proto::v1;

@@ -14,7 +14,7 @@ use tonic::Code;
 const A_WHILE: Duration = Duration::from_secs(10);
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_barrier_lets_a_read_see_everything_before_it() {
+async fn a_read_after_a_barrier_sees_all_earlier_commands() {
     let world = World::new(3);
     let mut nodes = start_all(&world).await;
     for serial in 1..=15 {
@@ -47,7 +47,7 @@ async fn a_barrier_lets_a_read_see_everything_before_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_alone_has_heard_of_nobody() {
+async fn an_isolated_node_has_no_list_age_and_no_quorum() {
     let world = World::new(3);
     let node = world.start(member("FR")).await;
     assert_eq!(node.consensus.age_ms(), None);
@@ -56,7 +56,7 @@ async fn a_node_alone_has_heard_of_nobody() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_announced_is_handed_in_though_nobody_submits_it() {
+async fn announced_commands_are_submitted_by_their_receiver() {
     let mut world = World::new(3);
     world.tuning = Tuning { resubmit_ms: 200, ..Tuning::default() };
     let nodes = start_all(&world).await;
@@ -89,7 +89,7 @@ async fn what_is_announced_is_handed_in_though_nobody_submits_it() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_is_not_decided_is_made_known_and_kept() {
+async fn undecided_commands_are_announced_and_kept() {
     let world = World::new(3);
     let fake = Fake::new(&world.federation);
     let serving = world.serve(member("DE"), fake.clone());
@@ -115,7 +115,7 @@ async fn what_is_not_decided_is_made_known_and_kept() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_leader_that_stops_hands_over_to_an_heir() {
+async fn a_stopping_leader_transfers_leadership() {
     let world = World::new(3);
     let mut nodes = start_all(&world).await;
     for serial in 1..=5 {

@@ -14,7 +14,7 @@ use tonic::Request;
 use tonic_types::StatusExt as _;
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_lying_leader_changes_no_membership() {
+async fn a_lying_leader_cannot_change_the_membership() {
     let mut world = World::new(3);
     let nodes = start_all(&world).await;
     let jp = world.invite("JP");
@@ -93,7 +93,7 @@ fn uncommitted(
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_step_may_follow_from_what_nobody_knows_to_be_committed() {
+async fn a_membership_step_may_follow_from_uncommitted_commands() {
     use v1::raft_entry::Payload;
     let mut world = World::new(3);
     let node = world.start(member("FR")).await;
@@ -122,7 +122,7 @@ async fn a_step_may_follow_from_what_nobody_knows_to_be_committed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn what_was_missed_is_believed_only_where_it_was_signed() {
+async fn missed_roster_changes_are_accepted_only_if_signed() {
     let mut world = World::new(3);
     let fake = Fake::new(&world.federation);
     let _serving = world.serve(member("DE"), fake.clone());
@@ -149,7 +149,7 @@ async fn what_was_missed_is_believed_only_where_it_was_signed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_that_learns_that_another_took_its_place_stops() {
+async fn a_replaced_node_stops() {
     let mut world = World::new(3);
     let fake = Fake::new(&world.federation);
     let _serving = world.serve(member("DE"), fake.clone());
@@ -166,7 +166,7 @@ async fn a_node_that_learns_that_another_took_its_place_stops() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_message_that_overtook_the_one_before_it_waits_for_it() {
+async fn an_early_message_waits_for_the_previous_one() {
     use v1::append_entries_response::Result::{Conflict, Success};
     let world = World::new(3);
     let node = world.start(member("FR")).await;
