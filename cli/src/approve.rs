@@ -5,7 +5,7 @@ mod seen;
 
 use clap::{Subcommand, ValueEnum};
 use comity_client::Node;
-use comity_client::answer::Approval;
+use comity_client::answer::{Approval, ListedAlready};
 use comity_client::signing::{self, ToSign};
 use comity_core::list::Command;
 use comity_core::same_subject::NameSearch;
@@ -259,9 +259,11 @@ fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Fa
     Ok(())
 }
 
-fn entry_or_ballot(found: &v1::ListedAlready) -> String {
-    let v1::ListedAlready { entry, ballot, name } = found;
-    if entry.is_empty() { format!("ballot {} ({name})", wire::digits(ballot)) } else { format!("{entry} ({name})") }
+fn entry_or_ballot(found: &ListedAlready) -> String {
+    match found {
+        ListedAlready::Entry { id, name } => format!("{id} ({name})"),
+        ListedAlready::Ballot { id, name } => format!("ballot {} ({name})", wire::digits(id)),
+    }
 }
 
 /// The reason, if the action can no longer be approved.

@@ -2,7 +2,7 @@
 //! entry's proposer answers it.
 
 use clap::{Subcommand, ValueEnum};
-use comity_client::answer::{Approval, DelistingRequest};
+use comity_client::answer::{DelistingAnswer, DelistingRequest};
 use comity_core::RecordId;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
@@ -103,8 +103,8 @@ pub(crate) async fn run(command: DelistingCommand, session: &mut Session<'_>) ->
             node.delistings().refuse_delisting_request(request).await.map_err(|s| asked.refused(s))?
         }
     };
-    let v1::DelistingAnswer { id, approval, to } = answer.into_inner();
-    let Some(approval) = approval.map(Approval::from) else {
+    let DelistingAnswer { id, approval, to } = DelistingAnswer::from(answer.into_inner());
+    let Some(approval) = approval else {
         let done = Registered { id };
         return session.output.show(&done, |_| format!("{}  done: no other member has to be told", clean(&done.id)));
     };

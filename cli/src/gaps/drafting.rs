@@ -1,5 +1,6 @@
 //! `comity gaps --apply drafts`.
 
+use comity_client::answer::GapDraft;
 use comity_core::canonical;
 use comity_core::marking::Marking;
 use comity_proto::v1;
@@ -21,7 +22,7 @@ pub(super) async fn run(filter: &FilterOptions, marking: &Marking, session: &mut
     };
     let made = node.gaps().draft_gaps(request).await.map_err(|s| asked.refused(s))?.into_inner();
     let view = DraftsView {
-        drafts: made.drafts.into_iter().map(DraftView::from).collect(),
+        drafts: made.drafts.into_iter().map(GapDraft::from).map(DraftView::from).collect(),
         left: made.left,
         drafted_before: made.drafted_before,
     };
@@ -92,9 +93,9 @@ impl DraftView {
     }
 }
 
-impl From<v1::GapDraft> for DraftView {
-    fn from(draft: v1::GapDraft) -> Self {
-        let v1::GapDraft { gaps, subject, entry, proposal, approval } = draft;
+impl From<GapDraft> for DraftView {
+    fn from(draft: GapDraft) -> Self {
+        let GapDraft { gaps, subject, entry, proposal, approval } = draft;
         let (approval, must_sign) = approval.map(|a| (a.id, a.signatures_needed > 0)).unwrap_or_default();
         let next = match (approval.as_str(), entry.as_str()) {
             ("", "") => format!("comity proposal table {proposal}"),

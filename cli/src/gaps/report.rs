@@ -1,7 +1,7 @@
 //! The gap report, and dismissed gaps.
 
 use comity_client::Node;
-use comity_client::answer::{GapJudgement, Gaps};
+use comity_client::answer::{Drafted, Gap, GapJudgement, Gaps};
 use comity_core::gaps::GapKind;
 use comity_core::{MemberId, Role, counted};
 use comity_proto::v1;
@@ -165,30 +165,31 @@ impl GapView {
         }
     }
 
-    fn of(gap: v1::Gap, own: MemberId) -> Self {
-        let v1::Gap { id, kind, entry, subject, what, records, members, drafted } = gap;
+    fn of(gap: Gap, own: MemberId) -> Self {
+        let drafted_id = gap.drafted_id().to_owned();
+        let Gap { id, kind, kind_name, entry, subject, what, records, members, drafted } = gap;
         let others: Vec<&str> = members.iter().map(String::as_str).filter(|member| *member != own.as_str()).collect();
         let is_own = members.iter().any(|member| member == own.as_str());
         let draft = format!("comity gaps --apply drafts --gap {id} --tier official");
         let dismiss = format!("comity gaps dismiss {id} --because TEXT");
-        let (next, can_be_drafted) = match kind.parse() {
-            _ if drafted.starts_with("A-") => (format!("comity approve show {drafted}"), true),
-            _ if !drafted.is_empty() => (format!("comity proposal show {drafted}"), true),
-            Ok(GapKind::MissingEntry | GapKind::MissingDetail) => (draft, true),
-            Ok(GapKind::MissingMeasure) if is_own => {
+        let (next, can_be_drafted) = match (drafted, kind) {
+            (Some(Drafted::Approval(approval)), _) => (format!("comity approve show {approval}"), true),
+            (Some(Drafted::Proposal(proposal)), _) => (format!("comity proposal show {proposal}"), true),
+            (None, Some(GapKind::MissingEntry | GapKind::MissingDetail)) => (draft, true),
+            (None, Some(GapKind::MissingMeasure)) if is_own => {
                 (format!("{draft}, or where its list does not say enough  comity measure attach {entry}"), true)
             }
-            Ok(GapKind::MissingMeasure | GapKind::DelistedAtSource) if !is_own => {
+            (None, Some(GapKind::MissingMeasure | GapKind::DelistedAtSource)) if !is_own => {
                 (format!("{} decides: ask it, or  {dismiss}", others.join(", ")), false)
             }
-            Ok(GapKind::DelistedAtSource) => (
+            (None, Some(GapKind::DelistedAtSource)) => (
                 format!("comity measure end {entry}, where a measure stood on it, or  comity list review {entry}"),
                 false,
             ),
-            Ok(GapKind::ReviewDue) => (format!("comity list review {entry}"), false),
-            Ok(GapKind::MissingMeasure | GapKind::NoContribution) | Err(_) => (dismiss, false),
+            (None, Some(GapKind::ReviewDue)) => (format!("comity list review {entry}"), false),
+            (None, Some(GapKind::MissingMeasure | GapKind::NoContribution) | None) => (dismiss, false),
         };
-        Self { id, kind, entry, subject, what, records, members, drafted, next, can_be_drafted }
+        Self { id, kind: kind_name, entry, subject, what, records, members, drafted: drafted_id, next, can_be_drafted }
     }
 }
 

@@ -25,11 +25,11 @@ mod record;
 mod release;
 
 pub use self::access_log::{ArchivedSegment, WitnessConflict};
-pub use self::approval::{Act, Approval};
+pub use self::approval::{Act, Approval, ListedAlready};
 pub use self::ballot::{Ballot, Equivocation, Hold, Notice, Silence, Vote, WrongBallot};
-pub use self::delisting::DelistingRequest;
+pub use self::delisting::{DelistingAnswer, DelistingRequest};
 pub use self::entry::Entry;
-pub use self::gaps::{GapJudgement, Gaps, ScopeVersion};
+pub use self::gaps::{Drafted, Gap, GapDraft, GapJudgement, Gaps, ScopeVersion};
 pub use self::list_status::ListStatus;
 pub use self::lost_records::{LostRecord, LostRecords, WithheldShare};
 pub use self::matching::{Candidate, MatchDecision, MatchJoin, MatchedRecord, MatchedSubject};

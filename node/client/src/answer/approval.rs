@@ -58,7 +58,7 @@ pub struct Approval {
     pub etag: String,
     /// Entries and open ballots that seem to be about the same subject.
     #[serde(skip)]
-    pub listed_already: Vec<v1::ListedAlready>,
+    pub listed_already: Vec<ListedAlready>,
     #[serde(skip)]
     to_sign: Option<v1::SignedCommand>,
     #[serde(skip)]
@@ -170,6 +170,20 @@ impl From<v1::ApprovalAct> for Act {
     }
 }
 
+/// An entry or an open ballot that seems to be about the subject of a proposal. `name` is the subject's name there.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ListedAlready {
+    Entry { id: String, name: String },
+    Ballot { id: String, name: String },
+}
+
+impl From<v1::ListedAlready> for ListedAlready {
+    fn from(found: v1::ListedAlready) -> Self {
+        let v1::ListedAlready { entry, ballot, name } = found;
+        if entry.is_empty() { Self::Ballot { id: ballot, name } } else { Self::Entry { id: entry, name } }
+    }
+}
+
 impl From<v1::Approval> for Approval {
     fn from(approval: v1::Approval) -> Self {
         Self {
@@ -184,7 +198,7 @@ impl From<v1::Approval> for Approval {
             banner: approval.act.as_ref().map(|act| act.banner.clone()).unwrap_or_default(),
             act: approval.act.map(Act::from),
             etag: approval.etag,
-            listed_already: approval.listed_already,
+            listed_already: approval.listed_already.into_iter().map(ListedAlready::from).collect(),
             to_sign: approval.to_sign,
             tabled: approval.tabled,
             id: approval.id,
@@ -195,5 +209,19 @@ impl From<v1::Approval> for Approval {
             decided_by: approval.decided_by,
             outcome: approval.outcome,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_subject_without_an_entry_is_in_a_ballot() {
+        let read = |entry: &str, ballot: &str| {
+            ListedAlready::from(v1::ListedAlready { entry: entry.into(), ballot: ballot.into(), name: "DOE".into() })
+        };
+        assert_eq!(read("CW-2026-0001", ""), ListedAlready::Entry { id: "CW-2026-0001".into(), name: "DOE".into() });
+        assert_eq!(read("", "7f3a"), ListedAlready::Ballot { id: "7f3a".into(), name: "DOE".into() });
     }
 }

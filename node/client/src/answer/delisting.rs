@@ -4,6 +4,7 @@ use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 
+use super::approval::Approval;
 use crate::wire::{instant, lower};
 
 /// A request that an entry be removed from the list.
@@ -53,5 +54,22 @@ impl From<v1::DelistingRequest> for DelistingRequest {
             because: request.because,
             banner: request.banner,
         }
+    }
+}
+
+/// The result of registering or refusing a request.
+#[derive(Debug, Clone)]
+pub struct DelistingAnswer {
+    /// The id of the record that was made.
+    pub id: String,
+    /// The action that waits for another person. `None` if no other member is involved: then it is done.
+    pub approval: Option<Approval>,
+    /// The member to which the record will be sent.
+    pub to: String,
+}
+
+impl From<v1::DelistingAnswer> for DelistingAnswer {
+    fn from(answer: v1::DelistingAnswer) -> Self {
+        Self { id: answer.id, approval: answer.approval.map(Approval::from), to: answer.to }
     }
 }

@@ -2,13 +2,12 @@
 
 use askama::Template;
 use comity_client::TabledText;
-use comity_client::answer::{Approval, Reached};
+use comity_client::answer::{Approval, ListedAlready, Reached};
 use comity_client::changes::differences;
 use comity_client::signing::ToSign;
 use comity_core::list::BallotId;
 use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::{RecordId, Role};
-use comity_proto::v1;
 use serde_json::Value;
 
 use super::consequence;
@@ -226,11 +225,12 @@ fn about(language: Language, approval: &Approval, already: Vec<Cell>) -> Vec<Fac
 }
 
 /// A link to an entry or a ballot that seems to be about the same subject.
-fn listed_already(language: Language, v1::ListedAlready { entry, ballot, name }: &v1::ListedAlready) -> Cell {
-    if entry.is_empty() {
-        Cell::link(fill(Words::of(language).open_ballot, &[name]), format!("/ballots/{ballot}"))
-    } else {
-        Cell::link(format!("{entry} ({name})"), format!("/list/{entry}"))
+fn listed_already(language: Language, found: &ListedAlready) -> Cell {
+    match found {
+        ListedAlready::Entry { id, name } => Cell::link(format!("{id} ({name})"), format!("/list/{id}")),
+        ListedAlready::Ballot { id, name } => {
+            Cell::link(fill(Words::of(language).open_ballot, &[name]), format!("/ballots/{id}"))
+        }
     }
 }
 

@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use askama::Template;
-use comity_client::answer;
+use comity_client::answer::{self, Gap, GapDraft};
+use comity_core::gaps::GapKind;
 use comity_core::marking::{Marking, Tier};
 use comity_core::{Role, canonical};
 use comity_proto::v1;
@@ -51,7 +52,7 @@ texts! { struct Words {
 } }
 
 /// The kinds of gaps for which a proposal helps.
-const KINDS: [&str; 2] = ["missing_entry", "missing_detail"];
+const KINDS: [GapKind; 2] = [GapKind::MissingEntry, GapKind::MissingDetail];
 /// How many gaps the start page counts.
 const COUNTED_MAX: i32 = 1_000;
 const NAMED_MAX: usize = 3;
@@ -79,7 +80,7 @@ struct One {
 }
 
 /// Gaps, and the token of the next page.
-async fn read(visit: &Visit, request: v1::ListGapsRequest) -> Result<(Vec<v1::Gap>, String), Problem> {
+async fn read(visit: &Visit, request: v1::ListGapsRequest) -> Result<(Vec<Gap>, String), Problem> {
     let found = answer::Gaps::get(visit.node(), request).await?.ok_or(Problem::NotMade)?;
     Ok((found.gaps, found.next_page_token))
 }
@@ -91,7 +92,7 @@ pub(super) async fn waiting(visit: &Visit) -> Result<Option<Task>, Problem> {
         return Ok(None);
     }
     let words = Words::of(visit.language);
-    let filter = v1::GapFilter { kinds: vec![KINDS[0].to_owned()], ..Default::default() };
+    let filter = v1::GapFilter { kinds: vec![GapKind::MissingEntry.to_string()], ..Default::default() };
     let request = v1::ListGapsRequest { filter: Some(filter), page_size: COUNTED_MAX, ..Default::default() };
     // After a list has changed, the first comparison takes long. The node finishes it, and the next page shows the result.
     let Ok(read) = timeout(PATIENCE, read(visit, request)).await else {
@@ -104,7 +105,7 @@ pub(super) async fn waiting(visit: &Visit) -> Result<Option<Task>, Problem> {
         }));
     };
     let (mut gaps, token) = read?;
-    gaps.retain(|gap| gap.drafted.is_empty());
+    gaps.retain(|gap| gap.drafted.is_none());
     if gaps.is_empty() {
         return Ok(None);
     }
@@ -120,9 +121,9 @@ pub(super) async fn waiting(visit: &Visit) -> Result<Option<Task>, Problem> {
     }))
 }
 
-fn missing(language: Language, gap: &v1::Gap) -> Cell {
+fn missing(language: Language, gap: &Gap) -> Cell {
     let words = Words::of(language);
-    if gap.kind != KINDS[0] {
+    if gap.kind != Some(GapKind::MissingEntry) {
         return Cell::from(words.missing_detail).note(&gap.what);
     }
     let members = gap.members.iter().map(|member| language.member(member)).collect::<Vec<_>>().join(", ");
@@ -133,14 +134,14 @@ fn missing(language: Language, gap: &v1::Gap) -> Cell {
 pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = v1::GapFilter {
-        kinds: KINDS.map(str::to_owned).into(),
+        kinds: KINDS.iter().map(ToString::to_string).collect(),
         name: visit.asked(Search::NAME).to_owned(),
         ..Default::default()
     };
     let page_token = visit.asked(NextPage::TOKEN).to_owned();
     let (gaps, token) = read(visit, v1::ListGapsRequest { filter: Some(filter), page_size: 50, page_token }).await?;
     let rows = gaps.iter().map(|gap| {
-        let state = if gap.drafted.is_empty() {
+        let state = if gap.drafted.is_none() {
             Cell::tag(words.open, Tone::Waiting)
         } else {
             Cell::tag(words.drafted, Tone::Calm)
@@ -161,13 +162,13 @@ pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
 }
 
 /// The gap in the address.
-async fn gap_of(visit: &Visit) -> Result<v1::Gap, Problem> {
+async fn gap_of(visit: &Visit) -> Result<Gap, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
     let filter = v1::GapFilter { ids: vec![visit.id("gap").to_owned()], ..Default::default() };
     let (gaps, _) = read(visit, v1::ListGapsRequest { filter: Some(filter), ..Default::default() }).await?;
-    gaps.into_iter().find(|gap| KINDS.contains(&gap.kind.as_str())).ok_or(Problem::Missing)
+    gaps.into_iter().find(|gap| gap.kind.is_some_and(|kind| KINDS.contains(&kind))).ok_or(Problem::Missing)
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -197,7 +198,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let page = One {
         words,
         about: about.into_iter().flatten().collect(),
-        drafted: (!gap.drafted.is_empty()).then(|| Cell::link(words.see_draft, format!("/proposals/{}", gap.drafted))),
+        drafted: gap.drafted.is_some().then(|| Cell::link(words.see_draft, format!("/proposals/{}", gap.drafted_id()))),
         lists: lists.collect(),
         ask: CompleteForm::new(
             visit.form(),
@@ -218,11 +219,14 @@ pub(super) async fn draft(visit: &Visit) -> Result<Done, Problem> {
         request_id: visit.request_id(),
     };
     let made = visit.node().gaps().draft_gaps(request).await?.into_inner();
-    match made.drafts.into_iter().find(|draft| !draft.proposal.is_empty()) {
+    match made.drafts.into_iter().map(GapDraft::from).find(|draft| !draft.proposal.is_empty()) {
         Some(draft) => {
             Ok(Done::new(format!("/proposals/{}/edit", draft.proposal), fill(words.begun, &[&draft.subject])))
         }
         // Somebody else has created the draft already.
-        None => Ok(Done::new(format!("/proposals/{}", gap_of(visit).await?.drafted), words.drafted)),
+        None => {
+            let gap = gap_of(visit).await?;
+            Ok(Done::new(format!("/proposals/{}", gap.drafted_id()), words.drafted))
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! Registers a request that this ministry received.
 
-use comity_client::answer::Entry;
+use comity_client::answer::{DelistingAnswer, Entry};
 use comity_core::Role;
 use comity_proto::v1;
 
@@ -65,7 +65,8 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         note: visit.typed("note").to_owned(),
         request_id: visit.request_id(),
     };
-    let answer = visit.node().delistings().register_delisting_request(request).await?.into_inner();
+    let answer = visit.node().delistings().register_delisting_request(request).await?;
+    let answer = DelistingAnswer::from(answer.into_inner());
     let to = format!("/requests/{}", answer.id);
     match answer.approval {
         // There is no signed command for this.

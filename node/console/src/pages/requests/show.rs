@@ -1,7 +1,7 @@
 //! One request, and the forms for the answer.
 
 use askama::Template;
-use comity_client::answer::DelistingRequest;
+use comity_client::answer::{DelistingAnswer, DelistingRequest};
 use comity_core::Role;
 use comity_proto::v1;
 
@@ -111,7 +111,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
         request_id: visit.request_id(),
     };
     let answer = visit.node().delistings().refuse_delisting_request(request).await?.into_inner();
-    match answer.approval {
+    match DelistingAnswer::from(answer).approval {
         // There is no signed command for this.
         Some(approval) => signatures::deferred(visit, to, approval, |_| false).await,
         None => Ok(Done::new(to, words.refused)),
