@@ -1,7 +1,7 @@
 //! The permissions of one partner, as chosen in a form. They are written as an ordinary policy, read from it again, and described in a
 //! sentence.
 
-use comity_core::{MemberId, Tier, Timestamp};
+use comity_core::{MemberId, RecordKind, Tier, Timestamp};
 
 use crate::language::Language;
 use crate::texts::{fill, texts};
@@ -20,7 +20,7 @@ texts! { struct Words {
     until: ", until {}", ", jusqu’au {}";
 } }
 
-/// The kinds of records that can be chosen.
+/// The records that the form offers. Other kinds of records need a policy that is written by hand.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Records {
     Proposals,
@@ -45,13 +45,15 @@ impl Records {
         }
     }
 
-    const fn condition(self) -> &'static str {
-        match self {
-            Self::Proposals => "resource.kind == \"proposal\"",
-            Self::Incidents => "resource.kind == \"incident\"",
-            Self::Evidence => "resource.kind == \"evidence\"",
-            Self::Answers => "resource.answers",
-        }
+    /// The Cedar condition that selects these records.
+    fn condition(self) -> String {
+        let kind = match self {
+            Self::Proposals => RecordKind::Proposal,
+            Self::Incidents => RecordKind::Incident,
+            Self::Evidence => RecordKind::Evidence,
+            Self::Answers => return "resource.answers".to_owned(),
+        };
+        format!("resource.kind == \"{kind}\"")
     }
 
     fn named(self, language: Language) -> &'static str {
@@ -162,7 +164,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_form_writes_it_reads_again() {
+    fn a_permission_is_read_back_from_its_policy() {
         let whole = whole();
         let plain = Permission { records: vec![Records::Incidents], has_sources: false, until: None, ..whole.clone() };
         for permission in [Permission::nothing("OPCW".parse().unwrap()), plain, whole] {
@@ -171,7 +173,7 @@ mod tests {
     }
 
     #[test]
-    fn what_a_hand_changed_is_no_longer_a_forms() {
+    fn an_edited_policy_is_not_read_as_a_permission() {
         let text = whole().to_policy();
         let forbid = "\nforbid(principal, action, resource) when { resource.compartments.contains(\"TIGER\") };\n";
         for changed in [
@@ -187,9 +189,9 @@ mod tests {
         }
     }
 
-    /// Nodes have this text from today on.
+    /// Nodes have stored this text.
     #[test]
-    fn the_text_stays_as_it_is() {
+    fn the_policy_text_does_not_change() {
         let permission = Permission { records: vec![Records::Proposals], ..whole() };
         let text = "// What DE may see of our records, as it was chosen in the console. Nothing else is shown.\n\
                     // Tiers: 0 public, 1 official, 2 restricted, 3 confidential, 4 secret, 5 top_secret.\n\n\
@@ -200,7 +202,7 @@ mod tests {
     }
 
     #[test]
-    fn a_sentence_says_all_of_it() {
+    fn a_permission_is_described_in_words() {
         let said = whole().in_words(Language::English);
         assert!(said.starts_with("Germany may read our proposals, our reports of attacks, our references to evidence and our answers to its own records, marked “Confidential” at most, with their sources, until "), "{said}");
         let ended = Permission { until: "2001-01-01T00:00:00Z".parse().ok(), ..whole() };
