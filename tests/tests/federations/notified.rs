@@ -80,11 +80,14 @@ async fn people_are_notified_once_and_without_details() {
     );
     assert!(node_command(&setup, "FR", &["config", "check"], &[]).status.success());
 
-    // An administrator sends a test message.
-    let tried = node_command(&setup, "FR", &["notify", "test"], &["--to", "approver/desk-2"]);
-    assert!(tried.status.success(), "{}", String::from_utf8_lossy(&tried.stderr));
-    let test = until_notified(&tell, "Ceci est un essai", 1).await.remove(0);
-    assert!(test.starts_with("desk-2@fr.example approver/desk-2\n"), "{test}");
+    // An administrator sends a test message: by name, as in docs/operation.md, and by role and name.
+    for (to, sent) in [("desk-2", 1), ("approver/desk-2", 2)] {
+        let tried = node_command(&setup, "FR", &["notify", "test"], &["--to", to]);
+        assert!(tried.status.success(), "{}", String::from_utf8_lossy(&tried.stderr));
+        for test in until_notified(&tell, "Ceci est un essai", sent).await {
+            assert!(test.starts_with("desk-2@fr.example approver/desk-2\n"), "{test}");
+        }
+    }
     for (member, to, why) in
         [("FR", "desk-3", "expected one of approver/desk-2"), ("DE", "desk-1", "exit code 75: the queue is closed")]
     {
