@@ -2,6 +2,8 @@
 //!
 //! It only reads and checks. Errors name the file, the field and, if known, the line.
 
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
 use std::fmt;
 use std::fs::File;
 use std::io::{self, Read};
@@ -33,59 +35,34 @@ pub const EVIDENCE_EXAMPLE: &str = include_str!("draft_file/evidence.yaml");
 /// Why a file is not a valid draft.
 #[derive(Debug, thiserror::Error)]
 pub enum DraftFileError {
-    /// The file cannot be read.
     #[error("{file}: cannot read: {source}")]
     Read {
-        /// The file.
         file: String,
         /// The operating system's error.
         source: io::Error,
     },
-    /// The file is too large.
     #[error("{file}: larger than {FILE_MAX_BYTES} bytes: at most that")]
-    TooLarge {
-        /// The file.
-        file: String,
-    },
-    /// The file is not UTF-8.
+    TooLarge { file: String },
     #[error("{file}: line {line}: not UTF-8 text: save the file as UTF-8")]
     NotUtf8 {
-        /// The file.
         file: String,
         /// The line, from 1.
         line: usize,
     },
-    /// The file is empty.
     #[error("{file}: is empty: the verb's `--example` prints one to begin from")]
-    Empty {
-        /// The file.
-        file: String,
-    },
+    Empty { file: String },
     /// The text is not YAML, or uses features that drafts may not use.
     #[error("{file}: {place}not a YAML draft: {problem}")]
-    Syntax {
-        /// The file.
-        file: String,
-        /// The position in the file.
-        place: Place,
-        /// What is wrong.
-        problem: String,
-    },
-    /// The record has no marking.
+    Syntax { file: String, place: Place, problem: String },
     #[error(
         "{file}: marking: a record without a marking is refused: add `marking: {{tier: official}}` (or public, restricted, \
          confidential, secret, top_secret)"
     )]
-    NoMarking {
-        /// The file.
-        file: String,
-    },
+    NoMarking { file: String },
     /// A field is invalid.
     #[error("{file}: {place}{path}: {problem}")]
     Field {
-        /// The file.
         file: String,
-        /// The position in the file.
         place: Place,
         /// The field, as `subject.names[0].script`.
         path: String,
@@ -95,7 +72,6 @@ pub enum DraftFileError {
     /// The fields parse, but the document fails validation.
     #[error("{file}: {violations}")]
     Invalid {
-        /// The file.
         file: String,
         /// Every rule that the document breaks.
         violations: Violations,

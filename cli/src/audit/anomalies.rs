@@ -204,7 +204,7 @@ mod tests {
     }
 
     #[test]
-    fn what_was_found_before_is_not_shown() {
+    fn findings_before_the_period_are_not_shown() {
         let mut found = Found::new(Some("2027-01-15T08:00:10Z".parse().unwrap()));
         let mut detector = Detector::new(rules(None).unwrap());
         let denied = |leaf| {

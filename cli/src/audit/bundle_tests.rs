@@ -171,7 +171,7 @@ fn over(bytes: &[u8], from: &[u8], with: &[u8]) -> Vec<u8> {
 }
 
 #[tokio::test]
-async fn what_is_wrong_with_a_bundle_is_said_in_words() {
+async fn each_defect_of_a_bundle_has_its_message() {
     let files = Files::new();
     let others = [member("DE"), member("CA")];
     let log = AccessLogOf::sample(member("FR"), member("DE"), 40);

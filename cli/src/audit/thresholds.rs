@@ -245,7 +245,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_example_says_the_defaults_and_every_key() {
+    fn the_example_has_every_key_with_its_default() {
         let (example, none) = (parse(EXAMPLE).unwrap(), parse("").unwrap());
         assert_eq!(format!("{example:?}"), format!("{none:?}"));
         let file: toml::Table = EXAMPLE.parse().unwrap();

@@ -144,7 +144,7 @@ fn json_gets_the_same_checks() {
 }
 
 #[test]
-fn files_that_are_no_text_are_refused() {
+fn empty_unreadable_and_endless_files_are_refused() {
     for empty in ["", " \n\n", "# only a comment\n", "\u{FEFF}"] {
         assert!(refused(empty).contains("--example"), "{empty:?}: {}", refused(empty));
     }
@@ -175,7 +175,7 @@ fn sizes_are_bounded() {
 }
 
 #[test]
-fn bombs_do_not_go_off() {
+fn alias_bombs_and_deep_nesting_are_refused() {
     let mut bomb = "subject:\n  notes:\n    - &a0 [x, x, x, x, x, x, x, x, x, x]\n".to_owned();
     for i in 1..30 {
         let before = i - 1;

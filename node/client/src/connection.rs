@@ -44,7 +44,6 @@ pub struct Node {
 /// Settings for each call.
 #[derive(Debug, Clone, Copy)]
 pub struct Calling {
-    /// The time limit.
     pub timeout: Duration,
     /// Whether the answer may be old.
     pub stale_ok: bool,

@@ -75,7 +75,7 @@ mod tests {
     }
 
     #[test]
-    fn what_is_wanted_is_found_and_nothing_else() {
+    fn an_access_must_match_every_field_of_the_filter() {
         let found = access(5, "operator/desk-1", "RecordService/GetRecord", vec![Touched::resource("R-1")]);
         let at = |record: &AccessRecord| LoggedAccess::of(0, record.clone()).time.map(to_wire);
         let wanted = v1::AccessRecordFilter {

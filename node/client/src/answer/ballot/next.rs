@@ -129,7 +129,7 @@ mod tests {
     }
 
     #[test]
-    fn silence_says_when_it_is_complete_and_what_stops_it() {
+    fn the_end_of_silence_and_its_obstacles_are_named() {
         let mut silence = v1::Silence {
             acknowledged: vec![notice("FR"), notice("DE")],
             notice_until: at("2026-12-01T17:00:00Z"),
@@ -161,7 +161,7 @@ mod tests {
     }
 
     #[test]
-    fn silence_says_for_whom_it_waits() {
+    fn unheard_members_that_delay_silence_are_named() {
         let silence =
             v1::Silence { notice_over: true, complete_time: at("2026-12-08T17:00:00Z"), ..Default::default() };
         let ballot = v1::Ballot {
