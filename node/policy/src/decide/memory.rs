@@ -56,24 +56,28 @@ impl Memory {
     }
 }
 
-/// A question: SHA-256 of everything that policies can look at.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-pub(super) struct Key([u8; 32]);
+/// A question: everything that policies can look at.
+#[derive(Debug, Clone, PartialEq, Eq, Hash)]
+pub(super) struct Key(Vec<u8>);
+
+/// UTF-8 never has these two bytes.
+const END_OF_TEXT: u8 = 0xff;
+const END_OF_LIST: u8 = 0xfe;
 
 impl Key {
     /// The key of a question about a party and a record. `term` is the number of the [`crate::partner_policy::Term`], so that an answer is
     /// not used after one of its policies has ended. `named` is whether a policy names this record.
     // INVARIANT: everything that `Model::entities` and `Model::request` give to Cedar is in the bytes. Different questions never give the
-    // same bytes: each part has a fixed length, or its length or count comes first.
+    // same bytes: each part has a fixed length, or ends with a byte that it cannot contain.
     pub(super) fn new(party: &Party, header: &RecordHeader, onward: bool, term: usize, named: bool) -> Self {
         let marking = &header.marking;
-        let mut bytes = Vec::with_capacity(512);
+        let mut bytes = Vec::with_capacity(96);
         bytes.extend_from_slice(&(term as u64).to_be_bytes());
+        let (voting, answers) = (party.voting.into(), header.about.is_some().into());
+        bytes.extend_from_slice(&[voting, party.ceiling.level(), header.tier.level(), onward.into(), answers]);
         put(&mut bytes, party.member.as_str());
-        bytes.extend_from_slice(&[u8::from(party.voting), party.ceiling.level()]);
         put(&mut bytes, header.kind.as_str());
         put(&mut bytes, header.originator.as_str());
-        bytes.extend_from_slice(&[header.tier.level(), u8::from(onward), u8::from(header.about.is_some())]);
         put_all(&mut bytes, marking.caveats.iter().map(|c| c.as_str()));
         put_all(&mut bytes, marking.compartments.iter().map(|c| c.as_str()));
         put(&mut bytes, marking.handling.as_str());
@@ -81,16 +85,16 @@ impl Key {
         if named {
             put(&mut bytes, &header.id.to_string());
         }
-        Self(comity_core::sha256(&bytes))
+        Self(bytes)
     }
 }
 
 fn put(bytes: &mut Vec<u8>, text: &str) {
-    bytes.extend_from_slice(&(text.len() as u64).to_be_bytes());
     bytes.extend_from_slice(text.as_bytes());
+    bytes.push(END_OF_TEXT);
 }
 
-fn put_all<'a>(bytes: &mut Vec<u8>, texts: impl ExactSizeIterator<Item = &'a str>) {
-    bytes.extend_from_slice(&(texts.len() as u64).to_be_bytes());
+fn put_all<'a>(bytes: &mut Vec<u8>, texts: impl Iterator<Item = &'a str>) {
     texts.for_each(|text| put(bytes, text));
+    bytes.push(END_OF_LIST);
 }
