@@ -1,6 +1,7 @@
 //! Verifies many commands at once, on several threads. A signature takes about 50 us, so a large batch would delay everything else.
 
 use std::num::NonZero;
+use std::sync::LazyLock;
 
 use crate::random;
 use crate::types::{Command, Keys};
@@ -9,6 +10,8 @@ use crate::types::{Command, Keys};
 const INLINE_MAX: usize = 4;
 /// Larger commands are checked on another thread, because their text is parsed too.
 const INLINE_MAX_BYTES: usize = 16 * 1024;
+/// Asked once, because each answer reads several files of the kernel.
+static PROCESSORS: LazyLock<usize> = LazyLock::new(|| std::thread::available_parallelism().map_or(1, NonZero::get));
 
 /// Checks the unchecked commands, on as many threads as there are processors. Each command remembers the result.
 pub(crate) async fn all<'a>(keys: &Keys, commands: impl Iterator<Item = &'a Command>) {
@@ -21,7 +24,7 @@ pub(crate) async fn all<'a>(keys: &Keys, commands: impl Iterator<Item = &'a Comm
         }
         return;
     }
-    let threads = std::thread::available_parallelism().map_or(1, NonZero::get);
+    let threads = *PROCESSORS;
     let share = open.len().div_ceil(threads).max(1);
     let mut tasks = Vec::with_capacity(threads);
     while !open.is_empty() {

@@ -170,17 +170,19 @@ pub(super) async fn texts(db: &SqlitePool, digests: &[Hex32]) -> io::Result<Hash
 /// The most rows in one statement.
 const MAX_ROWS: usize = 64;
 
-/// Inserts entries and their texts. The number of rows in a statement is always a power of two, so that there are few different statements
+/// Divides rows among statements. The number of rows in a statement is always a power of two, so that there are few different statements
 /// and all stay prepared.
+fn statements<T>(mut rows: &[T]) -> impl Iterator<Item = &[T]> {
+    std::iter::from_fn(move || rows.split_off(..1 << rows.len().min(MAX_ROWS).checked_ilog2()?))
+}
+
+/// Inserts entries and their texts.
 pub(super) async fn insert(db: &mut SqliteConnection, entries: &[&Entry]) -> io::Result<()> {
-    let mut rest = entries;
-    while !rest.is_empty() {
-        let rows = 1 << rest.len().min(MAX_ROWS).ilog2();
-        let (now, later) = rest.split_at(rows);
-        let values = ["(?, ?, ?, ?, ?, ?)"].repeat(rows).join(", ");
+    for entries in statements(entries) {
+        let values = ["(?, ?, ?, ?, ?, ?)"].repeat(entries.len()).join(", ");
         let sql = format!("INSERT INTO raft_log (term, leader, idx, kind, body, text_digest) VALUES {values}");
         let mut query = sqlx::query(AssertSqlSafe(sql));
-        for entry in now {
+        for entry in entries {
             let (kind, body, digest) = parts(&entry.payload);
             query = query
                 .bind(to_sql(entry.log_id.leader_id.term))
@@ -191,23 +193,21 @@ pub(super) async fn insert(db: &mut SqliteConnection, entries: &[&Entry]) -> io:
                 .bind(digest.map(|digest| digest.0.to_vec()));
         }
         query.execute(&mut *db).await.map_err(failed)?;
-        rest = later;
     }
-    for entry in entries {
-        if let EntryPayload::Normal(command) = &entry.payload
-            && let (Some(digest), Some(text)) = (command.text_digest(), &command.submission().public_text)
-        {
-            insert_text(&mut *db, digest, text).await?;
-        }
-    }
-    Ok(())
+    let texts: Vec<_> = entries.iter().filter_map(|entry| text_in(entry)).collect();
+    insert_texts(db, &texts).await
+}
+
+fn text_in(entry: &Entry) -> Option<(Hex32, &PublicText)> {
+    let EntryPayload::Normal(command) = &entry.payload else { return None };
+    command.text_digest().zip(command.submission().public_text.as_ref())
 }
 
 /// Stores a text, unless it was erased.
 pub(super) async fn keep_text(db: &mut SqliteConnection, digest: Hex32, text: &PublicText) -> io::Result<()> {
     let erased = sqlx::query("SELECT EXISTS (SELECT 1 FROM erased_text WHERE digest = $1)");
     let row = erased.bind(digest.0.as_slice()).fetch_one(&mut *db).await.map_err(failed)?;
-    if column::<bool>(&row, 0)? { Ok(()) } else { insert_text(db, digest, text).await }
+    if column::<bool>(&row, 0)? { Ok(()) } else { insert_texts(db, &[(digest, text)]).await }
 }
 
 /// The digests of all texts.
@@ -222,14 +222,16 @@ pub(super) fn digest_of(row: &SqliteRow) -> io::Result<Hex32> {
     bytes.try_into().map(Hex32).map_err(|_| broken("a digest that is not 32 bytes"))
 }
 
-async fn insert_text(db: &mut SqliteConnection, digest: Hex32, text: &PublicText) -> io::Result<()> {
-    sqlx::query("INSERT INTO public_text (digest, salt, text) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING")
-        .bind(digest.0.as_slice())
-        .bind(text.salt.0.as_slice())
-        .bind(text.bytes.as_slice())
-        .execute(db)
-        .await
-        .map_err(failed)?;
+async fn insert_texts(db: &mut SqliteConnection, texts: &[(Hex32, &PublicText)]) -> io::Result<()> {
+    for texts in statements(texts) {
+        let values = ["(?, ?, ?)"].repeat(texts.len()).join(", ");
+        let sql = format!("INSERT INTO public_text (digest, salt, text) VALUES {values} ON CONFLICT DO NOTHING");
+        let mut query = sqlx::query(AssertSqlSafe(sql));
+        for (digest, text) in texts {
+            query = query.bind(digest.0.as_slice()).bind(text.salt.0.as_slice()).bind(text.bytes.as_slice());
+        }
+        query.execute(&mut *db).await.map_err(failed)?;
+    }
     Ok(())
 }
 
