@@ -214,12 +214,15 @@ pub enum InvalidLeaf {
     Annex,
 }
 
+/// Most records are shorter.
+const USUAL_RECORD_BYTES: usize = 512;
+
 impl AccessLeaf {
     /// Makes a leaf from a record. `salts` are new random bytes; the second is for the annex.
     pub fn new(record: &AccessRecord, salts: [Hex32; 2]) -> Self {
         let [salt, annex_salt] = salts;
         if record.page.is_none() || record.touched.iter().all(|touched| touched.because.is_empty()) {
-            return Self { salt, record: canonical::to_vec(record), annex: Vec::new() };
+            return Self { salt, record: canonical::to_vec_expecting(record, USUAL_RECORD_BYTES), annex: Vec::new() };
         }
         let mut record = record.clone();
         let because = record.touched.iter_mut().map(|touched| std::mem::take(&mut touched.because)).collect();

@@ -50,8 +50,14 @@ fn read<T: DeserializeOwned>(bytes: &[u8], tracker: Tracker<'_>) -> Result<T, se
 
 /// Writes a document compactly. Fields have the order of their declaration.
 pub fn to_vec<T: Serialize>(value: &T) -> Vec<u8> {
+    to_vec_expecting(value, 128)
+}
+
+/// As [`to_vec`], with memory for so many bytes from the beginning.
+pub(crate) fn to_vec_expecting<T: Serialize>(value: &T, capacity_bytes: usize) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(capacity_bytes);
     // INVARIANT: this cannot fail, because documents have no maps with keys other than strings, and no serializers that can fail.
-    serde_json::to_vec(value).unwrap_or_default()
+    serde_json::to_writer(&mut bytes, value).map(|()| bytes).unwrap_or_default()
 }
 
 /// Deserializes with [`FromStr`], so that a parsed value is always valid.

@@ -2,7 +2,8 @@
 //! it. These rows are written only when a run is full, so that an append changes nothing but the ends of its tables. Leaves after the
 //! last full run are searched one by one.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeSet, HashMap};
+use std::io::Write as _;
 use std::ops::Range;
 
 use comity_core::access::{AccessRecord, Outcome};
@@ -24,8 +25,15 @@ const RUN_KEYS: usize = 4_096;
 const STEP_LEAVES: usize = 256;
 
 /// A search key as it is stored: a letter for its kind, then its text.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone)]
 pub(super) struct Key(Vec<u8>);
+
+const WHO: u8 = b'w';
+const ROLE: u8 = b'r';
+const MEMBER: u8 = b'm';
+const ACTION: u8 = b'a';
+const OUTCOME: u8 = b'o';
+const RESOURCE: u8 = b't';
 
 impl Key {
     fn new(kind: u8, text: &str) -> Self {
@@ -33,27 +41,27 @@ impl Key {
     }
 
     pub(super) fn who(who: &SpiffeId) -> Self {
-        Self::new(b'w', &who.to_string())
+        Self::new(WHO, &who.to_string())
     }
 
     pub(super) fn role(role: Role) -> Self {
-        Self::new(b'r', role.as_str())
+        Self::new(ROLE, role.as_str())
     }
 
     pub(super) fn member(member: MemberId) -> Self {
-        Self::new(b'm', member.as_str())
+        Self::new(MEMBER, member.as_str())
     }
 
     fn action(action: &str) -> Self {
-        Self::new(b'a', action)
+        Self::new(ACTION, action)
     }
 
     pub(super) fn outcome(outcome: Outcome) -> Self {
-        Self::new(b'o', outcome.as_str())
+        Self::new(OUTCOME, outcome.as_str())
     }
 
     pub(super) fn resource(resource: &str) -> Self {
-        Self::new(b't', resource)
+        Self::new(RESOURCE, resource)
     }
 }
 
@@ -88,21 +96,40 @@ impl From<&ActionFilter> for KeyRange {
 #[derive(Debug)]
 pub(super) struct SearchKeys {
     at: i64,
-    keys: BTreeSet<Key>,
+    /// Each key after a [`SEPARATOR`], so that an append allocates once for all of them. A key may be there twice.
+    keys: Vec<u8>,
 }
+
+/// UTF-8 never has this byte.
+const SEPARATOR: u8 = 0xff;
 
 impl SearchKeys {
     pub(super) fn of(record: &AccessRecord) -> Self {
-        let who = record.who.iter().flat_map(|who| [Key::who(who), Key::role(who.role())]);
-        let keys = who
-            .chain(record.member.map(Key::member))
-            .chain([Key::action(&record.action), Key::outcome(record.outcome)])
-            .chain(record.touched.iter().map(|touched| Key::resource(&touched.resource)));
-        Self { at: record.at.as_micros(), keys: keys.collect() }
+        let mut keys = Vec::with_capacity(128 + 32 * record.touched.len());
+        if let Some(who) = &record.who {
+            keys.extend_from_slice(&[SEPARATOR, WHO]);
+            // Writing to a vector does not fail.
+            write!(keys, "{who}").ok();
+        }
+        let mut add = |kind: u8, text: &str| {
+            keys.push(SEPARATOR);
+            keys.push(kind);
+            keys.extend_from_slice(text.as_bytes());
+        };
+        record.who.iter().for_each(|who| add(ROLE, who.role().as_str()));
+        record.member.iter().for_each(|member| add(MEMBER, member.as_str()));
+        add(ACTION, &record.action);
+        add(OUTCOME, record.outcome.as_str());
+        record.touched.iter().for_each(|touched| add(RESOURCE, &touched.resource));
+        Self { at: record.at.as_micros(), keys }
     }
 
-    pub(super) fn has(&self, wanted: &KeyRange) -> bool {
-        self.keys.range(&wanted.0..&wanted.1).next().is_some()
+    fn iter(&self) -> impl Iterator<Item = &[u8]> {
+        self.keys.split(|byte| *byte == SEPARATOR).skip(1)
+    }
+
+    pub(super) fn has(&self, KeyRange(from, to): &KeyRange) -> bool {
+        self.iter().any(|key| from.0.as_slice() <= key && key < to.0.as_slice())
     }
 }
 
@@ -114,12 +141,12 @@ pub(super) struct Run {
     /// The earliest and the latest time. `None` if all leaves are in archives.
     times: Option<(i64, i64)>,
     /// For each search key, the positions of its leaves in the run, two bytes each.
-    keys: BTreeMap<Key, Vec<u8>>,
+    keys: HashMap<Vec<u8>, Vec<u8>>,
 }
 
 impl Run {
     fn new(first: u64) -> Self {
-        Self { first, end: first, times: None, keys: BTreeMap::new() }
+        Self { first, end: first, times: None, keys: HashMap::new() }
     }
 
     /// Builds a run from the stored leaves. Leaves that are in archives are left out.
@@ -129,7 +156,7 @@ impl Run {
             let found = leaves::stretch(connection, &leaves, Order::OldestFirst, STEP_LEAVES).await?;
             // A leaf that cannot be read has no search keys. A verification finds it.
             let records = found.iter().filter_map(|stored| Some((stored.n, stored.record().ok()?)));
-            records.for_each(|(n, record)| run.push(n, SearchKeys::of(&record)));
+            records.for_each(|(n, record)| run.push(n, &SearchKeys::of(&record)));
             leaves.start = match found.last() {
                 Some(last) if found.len() == STEP_LEAVES => last.n + 1,
                 _ => leaves.end,
@@ -140,13 +167,17 @@ impl Run {
     }
 
     /// Adds the next leaf.
-    pub(super) fn push(&mut self, n: u64, search_keys: SearchKeys) {
+    pub(super) fn push(&mut self, n: u64, search_keys: &SearchKeys) {
         let (earliest, latest) = self.times.unwrap_or((search_keys.at, search_keys.at));
         self.times = Some((earliest.min(search_keys.at), latest.max(search_keys.at)));
         // INVARIANT: a run has at most RUN_LEAVES leaves, plus those of one commit.
         let place = u16::try_from(n - self.first).unwrap_or(u16::MAX).to_be_bytes();
-        for key in search_keys.keys {
-            self.keys.entry(key).or_default().extend(place);
+        for key in search_keys.iter() {
+            match self.keys.get_mut(key) {
+                Some(places) if places.ends_with(&place) => {}
+                Some(places) => places.extend_from_slice(&place),
+                None => drop(self.keys.insert(key.to_vec(), place.to_vec())),
+            }
         }
         self.end = n + 1;
     }
@@ -178,7 +209,10 @@ impl Run {
         .bind(self.times.map(|(_, latest)| latest))
         .execute(&mut *connection)
         .await?;
-        let rows = self.keys.into_iter().map(|(key, leaves)| [first.into(), key.0.into(), leaves.into()]).collect();
+        // SQLite inserts fastest in the order of the table.
+        let mut keys: Vec<_> = self.keys.into_iter().collect();
+        keys.sort_unstable();
+        let rows = keys.into_iter().map(|(key, leaves)| [first.into(), key.into(), leaves.into()]).collect();
         insert_rows(connection, "INSERT INTO access_key (run, key, leaves)", "", rows).await
     }
 
@@ -196,14 +230,14 @@ impl Run {
         let rows = sql::query("SELECT key, leaves FROM access_key WHERE run = $1 AND key >= $2");
         let rows = rows.bind(sql_int(first)).bind(Vec::new());
         let rows = rows.fetch_all(connection).await?;
-        let key = |row: &Row| Ok((Key(columns::bytes(row, "key")?), columns::bytes(row, "leaves")?));
+        let key = |row: &Row| Ok((columns::bytes(row, "key")?, columns::bytes(row, "leaves")?));
         let keys = rows.iter().map(key).collect::<Result<_, StoreError>>()?;
         Ok(Some(Self { first, end, times, keys }))
     }
 
     /// The first leaf whose search keys differ between two runs of the same leaves.
     fn differs(&self, other: &Self) -> Option<u64> {
-        let places = |run: &Self, key| run.keys.get(key).map(|leaves| places(leaves)).unwrap_or_default();
+        let places = |run: &Self, key: &[u8]| run.keys.get(key).map(|leaves| places(leaves)).unwrap_or_default();
         let differing = self.keys.keys().chain(other.keys.keys()).flat_map(|key| {
             let (here, there) = (places(self, key), places(other, key));
             here.symmetric_difference(&there).next().map(|place| self.first + u64::from(*place))
@@ -348,4 +382,29 @@ pub(super) async fn check(
     let wrong =
         if follows { run.differs(&Run::of(connection, leaves.clone()).await?) } else { Some(end.min(run.first)) };
     Ok(Some((leaves, wrong.map(|n| Tampering::Found { n }))))
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::Timestamp;
+    use comity_core::access::Touched;
+
+    use super::*;
+
+    #[test]
+    fn a_leaf_is_listed_once_under_each_of_its_keys() {
+        let record = AccessRecord {
+            who: Some("spiffe://fr.comity.example/operator/desk-7".parse().unwrap()),
+            member: Some("FR".parse().unwrap()),
+            touched: ["\u{ff}", "", "\u{ff}"].map(|id| Touched::resource(id.to_owned())).into(),
+            ..AccessRecord::new(Timestamp::from_micros(1).unwrap(), "127.0.0.1:1", "Get")
+        };
+        let mut run = Run::new(10);
+        run.push(10, &SearchKeys::of(&record));
+        run.push(11, &SearchKeys::of(&record));
+        let outcome = format!("o{}", record.outcome.as_str());
+        let keys =
+            ["wspiffe://fr.comity.example/operator/desk-7", "roperator", "mFR", "aGet", &outcome, "t\u{ff}", "t"];
+        assert_eq!(run.keys, keys.map(|key| (key.as_bytes().to_vec(), vec![0, 0, 0, 1])).into());
+    }
 }

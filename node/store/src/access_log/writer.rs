@@ -110,7 +110,7 @@ impl Writer {
             writing.end(done).await
         };
         // Done while the disk works. If the write fails, the index is read again.
-        let indexed = async { search_keys.into_iter().for_each(|(n, search_keys)| self.run.push(n, search_keys)) };
+        let indexed = async { search_keys.into_iter().for_each(|(n, search_keys)| self.run.push(n, &search_keys)) };
         let (written, ()) = tokio::join!(written, indexed);
         if let Err(error) = written {
             self.is_uncertain = true;
