@@ -119,7 +119,7 @@ fn describe(options: &Options, seed: u64, result: &Result<Report, Failure>, seco
             let voters = if options.voters == 4 { String::new() } else { format!(" --voters {}", options.voters) };
             format!(
                 "seed {seed}: FAILED {failure}; {seconds:.1} s\n  again: cargo run --profile test -p comity-simulation \
-                 --bin simulate -- --seed {seed}{voters}{cuts}{crashes}{versions}{fault} --trace"
+                 -F enabled --bin simulate -- --seed {seed}{voters}{cuts}{crashes}{versions}{fault} --trace"
             )
         }
     }

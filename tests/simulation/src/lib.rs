@@ -4,6 +4,7 @@
 //! time. So a failure can be repeated. The code of openraft, tokio and comity is real. Simulated are the network
 //! (turmoil), the disk (transactions that a crash may lose), TLS (a line of text with the caller's name), clocks and
 //! randomness.
+#![cfg(feature = "enabled")]
 #![allow(
     clippy::expect_used,
     clippy::panic,

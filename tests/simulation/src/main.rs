@@ -1,4 +1,4 @@
-//! Runs simulations: `cargo run --profile test -p comity-simulation --bin simulate -- --seeds 50`.
+//! Runs simulations: `cargo run --profile test -p comity-simulation -F enabled --bin simulate -- --seeds 50`.
 
 use std::process::ExitCode;
 

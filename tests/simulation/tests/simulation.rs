@@ -23,7 +23,7 @@ fn print_failure(voters: usize, more: &str) -> impl Fn(u64, &Result<Report, Fail
         if let Err(failure) = result {
             eprintln!("seed {seed}, {voters} voters: {failure}");
             eprintln!(
-                "again: cargo run --profile test -p comity-simulation --bin simulate -- --seed {seed} --voters {voters}{more} --trace"
+                "again: cargo run --profile test -p comity-simulation -F enabled --bin simulate -- --seed {seed} --voters {voters}{more} --trace"
             );
         }
     }

@@ -136,11 +136,11 @@ fn the_core_is_pure() {
     }
 }
 
-/// INVARIANT: no program for members contains the deliberate errors of the simulation.
+/// INVARIANT: no program for members contains the deliberate errors of the simulation, even if the whole workspace is built.
 #[test]
 fn the_programs_have_no_faults_to_switch_on() {
     let output = Command::new(env!("CARGO"))
-        .args(["tree", "-p", "comity-demo", "-p", "comity-node", "--edges", "features", "--prefix", "none", "--locked"])
+        .args(["tree", "--workspace", "--edges", "features,no-dev", "--prefix", "none", "--locked"])
         .current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/.."))
         .output()
         .unwrap();
