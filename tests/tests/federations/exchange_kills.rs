@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
 use crate::support::{PATIENCE, Setup};
@@ -72,7 +72,13 @@ struct Acknowledged {
     drafted: BTreeSet<RecordId>,
     withdrawn: BTreeSet<RecordId>,
     revised: BTreeMap<RecordId, String>,
-    changes: usize,
+}
+
+/// Shared between the faults and FR's people.
+#[derive(Debug, Default)]
+struct Progress {
+    changes: AtomicUsize,
+    over: AtomicBool,
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -82,17 +88,20 @@ async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
     let mut random = seed.random("exchange kills");
     let (mut setup, net, records) = start().await;
     let staff = Staff::of(&setup.federation, "FR".parse().unwrap()).unwrap();
-    let over = Arc::new(AtomicBool::new(false));
-    let changes = tokio::spawn(change(staff.clone(), records, seed.random("changes"), Arc::clone(&over)));
+    let progress = Arc::new(Progress::default());
+    let changes = tokio::spawn(change(staff.clone(), records, seed.random("changes"), Arc::clone(&progress)));
 
     let mut killed = 0;
-    while killed < kills {
+    let changed = || progress.changes.load(Ordering::Relaxed);
+    // On a slow machine few changes succeed between two faults. Then there are more faults.
+    while killed < kills || changed() <= kills {
+        assert!(killed < 20 * kills.max(KILLS), "FR's people made only {} changes during {killed} kills", changed());
         tokio::time::sleep(Duration::from_millis(random.below(900) as u64)).await;
         killed += cause_fault(&mut setup, &net, &mut random).await;
     }
     net.mend();
     setup.federation.start(PATIENCE).await.unwrap();
-    over.store(true, Ordering::Relaxed);
+    progress.over.store(true, Ordering::Relaxed);
     let acknowledged = changes.await.unwrap();
     // A last policy and a last record. When these have arrived, everything before them has, too.
     let (last_policy, ..) = POLICIES[random.below(POLICIES.len())];
@@ -117,8 +126,7 @@ async fn a_receiver_ends_with_the_allowed_records_whichever_side_is_killed() {
     receipts_verify(&setup, &sender).await;
     nothing_arrived_unrecorded(&sent, &received);
     let arrived: usize = received.values().map(Vec::len).sum();
-    eprintln!("{killed} kills, {} changes acknowledged, {arrived} items arrived, {held} held", acknowledged.changes);
-    assert!(acknowledged.changes > kills, "FR's people got little done: {}", acknowledged.changes);
+    eprintln!("{killed} kills, {} changes acknowledged, {arrived} items arrived, {held} held", changed());
     assert!(arrived > RECORDS, "little arrived: {arrived}");
 }
 
@@ -171,16 +179,16 @@ async fn cause_fault(setup: &mut Setup, net: &Net, random: &mut SeededRandom) ->
     victims.len()
 }
 
-/// FR's people keep changing records until `over` is set, whatever happens to their node.
+/// FR's people keep changing records until the faults are over, whatever happens to their node.
 async fn change(
     staff: Staff,
     mut records: Vec<RecordId>,
     mut random: SeededRandom,
-    over: Arc<AtomicBool>,
+    progress: Arc<Progress>,
 ) -> Acknowledged {
     let de = "DE".parse().unwrap();
     let mut done = Acknowledged::default();
-    while !over.load(Ordering::Relaxed) {
+    while !progress.over.load(Ordering::Relaxed) {
         let picked = random.below(records.len());
         let outcome = match random.below(6) {
             0 => {
@@ -198,7 +206,7 @@ async fn change(
                 done.drafted.insert(record);
             }),
         };
-        done.changes += usize::from(outcome.is_ok());
+        progress.changes.fetch_add(usize::from(outcome.is_ok()), Ordering::Relaxed);
         tokio::time::sleep(PAUSE).await;
     }
     done
