@@ -1,25 +1,28 @@
 //! `comity approve`: the second person's decision on a requested action.
 
 mod change;
+mod outcome;
 mod seen;
+mod summary;
 
 use clap::{Subcommand, ValueEnum};
-use comity_client::Node;
-use comity_client::answer::{Approval, ListedAlready};
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, ListedAlready};
 use comity_client::signing::{self, ToSign};
+use comity_client::{CallError, Node};
+use comity_core::approval::{ApprovalId, ApprovalWarning};
+use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
+use comity_core::reason::Reason;
 use comity_core::same_subject::NameSearch;
 use comity_identity::SigningKeyFile;
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::{Page, clean, table};
 use crate::refusal::Asked;
-use crate::selection::has_state;
 use crate::session::Session;
-use crate::{tabled_page, typed, when, wire};
+use crate::{member_codes, tabled_page, typed, when, wire};
 
 /// The most pending approvals that are fetched. A node keeps fewer.
 const WAITING_MAX: usize = 100_000;
@@ -35,9 +38,9 @@ pub(crate) enum ApproveCommand {
         /// Only those with this text in their description or id, or about a subject with this name
         #[arg(long, value_name = "TEXT")]
         name: Option<String>,
-        /// Only those in this state
-        #[arg(long, value_enum, value_name = "STATE")]
-        stands: Option<StateFilter>,
+        /// Only those with this status
+        #[arg(long, alias = "stands", value_enum, value_name = "STATUS")]
+        status: Option<StatusFilter>,
         /// Show at most this many
         #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=100_000), value_name = "N")]
         limit: u32,
@@ -93,8 +96,8 @@ pub(crate) enum ApproveCommand {
 
 pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
-        ApproveCommand::List { all, name, stands, limit } => {
-            list(session, &Filter { all, name, stands }, limit as usize).await
+        ApproveCommand::List { all, name, status, limit } => {
+            list(session, &Filter { all, name, status }, limit as usize).await
         }
         ApproveCommand::Show { id } => {
             let node = session.node().await?;
@@ -106,47 +109,56 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
         ApproveCommand::No { id, reason } => {
             let node = session.node().await?;
             let id = full_id(&node, id).await?;
-            let request = v1::DecideApprovalRequest { id, approve: false, reason, ..Default::default() };
-            decide(session, &node, request).await
+            let refused = Approval::refuse(&node, &id, &reason).await.map_err(|error| about(&id).refused(error))?;
+            report_decided(session, refused)
         }
         ApproveCommand::Withdraw { id } => withdraw(session, id).await,
     }
 }
 
-/// Completes a prefix of an approval's id, such as `7k3m`. Without a match the text is returned unchanged, for the node
-/// to refuse.
-async fn full_id(node: &Node, typed: String) -> Result<String, Failure> {
+/// Completes a prefix of an approval's id, such as `7k3m`. Without a match the text is taken as the whole id.
+async fn full_id(node: &Node, typed: String) -> Result<ApprovalId, Failure> {
     const DIGITS_MIN: usize = 4;
     let prefix = typed.to_uppercase();
     let prefix = prefix.strip_prefix("A-").unwrap_or(&prefix);
     let is_prefix = prefix.len() >= DIGITS_MIN && prefix.bytes().all(|byte| byte.is_ascii_alphanumeric());
     if typed::approval_id(&typed).is_some() || !is_prefix {
-        return Ok(typed);
+        return whole_id(&typed);
     }
     let asked = Asked::about(format!("approval {typed}"), "comity approve list --all");
-    let (approvals, _) = Approval::list(node, true, WAITING_MAX).await.map_err(|s| asked.refused(s))?;
+    let (approvals, _) = Approval::list(node, &ApprovalFilter { decided: true, about: None }, WAITING_MAX)
+        .await
+        .map_err(|s| asked.refused(s))?;
     let ids = approvals.into_iter().map(|approval| approval.id);
-    let mut found: Vec<String> =
-        ids.filter(|id| id.strip_prefix("A-").is_some_and(|digits| digits.starts_with(prefix))).collect();
+    let mut found: Vec<ApprovalId> =
+        ids.filter(|id| id.as_str().strip_prefix("A-").is_some_and(|digits| digits.starts_with(prefix))).collect();
     match (found.pop(), found.as_slice()) {
-        (None, _) => Ok(typed),
+        (None, _) => whole_id(&typed),
         (Some(only), []) => Ok(only),
         (Some(last), others) => {
-            let named = others.iter().take(4).chain([&last]).cloned().collect::<Vec<_>>().join(", ");
-            Err(Failure::usage(format!("{typed} is the beginning of {named}: say more of it")))
+            let named = others.iter().take(4).chain([&last]).map(ApprovalId::as_str).collect::<Vec<_>>().join(", ");
+            Err(Failure::usage(format!("{typed} is the beginning of {named}: type more of it")))
         }
     }
+}
+
+fn whole_id(typed: &str) -> Result<ApprovalId, Failure> {
+    typed.parse::<ApprovalId>().map_err(|error| {
+        let failure = Failure::error(format!("approval {typed}: the id is invalid")).because(Reason::FieldInvalid);
+        failure.field("id", error.to_string()).next("comity approve list --all")
+    })
+}
+
+fn about(id: &ApprovalId) -> Asked {
+    Asked::about(format!("approval {id}"), format!("comity approve show {id}"))
 }
 
 async fn withdraw(session: &mut Session<'_>, id: String) -> Result<(), Failure> {
     let node = session.node().await?;
     let id = full_id(&node, id).await?;
-    let asked = Asked::about(format!("approval {id}"), format!("comity approve show {id}"));
-    let request = v1::WithdrawApprovalRequest { id, ..Default::default() };
-    let withdrawn = node.approvals().withdraw_approval(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = Approval::from(withdrawn);
-    seen::forget(session, &view.id);
-    session.output.show(&view, |_| format!("{}  taken back: {}", clean(&view.id), clean(&view.summary)))
+    let view = Approval::withdraw(&node, &id).await.map_err(|error| about(&id).refused(error))?;
+    seen::forget(session, &id);
+    session.output.show(&view, |_| format!("{id}  withdrawn: {}", clean(&summary::of(&view))))
 }
 
 /// Reports that an action waits for approval, and shows the approver's command. If the member requires personal
@@ -154,16 +166,15 @@ async fn withdraw(session: &mut Session<'_>, id: String) -> Result<(), Failure> 
 pub(crate) async fn deferred(
     session: &mut Session<'_>,
     node: &Node,
-    approval: impl Into<Approval>,
+    approval: Approval,
     is_asked: impl Fn(&Command) -> bool,
 ) -> Result<(), Failure> {
-    let approval = approval.into();
     warn(session, &approval);
     let approval = match node.signing_key() {
         Some(key) if let Some(waiting) = approval.to_sign(node)? => {
             if !is_asked(&waiting.command) {
                 let message = format!(
-                    "approval {}: the node asks to sign something else than what was asked: {}; nothing was signed",
+                    "approval {}: the node asks to sign something other than what was requested: {}; nothing was signed",
                     approval.id,
                     waiting.in_words()
                 );
@@ -173,13 +184,13 @@ pub(crate) async fn deferred(
             waiting.ensure_text()?;
             let key = signing::load(key)?;
             ask_to_sign(session, &waiting, &key, false)?;
-            add_signature(node, &approval.id, signing::sign(&waiting.command, &key)).await?
+            add_signature(node, &approval.id, &signing::sign(&waiting.command, &key)).await?
         }
         None if approval.needs_signature() => {
             session.output.note(&format!(
                 "this member requires personal signatures, and the context names no signing key\nnext:  comity approve sign {} \
                  with a context that names yours (comity context add ... --signing-key FILE)",
-                clean(&approval.id)
+                approval.id
             ));
             approval
         }
@@ -190,31 +201,31 @@ pub(crate) async fn deferred(
 
 /// Prints the node's warnings about a waiting action.
 fn warn(session: &mut Session<'_>, approval: &Approval) {
-    let v1::ApprovalWarnings { use_not_named, lose_earlier } = &approval.warnings;
-    if *use_not_named {
-        session.output.note(
-            "warning: the record may never be used in proceedings (marking.handling: never), and no use is named: --use lead tells \
-             the receiver so",
-        );
-    }
-    if !lose_earlier.is_empty() {
-        let parties = clean(&lose_earlier.join(", "));
-        session.output.note(&format!(
-            "warning: this replaces a longer share with {parties}: the record is withdrawn at the new end"
-        ));
+    for warning in &approval.warnings {
+        session.output.note(&match warning {
+            ApprovalWarning::UseNotNamed => {
+                "warning: the record may never be used in proceedings (marking.handling: never), and no use is named: --use lead \
+                 tells the receiver so"
+                    .to_owned()
+            }
+            ApprovalWarning::ShareShortened(parties) => format!(
+                "warning: this replaces a longer share with {}: the record is withdrawn when the new share expires",
+                member_codes::joined(parties, ", ")
+            ),
+        });
     }
 }
 
 fn report_pending(session: &mut Session<'_>, view: Approval) -> Result<(), Failure> {
-    let waits = format!("waits for approval {0}: another person runs  comity approve yes {0}", clean(&view.id));
-    session.output.show(&view, |_| format!("{}\n{waits}", clean(&view.summary)))?;
+    let waits = format!("waits for approval {0}: another person runs  comity approve yes {0}", view.id);
+    session.output.show(&view, |_| format!("{}\n{waits}", clean(&summary::of(&view))))?;
     if session.output.format() != crate::output::Format::Table {
         session.output.note(&waits);
     }
     Ok(())
 }
 
-async fn get(node: &Node, id: &str) -> Result<Approval, Failure> {
+async fn get(node: &Node, id: &ApprovalId) -> Result<Approval, Failure> {
     let asked = Asked::about(format!("approval {id}"), "comity approve list --all");
     Approval::get(node, id).await.map_err(|s| asked.refused(s))
 }
@@ -223,19 +234,20 @@ fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Fa
     let to_sign = view.to_sign(node)?;
     seen::remember(session, &view);
     let already: Vec<String> = view.listed_already.iter().map(entry_or_ballot).collect();
-    let over = why_not_approvable(&view).filter(|_| view.state == "pending");
+    let is_pending = view.state == ApprovalState::Pending;
+    let over = why_not_approvable(&view).filter(|_| is_pending);
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
-        page.heading(&format!("{}  {}", view.id, view.summary));
-        page.field("kind", &view.kind);
-        page.field("state", &view.state);
+        page.heading(&format!("{}  {}", view.id, summary::of(&view)));
+        page.field("kind", &view.kind_name);
+        page.field("status", view.state.as_str());
         page.field("about", &view.resource);
-        page.field("author", &view.author);
-        page.field("asked", when::local(view.create_time));
-        page.field("decided by", &view.decided_by);
+        page.field("author", view.author.to_string());
+        page.field("requested", when::local(view.create_time));
+        page.field("decided by", view.decided_by.as_ref().map(ToString::to_string).unwrap_or_default());
         page.field("decided", when::local(view.decide_time));
         page.field("expires", when::local(view.expire_time));
-        page.field("outcome", &view.outcome);
+        page.field("outcome", outcome::in_words(&view));
         if view.signatures_needed > 0 {
             let who = if view.signed_by.is_empty() { "nobody yet".to_owned() } else { view.signed_by.join(", ") };
             page.field("signatures", format!("{} of {}: {who}", view.signed_by.len(), view.signatures_needed));
@@ -248,14 +260,21 @@ fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Fa
             page.heading("The subject seems to be on the list or on a ballot already");
             page.fields("see", &already);
         }
-        if let Some(details) = &view.details {
-            let records = view.act.as_ref().and_then(|act| usize::try_from(act.records).ok()).unwrap_or(0);
-            if view.state == "pending" {
-                change::warn_if_incomplete(&mut page, details, records);
+        match (&view.details, &view.details_json) {
+            (Some(details), _) => {
+                if is_pending {
+                    change::warn_if_incomplete(&mut page, details);
+                }
+                let rest = change::show(&mut page, details, is_pending);
+                page.heading("Details");
+                page.json(&rest);
             }
-            let rest = change::show(&mut page, details, view.state == "pending");
-            page.heading("Details");
-            page.json(&rest);
+            (None, Some(unknown)) => {
+                page.heading("Details that this version of comity does not know");
+                page.prose("They are shown whole, as the node sent them. Read all of them, or upgrade comity.");
+                page.json(unknown);
+            }
+            (None, None) => {}
         }
         if let (Some(to_sign), Some(command)) = (&to_sign, &view.command) {
             page.heading("To be signed");
@@ -270,10 +289,8 @@ fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Fa
     warn(session, &view);
     if over.is_some() {
         session.output.note(&format!("next:  comity approve no {} --reason TEXT", view.id));
-    } else if view.state == "pending" {
-        session
-            .output
-            .note(&format!("next:  comity approve yes {0}, or  comity approve no {0} --reason TEXT", view.id));
+    } else if let Some(next) = outcome::next_step(&view) {
+        session.output.note(&format!("next:  {next}"));
     }
     Ok(())
 }
@@ -281,28 +298,29 @@ fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Fa
 fn entry_or_ballot(found: &ListedAlready) -> String {
     match found {
         ListedAlready::Entry { id, name } => format!("{id} ({name})"),
-        ListedAlready::Ballot { id, name } => format!("ballot {} ({name})", wire::digits(id)),
+        ListedAlready::Ballot { id, name } => format!("ballot {} ({name})", wire::digits(&id.to_string())),
     }
 }
 
 /// The reason, if the action can no longer be approved.
 fn why_not_approvable(approval: &Approval) -> Option<String> {
-    if let Some(state) = approval.ballot_closed() {
+    let details = approval.details.as_ref()?;
+    if let Some(state) = &details.ballot_closed {
         return Some(format!("Its ballot is closed: {state}."));
     }
-    if let Some(choice) = approval.voted_since() {
+    if let Some(choice) = details.voted_since {
         return Some(format!(
             "Another vote of this member came first: {choice}. An operator replaces it by voting with --correct."
         ));
     }
     // The author must make a new request for the newer text.
-    let why = "What this is about was changed or taken back since it was asked for, and you see it as it is now: have it asked for anew.";
-    approval.is_outdated().then(|| why.to_owned())
+    let why = "What this is about was changed or withdrawn since it was requested, and you see its current version: it must be requested again.";
+    (!details.changed_since.is_empty()).then(|| why.to_owned())
 }
 
-/// The state of an approval.
+/// The status of an approval.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(crate) enum StateFilter {
+pub(crate) enum StatusFilter {
     /// Waits for another person
     Pending,
     /// Approved, and carried out
@@ -315,17 +333,29 @@ pub(crate) enum StateFilter {
     Expired,
 }
 
+impl StatusFilter {
+    const fn state(self) -> ApprovalState {
+        match self {
+            Self::Pending => ApprovalState::Pending,
+            Self::Done => ApprovalState::Done,
+            Self::Refused => ApprovalState::Refused,
+            Self::Failed => ApprovalState::Failed,
+            Self::Expired => ApprovalState::Expired,
+        }
+    }
+}
+
 /// Which approvals are listed.
 struct Filter {
     all: bool,
     name: Option<String>,
-    stands: Option<StateFilter>,
+    status: Option<StatusFilter>,
 }
 
 impl Filter {
     /// Whether decided approvals are included.
     fn is_all(&self) -> bool {
-        self.all || self.stands.is_some_and(|state| state != StateFilter::Pending)
+        self.all || self.status.is_some_and(|status| status != StatusFilter::Pending)
     }
 
     fn fits(&self, approval: &Approval) -> bool {
@@ -333,7 +363,7 @@ impl Filter {
         let is_subject = |name: NameSearch| approval.act.as_ref().is_some_and(|act| name.is_in(&act.subject, true));
         let has_name =
             |name: &str| text.contains(&name.trim().to_lowercase()) || NameSearch::new(name).is_some_and(is_subject);
-        has_state(self.stands, &approval.state) && self.name.as_deref().is_none_or(has_name)
+        self.status.is_none_or(|status| status.state() == approval.state) && self.name.as_deref().is_none_or(has_name)
     }
 }
 
@@ -342,9 +372,10 @@ async fn list(session: &mut Session<'_>, wanted: &Filter, limit: usize) -> Resul
     let node = session.node().await?;
     let asked = Asked::about("approvals", "comity node status");
     // Pending approvals are sorted by expiry, so fetch all of them before applying the limit.
-    let is_filtered = wanted.name.is_some() || wanted.stands.is_some();
+    let is_filtered = wanted.name.is_some() || wanted.status.is_some();
     let fetch_max = if all && !is_filtered { limit } else { WAITING_MAX };
-    let (mut approvals, mut more) = Approval::list(&node, all, fetch_max).await.map_err(|s| asked.refused(s))?;
+    let filter = ApprovalFilter { decided: all, about: None };
+    let (mut approvals, mut more) = Approval::list(&node, &filter, fetch_max).await.map_err(|s| asked.refused(s))?;
     approvals.retain(|approval| wanted.fits(approval));
     if !all {
         approvals.sort_by_key(|approval| approval.expire_time);
@@ -354,10 +385,10 @@ async fn list(session: &mut Session<'_>, wanted: &Filter, limit: usize) -> Resul
     let view = ApprovalsView { approvals };
     session.output.show(&view, |style| {
         let rows = view.approvals.iter().map(|a| {
-            let expires = when::local(a.expire_time);
-            vec![a.id.clone(), a.state.clone(), a.kind.clone(), wire::short_id(&a.author), expires, a.summary.clone()]
+            let (author, expires) = (wire::short_id(&a.author.to_string()), when::local(a.expire_time));
+            vec![a.id.to_string(), a.state.to_string(), a.kind_name.clone(), author, expires, summary::of(a)]
         });
-        table(style, &["ID", "STATE", "KIND", "AUTHOR", "EXPIRES", "WHAT"], rows.collect())
+        table(style, &["ID", "STATUS", "KIND", "AUTHOR", "EXPIRES", "WHAT"], rows.collect())
     })?;
     if more {
         session.output.note(&format!("there are more than {limit}: ask for more with --limit"));
@@ -369,12 +400,17 @@ async fn approve(session: &mut Session<'_>, id: String, yes: bool) -> Result<(),
     let node = session.node().await?;
     let id = full_id(&node, id).await?;
     let approval = get(&node, &id).await?;
-    seen::ensure_unchanged(session, &approval)?;
+    seen::ensure_shown(session, &approval)?;
     warn(session, &approval);
     let signature =
         approval.to_sign(&node)?.map(|waiting| confirm_and_sign(session, &node, &waiting, yes)).transpose()?;
-    let request = v1::DecideApprovalRequest { id, approve: true, signature, etag: approval.etag, ..Default::default() };
-    decide(session, &node, request).await
+    let approved = Approval::approve(&node, &id, &approval.etag, signature.as_ref()).await;
+    report_decided(session, approved.map_err(|error| not_approved(&id, error))?)
+}
+
+fn not_approved(id: &ApprovalId, error: CallError) -> Failure {
+    let next = error.reason().and_then(|reason| outcome::after_failure(id, reason));
+    next.into_iter().fold(about(id).refused(error), Failure::next)
 }
 
 async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Failure> {
@@ -386,7 +422,7 @@ async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Fa
         return Err(Failure::new(Exit::Conflict, message).next(format!("comity approve show {id}")));
     };
     let signature = confirm_and_sign(session, &node, &waiting, yes)?;
-    let approval = add_signature(&node, id, signature).await?;
+    let approval = add_signature(&node, id, &signature).await?;
     report_pending(session, approval)
 }
 
@@ -396,7 +432,7 @@ fn confirm_and_sign(
     node: &Node,
     waiting: &ToSign,
     yes: bool,
-) -> Result<v1::PersonalSignature, Failure> {
+) -> Result<EnvelopeSignature, Failure> {
     let path = node.signing_key().ok_or_else(|| {
         Failure::error("this member requires personal signatures, and the context names no signing key")
             .next("comity context add NAME ... --signing-key FILE; comity pki person makes one")
@@ -422,25 +458,23 @@ fn ask_to_sign(session: &mut Session<'_>, waiting: &ToSign, key: &SigningKeyFile
     session.confirm(&format!("your key {id} will sign: {words}"), "sign", yes)
 }
 
-async fn add_signature(node: &Node, id: &str, signature: v1::PersonalSignature) -> Result<Approval, Failure> {
-    let asked = Asked::about(format!("approval {id}"), format!("comity approve show {id}"));
-    let request = v1::SignApprovalRequest { id: id.to_owned(), signature: Some(signature), ..Default::default() };
-    Ok(node.approvals().sign_approval(request).await.map_err(|s| asked.refused(s))?.into_inner().into())
+async fn add_signature(node: &Node, id: &ApprovalId, signature: &EnvelopeSignature) -> Result<Approval, Failure> {
+    Approval::sign(node, id, signature).await.map_err(|error| about(id).refused(error))
 }
 
-async fn decide(session: &mut Session<'_>, node: &Node, request: v1::DecideApprovalRequest) -> Result<(), Failure> {
-    let id = &request.id;
-    let asked = Asked::about(format!("approval {id}"), format!("comity approve show {id}"));
-    let approval = node.approvals().decide_approval(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = Approval::from(approval);
+fn report_decided(session: &mut Session<'_>, view: Approval) -> Result<(), Failure> {
     seen::forget(session, &view.id);
+    let words = outcome::in_words(&view);
     session.output.show(&view, |_| {
-        let outcome = if view.outcome.is_empty() { String::new() } else { format!("\n{}", clean(&view.outcome)) };
-        format!("{}  {}: {}{outcome}", clean(&view.id), view.state, clean(&view.summary))
+        let outcome = if words.is_empty() { String::new() } else { format!("\n{}", clean(&words)) };
+        format!("{}  {}: {}{outcome}", view.id, view.state, clean(&summary::of(&view)))
     })?;
-    if view.state == "failed" {
-        let message = format!("approval {}: approved, and not carried out: {}", view.id, view.outcome);
+    if view.state == ApprovalState::Failed {
+        let message = format!("approval {}: approved, and not carried out: {words}", view.id);
         return Err(Failure::new(Exit::Error, message).next(format!("comity approve show {}", view.id)));
+    }
+    if let Some(next) = outcome::next_step(&view) {
+        session.output.note(&format!("next:  {next}"));
     }
     Ok(())
 }

@@ -2,7 +2,7 @@
 
 mod access;
 mod anomalies;
-pub(crate) mod calls;
+mod calls;
 mod checkpoint;
 mod export;
 mod filter;
@@ -36,7 +36,7 @@ use self::trust::TrustOptions;
 use crate::failure::Failure;
 use crate::session::Session;
 
-/// The verbs of `comity audit`.
+/// The subcommands of `comity audit`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum AuditCommand {
     /// Show who looked at what, and with what outcome; with --follow as it happens
@@ -116,13 +116,13 @@ pub(crate) enum AuditCommand {
         bundle: Option<PathBuf>,
         #[command(flatten)]
         trust: TrustOptions,
-        /// An older checkpoint that this log must continue; may be given several times
+        /// An older checkpoint that this log must be consistent with; may be given several times
         #[arg(long, value_name = "FILE")]
         against: Vec<PathBuf>,
         /// Write the checkpoint that was verified
         #[arg(long, value_name = "FILE")]
         save: Option<PathBuf>,
-        /// Archived files that are not at the node are kept elsewhere, and verified there
+        /// Archive files that the node does not have are kept elsewhere, and verified there
         #[arg(long, conflicts_with = "bundle")]
         archives_elsewhere: bool,
     },
@@ -145,7 +145,7 @@ pub(crate) enum AuditCommand {
         /// Where to write its bundle
         #[arg(short = 'O', long, value_name = "FILE")]
         out: Option<PathBuf>,
-        /// Replace the file if it is there
+        /// Replace the file if it exists
         #[arg(long)]
         force: bool,
     },
@@ -174,7 +174,7 @@ pub(crate) enum AuditCommand {
         #[arg(short = 'O', long, value_name = "FILE")]
         out: Option<PathBuf>,
     },
-    /// Show which members cosign the access log, how far each has got, and whose logs this node cosigns
+    /// Show which members cosign the access log, up to which leaf, and whose logs this node cosigns
     #[command(after_long_help = "Examples:\n  comity audit witnesses")]
     Witnesses,
     /// Show which leaves are archived, in which files, and whether the files exist

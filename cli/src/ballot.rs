@@ -1,17 +1,20 @@
 //! `comity ballot`: the coalition's decisions, and this member's votes, holds and objections.
 
+mod next;
+pub(crate) mod outcome;
 mod show;
 
 use clap::{Subcommand, ValueEnum};
-use comity_client::answer::Ballot;
-use comity_client::{BallotAction, Node, collect, signing};
+use comity_client::answer::{Ballot, BallotError, BallotFilter, BallotState};
+use comity_client::wire::text_or_empty;
+use comity_client::{BallotAction, Node, signing};
 use comity_core::MemberId;
 use comity_core::list;
-use comity_proto::v1;
+use comity_core::reason::Reason;
 use serde::Serialize;
 
-use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::member_codes::joined;
 use crate::output::Format;
 use crate::page::table;
 use crate::refusal::Asked;
@@ -32,9 +35,9 @@ pub(crate) enum BallotCommand {
         /// Only those about a subject with this name or a part of it, in any script and spelling
         #[arg(long, value_name = "TEXT")]
         name: Option<String>,
-        /// Only those in this state
-        #[arg(long, value_enum, value_name = "STATE", conflicts_with = "open")]
-        stands: Option<StateFilter>,
+        /// Only those with this status
+        #[arg(long, alias = "stands", value_enum, value_name = "STATUS", conflicts_with = "open")]
+        status: Option<StatusFilter>,
         /// Only those adopted by silence while this member was absent
         #[arg(long, conflicts_with = "open")]
         missed: bool,
@@ -168,16 +171,20 @@ impl Choice {
 
 pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
-        BallotCommand::List { open, name, stands, missed, limit } => {
-            let state = stands.map_or(v1::BallotState::Unspecified, StateFilter::to_proto).into();
-            let (name, missed_only) = (name.unwrap_or_default(), missed);
-            let wanted = v1::ListBallotsRequest { open_only: open, name, state, missed_only, ..Default::default() };
-            list(session, wanted, limit as usize).await
+        BallotCommand::List { open, name, status, missed, limit } => {
+            let filter = BallotFilter {
+                open_only: open,
+                name: name.unwrap_or_default(),
+                state: status.map(StatusFilter::state),
+                missed_only: missed,
+                proposals: Vec::new(),
+            };
+            list(session, &filter, limit as usize).await
         }
         BallotCommand::Show { ballot } => {
             let node = session.node().await?;
-            let ballot = get(&node, &ballot).await?;
-            show(session, &node, ballot)
+            let ballot = find(&node, &ballot).await?;
+            show(session, &node, &ballot)
         }
         BallotCommand::Vote { ballot, choice, reason, correct, yes } => {
             ask(session, &ballot, BallotAction::Vote { choice: choice.to_core(), reason, correct }, yes).await
@@ -185,7 +192,7 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
         BallotCommand::Acknowledge { ballot } => acknowledge(session, &ballot).await,
         BallotCommand::Hold { ballot, reason } => ask(session, &ballot, BallotAction::Hold { reason }, false).await,
         BallotCommand::ExtendHold { ballot, holder } => {
-            ask(session, &ballot, BallotAction::ExtendHold { holder: holder.to_string() }, false).await
+            ask(session, &ballot, BallotAction::ExtendHold { holder }, false).await
         }
         BallotCommand::Lift { ballot } => ask(session, &ballot, BallotAction::LiftHold, false).await,
         BallotCommand::Object { ballot, reason, yes } => {
@@ -195,71 +202,75 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
     }
 }
 
-/// Asks for approval of an action. One that ends the ballot must be confirmed first.
-async fn ask(session: &mut Session<'_>, ballot: &str, action: BallotAction, yes: bool) -> Result<(), Failure> {
-    let (node, id, asked) = resolve(session, ballot).await?;
-    let digits = wire::digits(&id);
+/// Requests approval for an action. One that ends the ballot must be confirmed first.
+async fn ask(session: &mut Session<'_>, digits: &str, action: BallotAction, yes: bool) -> Result<(), Failure> {
+    let node = session.node().await?;
+    let ballot = find(&node, digits).await?;
+    let digits = short_id(&ballot);
     let ends = match action {
-        BallotAction::Vote { choice: list::Choice::No, .. } => {
-            let silence = Ballot::from(get(&node, &id).await?).silence;
-            silence.map(|_| format!("silence decides ballot {digits}: a no objects to it and ends it"))
+        BallotAction::Vote { choice: list::Choice::No, .. } if ballot.silence.is_some() => {
+            Some(format!("silence decides ballot {digits}: a no objects to it and ends it"))
         }
         BallotAction::Object { .. } => Some(format!("an objection ends ballot {digits}")),
         BallotAction::Withdraw => Some(format!("ballot {digits} will be withdrawn")),
-        _ => None,
+        BallotAction::Vote { .. }
+        | BallotAction::Hold { .. }
+        | BallotAction::ExtendHold { .. }
+        | BallotAction::LiftHold => None,
     };
     if let Some(ends) = ends {
         session.confirm(&format!("{ends}, which cannot be undone"), &digits, yes)?;
     }
-    let approval = action.ask(&node, &id, String::new()).await.map_err(|s| asked.refused(s))?;
-    approve::deferred(session, &node, approval, |command| action.matches(command, &id)).await
+    let approval = action.ask(&node, ballot.id).await.map_err(|error| asked(&ballot).refused(error))?;
+    approve::deferred(session, &node, approval, |command| action.matches(command, ballot.id)).await
 }
 
-/// The node, the ballot's full id, and the context for error messages.
-async fn resolve(session: &Session<'_>, ballot: &str) -> Result<(Node, String, Asked), Failure> {
-    let node = session.node().await?;
-    let id = get(&node, ballot).await?.id;
-    if !id.starts_with(&ballot.to_ascii_lowercase()) {
-        let message = format!("ballot {ballot} was asked for, the node answers with {id}; nothing was done");
-        return Err(Failure::new(Exit::VerificationFailed, message).next("comity ballot list"));
-    }
-    let digits = wire::digits(&id);
-    Ok((node, id, Asked::about(format!("ballot {digits}"), format!("comity ballot show {digits}"))))
+fn short_id(ballot: &Ballot) -> String {
+    wire::digits(&ballot.id.to_string())
 }
 
-async fn get(node: &Node, id: &str) -> Result<v1::Ballot, Failure> {
-    let asked = Asked::about(format!("ballot {id}"), "comity ballot list");
-    let request = v1::GetBallotRequest { id: id.to_owned() };
-    Ok(node.ballots().get_ballot(request).await.map_err(|s| asked.refused(s))?.into_inner())
+fn asked(ballot: &Ballot) -> Asked {
+    let digits = short_id(ballot);
+    Asked::about(format!("ballot {digits}"), format!("comity ballot show {digits}"))
+}
+
+async fn find(node: &Node, digits: &str) -> Result<Ballot, Failure> {
+    Ballot::find(node, digits).await.map_err(|error| match error {
+        BallotError::Call(error) => Asked::about(format!("ballot {digits}"), "comity ballot list").refused(error),
+        BallotError::Wrong(error) => error.into(),
+    })
 }
 
 /// Shows a ballot, after checking its motion and text against its id.
-fn show(session: &mut Session<'_>, node: &Node, ballot: v1::Ballot) -> Result<(), Failure> {
-    let (ballot, tabled) = Ballot::read(node, ballot)?;
-    session.output.show(&ballot, |style| show::page(style, &ballot, &tabled))
+fn show(session: &mut Session<'_>, node: &Node, ballot: &Ballot) -> Result<(), Failure> {
+    let tabled = ballot.tabled(node)?;
+    session.output.show(ballot, |style| show::page(style, ballot, &tabled))
 }
 
-async fn acknowledge(session: &mut Session<'_>, ballot: &str) -> Result<(), Failure> {
-    let (node, id, asked) = resolve(session, ballot).await?;
-    let request = v1::AcknowledgeBallotRequest { ballot: id.clone(), ..Default::default() };
-    let mut answer = node.ballots().acknowledge_ballot(request.clone()).await.map_err(|s| asked.refused(s));
+async fn acknowledge(session: &mut Session<'_>, digits: &str) -> Result<(), Failure> {
+    let node = session.node().await?;
+    let ballot = find(&node, digits).await?;
+    let mut answer = Ballot::acknowledge(&node, ballot.id).await;
     // Only the node knows whether the member requires personal signatures. If so, send the command again, signed.
-    if let (Err(failure), Some(path)) = (&answer, node.signing_key())
-        && failure.reason() == Some("SIGNATURE_MISSING")
+    if let (Err(error), Some(path)) = (&answer, node.signing_key())
+        && error.reason() == Some(Reason::SignatureMissing)
     {
         let key = signing::load(path)?;
-        let (ballot, tabled) = Ballot::tabled(&node, &id, &get(&node, &id).await?)?;
-        tabled.ensure_text(ballot)?;
-        session.output.note(&format!("signing with key {}: notice of {}", signing::key_id(&key), tabled.in_words()));
-        let request = signing::sign_notice(&node, ballot, &key, request)?;
-        answer = node.ballots().acknowledge_ballot(request).await.map_err(|s| asked.refused(s));
+        let tabled = ballot.tabled(&node)?;
+        tabled.ensure_text(ballot.id)?;
+        session.output.note(&format!(
+            "signing with key {}: acknowledgement of {}",
+            signing::key_id(&key),
+            tabled.in_words()
+        ));
+        answer = Ballot::acknowledge_signed(&node, ballot.id, signing::command_id()?, &key).await;
     }
-    show(session, &node, answer?.into_inner())
+    show(session, &node, &answer.map_err(|error| asked(&ballot).refused(error))?)
 }
 
-/// The state of a ballot.
+/// The status of a ballot.
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
-pub(crate) enum StateFilter {
+pub(crate) enum StatusFilter {
     /// Not decided yet
     Open,
     /// Adopted and carried out
@@ -270,37 +281,27 @@ pub(crate) enum StateFilter {
     Withdrawn,
 }
 
-impl StateFilter {
-    fn to_proto(self) -> v1::BallotState {
+impl StatusFilter {
+    fn state(self) -> BallotState {
         match self {
-            Self::Open => v1::BallotState::Open,
-            Self::Adopted => v1::BallotState::Adopted,
-            Self::Rejected => v1::BallotState::Rejected,
-            Self::Withdrawn => v1::BallotState::Withdrawn,
+            Self::Open => BallotState::Open,
+            Self::Adopted => BallotState::Adopted,
+            Self::Rejected => BallotState::Rejected,
+            Self::Withdrawn => BallotState::Withdrawn,
         }
     }
 }
 
-async fn list(session: &mut Session<'_>, wanted: v1::ListBallotsRequest, limit: usize) -> Result<(), Failure> {
-    let client = session.node().await?.ballots();
+async fn list(session: &mut Session<'_>, filter: &BallotFilter, limit: usize) -> Result<(), Failure> {
+    let node = session.node().await?;
     let asked = Asked::about("ballots", "comity node status");
     // Tables sort open ballots by deadline, so fetch all before applying the limit. JSON and YAML have the newest
     // first.
-    let by_due = wanted.open_only && session.output.format() == Format::Table;
+    let by_due = filter.open_only && session.output.format() == Format::Table;
     let fetch_max = if by_due { OPEN_MAX } else { limit };
-    let (ballots, mut more) = collect(fetch_max, |page_size, page_token| {
-        let (mut client, wanted) = (client.clone(), wanted.clone());
-        async move {
-            let request = v1::ListBallotsRequest { page_size, page_token, ..wanted };
-            let page = client.list_ballots(request).await?.into_inner();
-            Ok((page.ballots, page.next_page_token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
-    let mut ballots: Vec<Ballot> = ballots.into_iter().map(Ballot::from).collect();
+    let (mut ballots, mut more) = Ballot::list(&node, filter, fetch_max).await.map_err(|error| asked.refused(error))?;
     if by_due {
-        ballots.sort_by_key(|ballot| ballot.due_time.map_or(jiff::Timestamp::MAX, |due| due));
+        ballots.sort_by_key(|ballot| ballot.due_time.unwrap_or(jiff::Timestamp::MAX));
         more |= ballots.len() > limit;
         ballots.truncate(limit);
     }
@@ -310,25 +311,47 @@ async fn list(session: &mut Session<'_>, wanted: v1::ListBallotsRequest, limit: 
             let what = if b.subject.is_empty() { b.motion.clone() } else { b.subject.clone() };
             let or_dash = |text: String| if text.is_empty() { "-".to_owned() } else { text };
             vec![
-                wire::digits(&b.id),
-                b.kind.clone(),
-                b.state.clone(),
-                b.standing(),
+                short_id(b),
+                b.kind.to_string(),
+                b.state.to_string(),
+                details(b),
                 or_dash(when::minute(b.due_time)),
-                b.proposer.clone(),
-                or_dash(b.entry.clone()),
+                b.proposer.to_string(),
+                or_dash(text_or_empty(b.entry.as_ref())),
                 when::minute(b.table_time),
                 what,
             ]
         });
-        let headings =
-            ["BALLOT", "KIND", "STATE", "STANDS", "DUE (LIST TIME)", "PROPOSER", "ENTRY", "TABLED (LIST TIME)", "WHAT"];
+        let headings = [
+            "BALLOT",
+            "KIND",
+            "STATUS",
+            "DETAILS",
+            "DUE (LIST TIME)",
+            "PROPOSER",
+            "ENTRY",
+            "TABLED (LIST TIME)",
+            "WHAT",
+        ];
         table(style, &headings, rows.collect())
     })?;
     if more {
         session.output.note(&format!("there are more than {limit}: ask for more with --limit"));
     }
     Ok(())
+}
+
+/// The votes or the presence in a few characters.
+fn details(ballot: &Ballot) -> String {
+    match &ballot.silence {
+        Some(silence) if silence.active_holds().next().is_some() => "on hold".into(),
+        Some(silence) if ballot.state == BallotState::Adopted && !silence.absent.is_empty() => {
+            format!("without {}", joined(&silence.absent, ","))
+        }
+        Some(silence) => format!("{}/{} present", silence.acknowledged.len(), silence.presence_needed),
+        None if ballot.needed > 0 => format!("{}/{} yes", ballot.count(list::Choice::Yes), ballot.needed),
+        None => format!("{} keep", ballot.count(list::Choice::No)),
+    }
 }
 
 #[derive(Debug, Clone, Serialize)]

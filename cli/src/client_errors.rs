@@ -97,7 +97,7 @@ impl From<Unreachable> for Failure {
             }
             UnreachableCause::NodeCertificateEnded => {
                 "comity-node status --config FILE on the node's own machine, which answers without a certificate; a new one of \
-                 `comity pki issue --role node` is taken up while the node runs"
+                 `comity pki issue --role node` is loaded while the node runs"
             }
             UnreachableCause::Untrusted => {
                 "comity context show; where the member moved to another authority, its context names the present \
@@ -147,7 +147,7 @@ impl From<WrongBallot> for Failure {
     fn from(error: WrongBallot) -> Self {
         let next = match error {
             WrongBallot::Tabled(error) => return error.into(),
-            WrongBallot::Id { .. } | WrongBallot::OtherBallot { .. } => "comity ballot list",
+            WrongBallot::OtherBallot { .. } => "comity ballot list",
             WrongBallot::OtherThing { .. } => "comity node status",
         };
         Self::new(Exit::VerificationFailed, error).next(next)

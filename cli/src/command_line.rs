@@ -60,7 +60,7 @@ pub(crate) enum Noun {
     /// Opinions on a partner's proposal: support, co-sponsor, question, concern
     #[command(subcommand)]
     Opinion(records::opinion::OpinionCommand),
-    /// Attacks: when, where, with what, and who held whom responsible
+    /// Chemical attacks: when, where, with what, and who held whom responsible
     #[command(subcommand)]
     Incident(records::incident::IncidentCommand),
     /// References to evidence that is kept outside the node: hash, custody, links
@@ -69,7 +69,7 @@ pub(crate) enum Noun {
     /// Onward release: ask a record's originator, grant, refuse
     #[command(subcommand)]
     Release(release::ReleaseCommand),
-    /// Ask everybody who ever received a record to delete it
+    /// Recall a record: ask everybody who ever received it to delete it
     #[command(subcommand)]
     Recall(recall::RecallCommand),
     /// Official lists: import them into the node, see what their authorities changed
@@ -78,9 +78,9 @@ pub(crate) enum Noun {
     /// Decide which records of official lists are about the same subject
     #[command(subcommand)]
     Match(matching::MatchCommand),
-    /// What official lists have and the agreed list lacks: report, draft, dismiss
+    /// Gaps between official lists and the agreed list: report, draft, dismiss
     Gaps(gaps::GapsCommand),
-    /// Approval by a second person: list waiting actions, approve, refuse
+    /// Approval by a second person: list pending actions, approve, refuse
     #[command(subcommand)]
     Approve(approve::ApproveCommand),
     /// The coalition's decisions: vote, acknowledge, hold, object
@@ -89,7 +89,7 @@ pub(crate) enum Noun {
     /// The agreed list: show, follow, compare, export, verify offline
     #[command(subcommand)]
     List(list::ListCommand),
-    /// Requests to remove an entry from the list: register, answer
+    /// Delisting requests: register, answer
     #[command(subcommand)]
     Delisting(delisting::DelistingCommand),
     /// This member's own national sanctions on entries

@@ -41,17 +41,19 @@ fn no_command_takes_the_name_of_a_global_option() {
 
 #[test]
 fn a_status_is_not_accepted_as_the_state_folder() {
-    fn walk(command: &clap::Command) {
-        for argument in command.get_arguments().filter(|argument| argument.get_id() == "stands") {
+    fn walk(command: &clap::Command) -> usize {
+        let mut filters = 0;
+        for argument in command.get_arguments().filter(|argument| argument.get_long() == Some("status")) {
+            filters += 1;
             for value in argument.get_possible_values() {
                 let typed = ["comity", "node", "status", "--state", value.get_name()];
                 let refused = CommandLine::command().try_get_matches_from(typed).unwrap_err().to_string();
-                assert!(refused.contains(&format!("--stands {}", value.get_name())), "{refused}");
+                assert!(refused.contains(&format!("--status {}", value.get_name())), "{refused}");
             }
         }
-        command.get_subcommands().for_each(walk);
+        filters + command.get_subcommands().map(walk).sum::<usize>()
     }
-    walk(&CommandLine::command());
+    assert!(walk(&CommandLine::command()) > 0);
 }
 
 #[test]
@@ -73,7 +75,7 @@ fn every_command_says_what_it_does_and_every_option_too() {
 fn copied_ids_and_keywords_are_accepted() {
     let typed = [
         "comity proposal show  fr-p-8k3m9qxt2v4n6r7w ",
-        "comity gaps include US-OFAC-SDN:9352 --because x",
+        "comity gaps include US-OFAC-SDN:9352 --reason x",
         "comity match show un-sc:qdi.399",
         "comity audit log --role Auditor --partner de --record a-7k3m9qxt",
         "comity approve yes 7k3m9qxt",
@@ -166,11 +168,11 @@ async fn misuse_exits_with_2_and_names_the_argument() {
         ("import ofac-csv . --record 1 --releasable-to DE", "--tier"),
         ("import un-xml", "FILE"),
         ("gaps --apply drafts", "--tier"),
-        ("gaps dismiss G-8K3M9QXT", "--because"),
-        ("gaps dismiss nonsense --because x", "G-8K3M9QXT"),
-        ("match same us-ofac-sdn:9352 9352 --because x", "us-ofac-sdn:9352"),
+        ("gaps dismiss G-8K3M9QXT", "--reason"),
+        ("gaps dismiss nonsense --reason x", "G-8K3M9QXT"),
+        ("match same us-ofac-sdn:9352 9352 --reason x", "us-ofac-sdn:9352"),
         ("proposal list --timeout-ms 0", "timeout-ms"),
-        ("proposal list --state draft", "--stands draft"),
+        ("proposal list --state draft", "--status draft"),
     ] {
         let (exit, said) = comity(args).await;
         assert_eq!(exit, Exit::Usage, "{args}: {}", said.err());
@@ -215,7 +217,7 @@ async fn keys_genesis_and_context_are_made_without_a_node() {
     }
     let (exit, said) = comity(&format!("pki init --member FR --dir {at}/pki")).await;
     assert_eq!(exit, Exit::Error);
-    assert!(said.err().contains("left as it is"), "{}", said.err());
+    assert!(said.err().contains("already exists"), "{}", said.err());
     let (exit, said) = comity(&format!("pki init --member FR --dir {at}/pki --force")).await;
     assert_eq!(exit, Exit::Usage, "nobody can be asked: {}", said.err());
 
@@ -225,7 +227,7 @@ async fn keys_genesis_and_context_are_made_without_a_node() {
     let (_, said) = comity(&format!("pki show {at}/pki/fr/operator-desk-7.pem -o json")).await;
     assert!(said.out().contains("\"id\": \"spiffe://fr.comity.example/operator/desk-7\""), "{}", said.out());
     let (_, said) = comity(&format!("pki show {at}/pki/fr/ca.pem")).await;
-    assert!(said.out().contains("an authority"), "{}", said.out());
+    assert!(said.out().contains("certificate authority"), "{}", said.out());
 
     let (mut output, said) = Output::captured();
     let fragments = ["fr", "de", "ca"].map(|m| format!("{at}/pki/{m}/member.json"));

@@ -57,13 +57,16 @@ fn open_link(session: &mut Session<'_>, file: &Path, no_open: bool) -> Result<()
     if !no_open && opened().is_ok() {
         let file = file.display();
         session.output.note(&format!(
-            "Your browser opens the console. If it does not, open {file} in it within a minute. Ctrl-C ends the console."
+            "Your browser opens the console. If it does not, open {file} in it within a minute. Ctrl-C stops the console."
         ));
         return Ok(());
     }
     let view = LinkView { file: file.to_owned() };
     session.output.show(&view, |_| {
-        format!("Open {} in your browser within a minute. It works once. Ctrl-C ends the console.", view.file.display())
+        format!(
+            "Open {} in your browser within a minute. It works once. Ctrl-C stops the console.",
+            view.file.display()
+        )
     })?;
     session.output.flush()
 }

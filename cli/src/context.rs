@@ -28,7 +28,7 @@ pub(crate) enum ContextCommand {
         /// Its name
         name: String,
     },
-    /// Show a context: the node, the certificate, and until when it is valid
+    /// Show a context: the node, the certificate, and when it expires
     Show {
         /// Its name [default: the one in use]
         name: Option<String>,
@@ -59,7 +59,7 @@ pub(crate) enum ContextCommand {
         #[arg(long, value_name = "FILE")]
         signing_key: Option<PathBuf>,
     },
-    /// Call the node of a context, and show as whom the node identifies you
+    /// Call the node of a context, and show how the node identifies you
     Check {
         /// Its name [default: the one in use]
         name: Option<String>,
@@ -178,21 +178,21 @@ fn show(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), 
 async fn check(session: &mut Session<'_>, name: &str, context: &Context) -> Result<(), Failure> {
     let node = session.connect(context).await?;
     let asked = Asked::about(format!("context {name}"), "comity context show");
-    let status = NodeStatus::get(&node).await.map_err(|s| asked.refused(s))?;
-    let federation = node.genesis().federation().to_string();
+    let status = NodeStatus::get(&node).await.map_err(|error| asked.refused(error))?;
+    let federation = node.genesis().federation();
     if status.federation != federation {
         let message = format!(
-            "context {name}: the node is of federation {}, the genesis of the context is {federation}",
+            "context {name}: the node belongs to federation {}, but the context's genesis is {federation}",
             status.federation
         );
         return Err(Failure::new(Exit::NotAuthenticated, message).next(format!("comity context show {name}")));
     }
     let view = CheckView {
         context: name.to_owned(),
-        member: status.member,
+        member: status.member.to_string(),
         version: status.version,
-        federation,
-        caller: status.caller,
+        federation: federation.to_string(),
+        caller: status.caller.to_string(),
         certificate: node.caller().to_string(),
     };
     session.output.show(&view, |style| {
@@ -244,13 +244,13 @@ impl ContextView {
         };
         match leaf {
             Ok(leaf) => {
-                let is_over = leaf.not_after < comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
+                let has_expired = leaf.not_after < comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
                 view.id = Some(leaf.id.to_string());
                 view.valid_until = Some(leaf.not_after.to_string());
                 view.valid_until_local =
-                    format!("{}{}", when::local_core(leaf.not_after), if is_over { " (expired)" } else { "" });
+                    format!("{}{}", when::local_core(leaf.not_after), if has_expired { " (expired)" } else { "" });
                 view.problem =
-                    is_over.then(|| "the certificate has expired: issue another with comity pki issue".to_owned());
+                    has_expired.then(|| "the certificate has expired: issue another with comity pki issue".to_owned());
             }
             Err(problem) => view.problem = Some(problem),
         }

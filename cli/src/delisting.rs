@@ -1,27 +1,29 @@
-//! `comity delisting`: requests to remove an entry from the list. The member that receives one registers it, and the
+//! `comity delisting`: requests that an entry be delisted. The member that receives one registers it, and the
 //! entry's proposer answers it.
 
 use clap::{Subcommand, ValueEnum};
-use comity_client::answer::{DelistingAnswer, DelistingRequest};
+use comity_client::answer::{DelistingAnswer, DelistingRequest, DelistingState, NewDelistingRequest, PendingDelivery};
+use comity_client::wire::text_or_empty;
 use comity_core::RecordId;
 use comity_core::edtf::PartialDate;
 use comity_core::list::EntryId;
-use comity_proto::v1;
+use comity_core::reason::Reason;
+use jiff::civil::Date;
 use serde::Serialize;
 
 use crate::approve;
 use crate::failure::Failure;
-use crate::page::{clean, table};
+use crate::page::table;
 use crate::records::warn_if_hidden_from;
 use crate::refusal::Asked;
-use crate::selection::{Selection, has_state};
+use crate::selection::Selection;
 use crate::session::Session;
 
 /// The verbs of `comity delisting`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum DelistingCommand {
     /// Register a request that this member received; if another member proposed the entry, another person must approve
-    /// telling that member
+    /// sending it to that member
     ///
     /// The name of the sender stays on this member's node. The request is open until the member that proposed the entry
     /// tables the delisting or refuses.
@@ -46,27 +48,27 @@ pub(crate) enum DelistingCommand {
     },
     /// Answer that the entry stays on the list; if another member registered the request, another person must approve
     ///
-    /// To remove the entry instead, table that with `comity list delist`. This also answers the request.
+    /// To delist the entry instead, table that with `comity list delist`. This also answers the request.
     Refuse {
         /// The request
         request: RecordId,
         /// The reason, for the sender of the request
-        #[arg(long, value_name = "TEXT")]
-        because: String,
+        #[arg(long, alias = "because", value_name = "TEXT")]
+        reason: String,
     },
     /// List the requests that this member registered or has to answer, sorted by due date
     List {
-        /// Only those in this state
-        #[arg(long, value_enum, value_name = "STATE")]
-        stands: Option<StateFilter>,
+        /// Only those with this status
+        #[arg(long, alias = "stands", value_enum, value_name = "STATUS")]
+        status: Option<StatusFilter>,
         #[command(flatten)]
         selection: Selection,
     },
 }
 
-/// The values of `--stands`.
+/// The values of `--status`.
 #[derive(Debug, Clone, Copy, ValueEnum)]
-pub(crate) enum StateFilter {
+pub(crate) enum StatusFilter {
     /// The member that has to answer does not see it yet
     #[value(alias = "not_sent", alias = "not sent")]
     NotSent,
@@ -76,68 +78,81 @@ pub(crate) enum StateFilter {
     Tabled,
     /// The entry stays
     Refused,
-    /// The entry left the list in another way
+    /// The entry is no longer listed, for another reason
     #[value(alias = "left_list", alias = "left list")]
     LeftList,
 }
 
+impl StatusFilter {
+    fn matches(self, state: DelistingState) -> bool {
+        state
+            == match self {
+                Self::NotSent => DelistingState::NotSent,
+                Self::Waiting => DelistingState::Waiting,
+                Self::Tabled => DelistingState::Tabled,
+                Self::Refused => DelistingState::Refused,
+                Self::LeftList => DelistingState::LeftList,
+            }
+    }
+}
+
 pub(crate) async fn run(command: DelistingCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
-    let answer = match command {
-        DelistingCommand::List { stands, selection } => return list(session, stands, &selection).await,
+    let DelistingAnswer { id, pending } = match command {
+        DelistingCommand::List { status, selection } => return list(session, status, &selection).await,
         DelistingCommand::Register { entry, received, due, from, note } => {
             let asked = Asked::about(format!("entry {entry}"), format!("comity list show {entry}"));
-            let request = v1::RegisterDelistingRequestRequest {
-                entry: entry.to_string(),
-                received: received.to_string(),
-                due: due.to_string(),
-                from,
-                note,
-                request_id: String::new(),
-            };
-            node.delistings().register_delisting_request(request).await.map_err(|s| asked.refused(s))?
+            let (received, due) = (whole_day("received", received)?, whole_day("due", due)?);
+            let new = NewDelistingRequest { entry, received, due, from, note };
+            DelistingRequest::register(&node, new).await.map_err(|error| asked.refused(error))?
         }
-        DelistingCommand::Refuse { request: id, because } => {
-            let asked = Asked::about(format!("request {id}"), "comity delisting list");
-            let request = v1::RefuseDelistingRequestRequest { id: id.to_string(), because, request_id: String::new() };
-            node.delistings().refuse_delisting_request(request).await.map_err(|s| asked.refused(s))?
+        DelistingCommand::Refuse { request, reason } => {
+            let asked = Asked::about(format!("request {request}"), "comity delisting list");
+            DelistingRequest::refuse(&node, request, reason).await.map_err(|error| asked.refused(error))?
         }
     };
-    let DelistingAnswer { id, approval, to } = DelistingAnswer::from(answer.into_inner());
-    let Some(approval) = approval else {
-        let done = Registered { id };
-        return session.output.show(&done, |_| format!("{}  done: no other member has to be told", clean(&done.id)));
+    let Some(PendingDelivery { to, approval }) = pending else {
+        return session.output.show(&Registered { id }, |_| format!("{id}  done: no other member has to be notified"));
     };
-    warn_if_hidden_from(session, &node, &approval, to).await;
+    warn_if_hidden_from(session, &node, id, to).await;
     approve::deferred(session, &node, approval, |_| false).await
 }
 
-async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection: &Selection) -> Result<(), Failure> {
+/// Refuses a year or a month.
+fn whole_day(field: &str, date: PartialDate) -> Result<Date, Failure> {
+    let day = date.month().zip(date.day()).and_then(|(month, day)| Date::new(date.year(), month, day).ok());
+    day.ok_or_else(|| {
+        Failure::error(format!("{date} is not a day"))
+            .field(field, "expected a day such as 2026-12-01")
+            .because(Reason::FieldInvalid)
+            .next("comity delisting register --help")
+    })
+}
+
+async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection: &Selection) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("requests for delisting", "comity node status");
-    let request = v1::ListDelistingRequestsRequest::default();
-    let found = node.delistings().list_delisting_requests(request).await.map_err(|s| asked.refused(s))?;
-    let mut requests: Vec<DelistingRequest> =
-        found.into_inner().requests.into_iter().map(DelistingRequest::from).collect();
+    let mut requests = DelistingRequest::all(&node).await.map_err(|error| asked.refused(error))?;
     requests.retain(|it| {
-        has_state(stands, &it.state) && selection.matches(&[&it.id, &it.entry, &it.from, &it.note, &it.because])
+        status.is_none_or(|status| status.matches(it.state))
+            && selection.matches(&[&it.id.to_string(), &it.entry.to_string(), &it.from, &it.note, &it.reason])
     });
     let left_out = selection.limit.cut(&mut requests, session.output.format());
     let view = RequestsView { requests };
     session.output.show(&view, |style| {
         let rows = view.requests.iter().map(|it| {
-            let answer = [&it.because, &it.ballot].into_iter().find(|text| !text.is_empty());
+            let answer = [it.reason.clone(), text_or_empty(it.ballot)].into_iter().find(|text| !text.is_empty());
             vec![
-                it.id.clone(),
-                it.state.replace('_', " "),
-                it.entry.clone(),
-                it.due.clone(),
-                it.member.clone(),
-                it.proposer.clone(),
-                answer.cloned().unwrap_or_else(|| "-".to_owned()),
+                it.id.to_string(),
+                it.state.as_str().replace('_', " "),
+                it.entry.to_string(),
+                it.due.to_string(),
+                it.member.to_string(),
+                it.proposer.to_string(),
+                answer.unwrap_or_else(|| "-".to_owned()),
             ]
         });
-        table(style, &["ID", "STATE", "ENTRY", "DUE", "REGISTERED BY", "ANSWERED BY", "ANSWER"], rows.collect())
+        table(style, &["ID", "STATUS", "ENTRY", "DUE", "REGISTERED BY", "ANSWERED BY", "ANSWER"], rows.collect())
     })?;
     left_out.tell(session.output);
     Ok(())
@@ -145,7 +160,7 @@ async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection:
 
 #[derive(Debug, Clone, Serialize)]
 struct Registered {
-    id: String,
+    id: RecordId,
 }
 
 #[derive(Debug, Clone, Serialize)]

@@ -26,8 +26,8 @@ pub struct DemoOptions {
     pub keep: Option<PathBuf>,
     /// Simulate the distances between Paris, Berlin, Ottawa and Canberra: a round trip between two nodes takes 20 to
     /// 290 ms. Needs Linux
-    #[arg(long)]
-    pub far: bool,
+    #[arg(long, alias = "far")]
+    pub simulate_latency: bool,
 }
 
 /// For unit tests, which start no nodes.

@@ -20,7 +20,7 @@ pub(crate) fn document(page: &mut Page, document: &Document) {
         return proposal(page, whole);
     }
     marking(page, document.marking());
-    body(page, &document.read_body());
+    body(page, &document.read_body().upgraded());
     sources_body(page, &document.sources_body());
     if let Document::Evidence(evidence) = document {
         page.field("kept at", evidence.locator.as_deref().unwrap_or_default());
@@ -39,6 +39,16 @@ fn body(page: &mut Page, body: &ReadBody) {
         ReadBody::Opinion(body) => {
             page.heading(&format!("Opinion on {}: {}", body.about, body.stance));
             page.prose(body.text.as_deref().unwrap_or_default());
+        }
+        ReadBody::DelistingRequest(body) => {
+            page.heading(&format!("Request to delist {}", body.entry));
+            page.field("received", body.received.to_string());
+            page.field("answer due", body.due.to_string());
+            page.prose(&body.note);
+        }
+        ReadBody::DelistingRefusal(body) => {
+            page.heading(&format!("Refusal of the delisting request {}", body.request));
+            page.prose(&body.reason);
         }
         ReadBody::Incident(body) => {
             page.heading("Incident");
@@ -135,7 +145,7 @@ pub(crate) fn view(page: &mut Page, released: &ViewDocument) {
             page.field("released for", purpose.text);
             page.field("use", purpose.intended_use.map(|it| it.in_words()).unwrap_or_default());
         }
-        Some(Released::Read(view)) => body(page, &view.body),
+        Some(Released::Read(view)) => body(page, &view.body.upgraded()),
         Some(Released::ReadSources(view)) => sources_body(page, &view.body),
         Some(Released::Links(view)) => links(page, view.links.iter().map(ToString::to_string)),
         None => unknown(page, &released.view, released.document.as_ref()),
@@ -223,19 +233,19 @@ fn subject_fields(subject: &Subject) -> Vec<(&'static str, Vec<String>)> {
 }
 
 fn name_line(name: &comity_core::subject::Name) -> String {
-    let mut said = Vec::new();
+    let mut details = Vec::new();
     match name.kind {
         NameKind::Primary => {}
-        NameKind::Alias => said.push("alias".to_owned()),
-        NameKind::Former => said.push("former".to_owned()),
-        NameKind::Current => said.push("current".to_owned()),
+        NameKind::Alias => details.push("alias".to_owned()),
+        NameKind::Former => details.push("former".to_owned()),
+        NameKind::Current => details.push("current".to_owned()),
     }
     if name.quality == NameQuality::Weak {
-        said.push("weak".to_owned());
+        details.push("weak".to_owned());
     }
-    said.extend(name.script.as_ref().map(ToString::to_string));
-    said.extend(name.language.as_ref().map(ToString::to_string));
-    if said.is_empty() { name.full.clone() } else { format!("{} ({})", name.full, said.join(", ")) }
+    details.extend(name.script.as_ref().map(ToString::to_string));
+    details.extend(name.language.as_ref().map(ToString::to_string));
+    if details.is_empty() { name.full.clone() } else { format!("{} ({})", name.full, details.join(", ")) }
 }
 
 /// The kind, value and country of each identifier, with the values aligned.

@@ -13,7 +13,7 @@ use std::io::{self, Read};
 use comity_core::document::Document;
 use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::subject::{Subject, is_rounded};
-use comity_core::violation::Violations;
+use comity_core::violation::{FieldProblem, Violations};
 use comity_core::{RecordKind, VersionId, canonical};
 use comity_import::text;
 use serde::de::DeserializeOwned;
@@ -127,6 +127,8 @@ pub fn read(kind: RecordKind, source: &str) -> Result<Versioned<Document, Versio
         RecordKind::Request => read_kind(source, Document::Request),
         RecordKind::Grant => read_kind(source, Document::Grant),
         RecordKind::Recall => read_kind(source, Document::Recall),
+        RecordKind::DelistingRequest => read_kind(source, Document::DelistingRequest),
+        RecordKind::DelistingRefusal => read_kind(source, Document::DelistingRefusal),
     }?;
     let checked = match &document {
         Document::Proposal(proposal) => check(proposal),
@@ -174,14 +176,17 @@ fn check(proposal: &Proposal) -> Result<(), Violations> {
     let mut violations = Violations::default();
     for (at, identifier) in proposal.subject.identifiers.iter().enumerate().filter(|(_, it)| is_rounded(&it.value)) {
         let problem = format!("`{}`: a spreadsheet has rounded this number: type it from its source", identifier.value);
-        violations.push(format!("subject.identifiers[{at}].value"), problem);
+        violations.push(format!("subject.identifiers[{at}].value"), FieldProblem::Invalid.explained(problem));
     }
     violations.into_result()?;
     let whole = ("document", canonical::to_vec(proposal).len(), Proposal::MAX_BYTES);
     let public = ("public part", canonical::to_vec(&proposal.public_part()).len(), PublicPart::MAX_BYTES);
     for (what, bytes, most) in [whole, public] {
         if bytes > most {
-            return Err(Violations::one(what, format!("{bytes} bytes as JSON: at most {most}")));
+            return Err(Violations::one(
+                what,
+                FieldProblem::TooLarge { bytes, max: most }.explained(format!("{bytes} bytes as JSON: at most {most}")),
+            ));
         }
     }
     Ok(())
@@ -250,7 +255,7 @@ fn refusal(file: &str, path: &str, error: &YamlError) -> DraftFileError {
         YamlError::SerdeUnknownField { expected, .. } => {
             (path.to_owned(), format!("unknown field: expected one of {}", expected.join(", ")))
         }
-        YamlError::DuplicateMappingKey { key: Some(key), .. } => (inside(key), "stands twice: keep one".to_owned()),
+        YamlError::DuplicateMappingKey { key: Some(key), .. } => (inside(key), "is duplicated: keep one".to_owned()),
         // An optional field may be empty, so this one is required or in a list.
         YamlError::NullIntoString { .. } => (path.to_owned(), "is empty: expected a text".to_owned()),
         YamlError::Unexpected { expected: "mapping start", .. } => {

@@ -2,7 +2,8 @@
 
 use std::fmt;
 
-use comity_core::{FieldViolation, Violations};
+use comity_core::Violations;
+use comity_core::reason::Reason;
 
 use crate::exit::Exit;
 
@@ -12,9 +13,10 @@ use crate::exit::Exit;
 pub struct Failure {
     exit: Exit,
     message: String,
-    violations: Vec<FieldViolation>,
+    /// Each invalid field, and what is wrong with it.
+    violations: Vec<(String, String)>,
     next: Option<String>,
-    reason: Option<String>,
+    reason: Option<Reason>,
 }
 
 impl Failure {
@@ -42,30 +44,30 @@ impl Failure {
 
     /// Sets the node's reason code.
     #[must_use]
-    pub(crate) fn because(mut self, reason: impl Into<String>) -> Self {
-        self.reason = Some(reason.into()).filter(|reason: &String| !reason.is_empty());
+    pub(crate) fn because(mut self, reason: impl Into<Option<Reason>>) -> Self {
+        self.reason = reason.into();
         self
     }
 
     /// The node's reason code, such as `NO_QUORUM`, if it gave one.
-    pub fn reason(&self) -> Option<&str> {
-        self.reason.as_deref()
+    pub fn reason(&self) -> Option<Reason> {
+        self.reason
     }
 
     /// Adds invalid fields.
     #[must_use]
     pub(crate) fn fields(mut self, violations: &Violations) -> Self {
-        self.violations.extend(violations.as_slice().iter().cloned());
+        self.violations.extend(violations.as_slice().iter().map(|it| (it.field.clone(), it.description.clone())));
         match violations.left_out() {
             0 => self,
-            more => self.field("...", format!("and {more} more; mend these first")),
+            more => self.field("...", format!("and {more} more; fix these first")),
         }
     }
 
     /// Adds one invalid field.
     #[must_use]
     pub(crate) fn field(mut self, field: impl Into<String>, description: impl Into<String>) -> Self {
-        self.violations.push(FieldViolation { field: field.into(), description: description.into() });
+        self.violations.push((field.into(), description.into()));
         self
     }
 
@@ -79,11 +81,6 @@ impl Failure {
         &self.message
     }
 
-    /// The invalid fields.
-    pub fn violations(&self) -> &[FieldViolation] {
-        &self.violations
-    }
-
     /// The command to try next, if one helps.
     pub fn next_command(&self) -> Option<&str> {
         self.next.as_deref()
@@ -93,8 +90,8 @@ impl Failure {
 impl fmt::Display for Failure {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}", self.message)?;
-        for violation in &self.violations {
-            write!(f, "\n  {}: {}", violation.field, violation.description)?;
+        for (field, description) in &self.violations {
+            write!(f, "\n  {field}: {description}")?;
         }
         Ok(())
     }

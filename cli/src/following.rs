@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tonic::{Code, Status};
+use comity_client::{CallError, StatusCode};
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -29,7 +29,7 @@ pub(crate) trait Feed {
     fn next(&self) -> u64;
 
     /// Connects and reads until the stream ends.
-    async fn read(&mut self, session: &mut Session<'_>, line: &mut ConnectionState) -> Result<Ended, Failure>;
+    async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure>;
 }
 
 /// The state of the connection to the node.
@@ -47,24 +47,29 @@ impl ConnectionState {
     }
 }
 
-/// Reads a feed to its end, reconnecting as needed. Gives up when the node was unreachable for `patience`.
-pub(crate) async fn follow(session: &mut Session<'_>, feed: &mut impl Feed, patience: Duration) -> Result<(), Failure> {
-    let (mut line, mut backoff) = (ConnectionState { was_connected: false, last_heard: Instant::now() }, BACKOFF_MIN);
+/// Reads a feed to its end, reconnecting as needed. Gives up when the node was unreachable for `reconnect_timeout`.
+pub(crate) async fn follow(
+    session: &mut Session<'_>,
+    feed: &mut impl Feed,
+    reconnect_timeout: Duration,
+) -> Result<(), Failure> {
+    let (mut connection, mut backoff) =
+        (ConnectionState { was_connected: false, last_heard: Instant::now() }, BACKOFF_MIN);
     loop {
         let begun = feed.next();
-        let cut = match feed.read(session, &mut line).await? {
+        let lost = match feed.read(session, &mut connection).await? {
             Ended::Done => return Ok(()),
             // A failure of the first attempt is probably a mistake, so report it at once.
-            Ended::Disconnected(failure) if !line.was_connected => return Err(*failure),
+            Ended::Disconnected(failure) if !connection.was_connected => return Err(*failure),
             Ended::Disconnected(failure) => failure,
         };
-        if line.last_heard.elapsed() > patience {
-            return Err(*cut);
+        if connection.last_heard.elapsed() > reconnect_timeout {
+            return Err(*lost);
         }
         if feed.next() > begun {
             backoff = BACKOFF_MIN;
         }
-        session.output.note(&format!("connecting again from leaf {}: {}", feed.next(), clean(cut.message())));
+        session.output.note(&format!("connecting again from leaf {}: {}", feed.next(), clean(lost.message())));
         tokio::time::sleep(backoff).await;
         backoff = (backoff * 2).min(BACKOFF_MAX);
     }
@@ -76,13 +81,18 @@ pub(crate) fn retry_or_fail(failure: Failure) -> Result<Ended, Failure> {
 }
 
 /// Decides whether to reconnect. A denied call or a missing resource is final.
-pub(crate) fn retry_or_refuse(asked: &Asked, status: Status) -> Result<Ended, Failure> {
-    let code = status.code();
-    let failure = asked.refused(status);
+pub(crate) fn retry_or_refuse(asked: &Asked, error: CallError) -> Result<Ended, Failure> {
     let is_final = matches!(
-        code,
-        Code::PermissionDenied | Code::Unauthenticated | Code::InvalidArgument | Code::OutOfRange | Code::Unimplemented
+        error.code(),
+        Some(
+            StatusCode::PermissionDenied
+                | StatusCode::Unauthenticated
+                | StatusCode::InvalidArgument
+                | StatusCode::OutOfRange
+                | StatusCode::Unimplemented
+        )
     );
+    let failure = asked.refused(error);
     let is_final = is_final || failure.exit() == Exit::NotAuthenticated;
     if is_final { Err(failure) } else { Ok(Ended::Disconnected(Box::new(failure))) }
 }

@@ -18,7 +18,7 @@ use crate::session::Session;
 #[derive(Debug, Clone, Args)]
 #[command(
     args_conflicts_with_subcommands = true,
-    after_long_help = "Examples:\n  comity gaps\n  comity gaps --member AU --kind missing_measure\n  comity gaps --apply drafts --tier official\n  comity gaps include us-ofac-sdn:900002 --because 'commands the unit that filled the munitions'\n  comity gaps dismiss G-8K3M9QXT --because 'a namesake'"
+    after_long_help = "Examples:\n  comity gaps\n  comity gaps --member AU --kind missing_measure\n  comity gaps --apply drafts --tier official\n  comity gaps include us-ofac-sdn:900002 --reason 'commands the unit that filled the munitions'\n  comity gaps dismiss G-8K3M9QXT --reason 'a namesake'"
 )]
 pub(crate) struct GapsCommand {
     #[command(subcommand)]
@@ -46,7 +46,7 @@ enum Apply {
 #[derive(Debug, Clone, Subcommand)]
 enum GapVerb {
     /// Dismiss a false gap, and give a reason
-    #[command(after_long_help = "Examples:\n  comity gaps dismiss G-8K3M9QXT --because 'a namesake'")]
+    #[command(after_long_help = "Examples:\n  comity gaps dismiss G-8K3M9QXT --reason 'a namesake'")]
     Dismiss(JudgeOptions),
     /// Reopen a gap that was dismissed
     Reopen(JudgeOptions),
@@ -57,12 +57,12 @@ enum GapVerb {
     Scope(scope::ScopeCommand),
     /// Add a subject to the scope although no rule includes it
     #[command(
-        after_long_help = "Examples:\n  comity gaps include us-ofac-sdn:900002 --because 'commands the unit that filled the munitions'"
+        after_long_help = "Examples:\n  comity gaps include us-ofac-sdn:900002 --reason 'commands the unit that filled the munitions'"
     )]
     Include(SubjectOptions),
     /// Remove a subject from the scope although a rule includes it
     #[command(
-        after_long_help = "Examples:\n  comity gaps exclude us-ofac-sdn:900003 --because 'listed for another matter'"
+        after_long_help = "Examples:\n  comity gaps exclude us-ofac-sdn:900003 --reason 'listed for another matter'"
     )]
     Exclude(SubjectOptions),
 }
@@ -74,8 +74,8 @@ struct SubjectOptions {
     #[arg(value_name = "LIST:ID")]
     record: SourceRecord,
     /// The reason, which is recorded
-    #[arg(long, value_name = "TEXT")]
-    because: String,
+    #[arg(long, alias = "because", value_name = "TEXT")]
+    reason: String,
 }
 
 pub(crate) async fn run(command: GapsCommand, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -85,11 +85,11 @@ pub(crate) async fn run(command: GapsCommand, session: &mut Session<'_>) -> Resu
         (Some(GapVerb::Reopen(options)), ..) => report::judge(options, true, session).await,
         (Some(GapVerb::Dismissed(selection)), ..) => report::dismissed(&selection, session).await,
         (Some(GapVerb::Scope(command)), ..) => scope::run(command, session).await,
-        (Some(GapVerb::Include(SubjectOptions { record, because })), ..) => {
-            scope::include(record, because, session).await
+        (Some(GapVerb::Include(SubjectOptions { record, reason })), ..) => {
+            scope::include(record, reason, session).await
         }
-        (Some(GapVerb::Exclude(SubjectOptions { record, because })), ..) => {
-            scope::exclude(record, because, session).await
+        (Some(GapVerb::Exclude(SubjectOptions { record, reason })), ..) => {
+            scope::exclude(record, reason, session).await
         }
         (None, Some(Apply::Drafts), Some(marking)) => drafting::run(&filter, &marking, session).await,
         (None, Some(Apply::Drafts), None) => Err(Failure::usage("--tier: a record without a marking is refused")

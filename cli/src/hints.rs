@@ -78,7 +78,7 @@ mod tests {
             files: " --config c.toml".to_owned(),
             state: String::new(),
         };
-        for (text, said) in [
+        for (text, expected) in [
             (
                 "next:  comity approve yes A-1, or  comity approve no A-1",
                 "next:  comity --context fr-2 --config c.toml approve yes A-1, or  comity --context fr-2 --config c.toml approve no A-1",
@@ -96,7 +96,7 @@ mod tests {
             ("2 undecided: comity match review", "2 undecided: comity --context fr-2 --config c.toml match review"),
             ("it may be no comity node; check the address", "it may be no comity node; check the address"),
         ] {
-            assert_eq!(typed.in_note(text), said);
+            assert_eq!(typed.in_note(text), expected);
         }
         assert_eq!(RepeatedOptions::default().in_note("see  comity gaps"), "see  comity gaps");
     }

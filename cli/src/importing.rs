@@ -18,7 +18,7 @@ use crate::session::Session;
 /// The verbs of `comity import`: one for each format, and those that show imported lists.
 #[derive(Debug, Clone)]
 pub(crate) enum ImportCommand {
-    /// Reads a list.
+    /// Imports a list.
     List(Format, ListOptions),
     /// Shows imported lists.
     Look(LookCommand),
@@ -80,14 +80,14 @@ impl Subcommand for ImportCommand {
     }
 }
 
-/// The verb that reads a format.
+/// The verb that imports a format.
 fn of_format(format: Format) -> Command {
     let caution = if format.is_proven_on_whole_lists() {
         ""
     } else {
         "\n\nThis format was tested only with published samples, because no whole list was available. Check the counts before you rely on it."
     };
-    let about = format!("Read {}", format.title());
+    let about = format!("Import {}", format.title());
     let long = format!("{about}\n\n{}{caution}", storing::LONG_ABOUT);
     let examples = format!(
         "Examples:\n  comity import {format} FILE\n  comity import {format} FILE --dry-run\n  comity import {format} FILE --record ID\n  comity import {format} FILE --record ID --tier confidential --releasable-to DE,CA > case.yaml"

@@ -27,6 +27,7 @@ mod marking;
 mod matching;
 mod measure;
 mod member;
+mod member_codes;
 mod motions;
 mod node_process;
 mod node_status;
@@ -53,7 +54,6 @@ use std::process::ExitCode;
 
 use clap::CommandFactory as _;
 
-pub use crate::audit::calls::names as recorded_calls;
 pub use crate::demonstration::{DemoOptions, Demonstrating, Demonstration};
 pub use crate::exit::Exit;
 pub use crate::failure::Failure;

@@ -15,14 +15,14 @@ mod watch;
 use std::path::PathBuf;
 
 use clap::Subcommand;
-use comity_client::answer::ListStatus;
+use comity_client::answer::{Entry, EntryFilter, ListStatus};
 use comity_core::list::{Command, EntryId, Ground, Motion};
-use comity_proto::v1;
 
 pub(crate) use self::entries::get as entry;
 pub(crate) use self::proven::{FILE_MAX_BYTES, proven};
 
 use crate::failure::Failure;
+use crate::member_codes::joined;
 use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -38,15 +38,15 @@ pub(crate) enum ListCommand {
     },
     /// List the entries
     List {
-        /// Also list entries that have left the list
+        /// Also list entries that were delisted or merged
         #[arg(long)]
         all: bool,
         /// Only subjects with this text in a name, in any letter case
         #[arg(long, value_name = "TEXT")]
         name: Option<String>,
-        /// Only those in this state
-        #[arg(long, value_enum, value_name = "STATE")]
-        stands: Option<entries::StatusFilter>,
+        /// Only those with this status
+        #[arg(long, alias = "stands", value_enum, value_name = "STATUS")]
+        status: Option<entries::StatusFilter>,
         /// Show at most this many
         #[arg(long, default_value_t = 1_000, value_parser = clap::value_parser!(u32).range(1..=1_000_000), value_name = "N")]
         limit: u32,
@@ -96,17 +96,17 @@ pub(crate) enum ListCommand {
         #[arg(long, value_name = "N")]
         limit: Option<u64>,
         /// Give up when the node has been unreachable for this long
-        #[arg(long, default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
-        patience_s: u64,
+        #[arg(long, alias = "patience-s", default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
+        reconnect_timeout_s: u64,
     },
-    /// Table a motion to remove an entry from the list; another person must approve
+    /// Table a motion to delist an entry; another person must approve
     ///
     /// If this member proposed the entry, or every measure on it has ended, the motion is adopted after a waiting
     /// period unless all other voting members vote to keep the entry. Otherwise the members vote. The grounds
     /// court_annulment and mistaken_identity erase the entry's text everywhere. They do not erase the statement, so
     /// leave the subject's name out of it.
     #[command(
-        after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May 2026, as the registry of Homs has it.'"
+        after_long_help = "Examples:\n  comity list delist CW-2026-0001 --ground death --statement 'Died on 3 May 2026, according to the registry of Homs.'"
     )]
     Delist {
         /// The entry, such as CW-2026-0001
@@ -114,7 +114,7 @@ pub(crate) enum ListCommand {
         /// The ground: court_annulment, death, mistaken_identity, criteria_no_longer_met or other
         #[arg(long, value_name = "GROUND")]
         ground: Ground,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
@@ -128,7 +128,7 @@ pub(crate) enum ListCommand {
         /// The entry that stays
         #[arg(long, value_name = "ENTRY")]
         into: EntryId,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
@@ -149,7 +149,7 @@ pub(crate) enum ListCommand {
         /// The file to write [default: stdout, unless it is a terminal]
         #[arg(short = 'O', long, value_name = "FILE")]
         out: Option<PathBuf>,
-        /// Replace the file if it is there
+        /// Replace the file if it exists
         #[arg(long, requires = "out")]
         force: bool,
     },
@@ -177,7 +177,7 @@ pub(crate) enum ListCommand {
         #[arg(long, value_name = "ADDRESS", default_value = "127.0.0.1:8080")]
         listen: std::net::SocketAddr,
     },
-    /// Verify an exported list or a published folder offline, from the genesis alone
+    /// Verify an exported list or a published folder offline, with only the genesis
     ///
     /// Needs no node and no context. Each publication is checked against the members' signed commands, with the members
     /// and keys that the genesis and earlier publications name. The whole list is checked against the members'
@@ -208,14 +208,16 @@ pub(crate) enum ListCommand {
 pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
         ListCommand::Show { entry } => entries::show(session, &entry).await,
-        ListCommand::List { all, name, stands, limit } => {
-            entries::list(session, &entries::Wanted { all, name, stands }, limit as usize).await
+        ListCommand::List { all, name, status, limit } => {
+            let filter =
+                EntryFilter { all, name: name.unwrap_or_default(), status: status.map(entries::StatusFilter::status) };
+            entries::list(session, &filter, limit as usize).await
         }
         ListCommand::History { entry } => history::run(session, &entry).await,
         ListCommand::Status => status(session).await,
         ListCommand::Diff { a, b, genesis, exit_code } => diff::run(session, &a, &b, genesis, exit_code).await,
-        ListCommand::Watch { from, agreed, limit, patience_s } => {
-            watch::run(session, watch::Wanted { from, agreed_only: agreed, limit, patience_s }).await
+        ListCommand::Watch { from, agreed, limit, reconnect_timeout_s } => {
+            watch::run(session, watch::Wanted { from, agreed_only: agreed, limit, reconnect_timeout_s }).await
         }
         ListCommand::Delist { entry, ground, statement } => {
             let look = format!("comity list show {entry}");
@@ -228,8 +230,7 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         ListCommand::Review { entry } => {
             let node = session.node().await?;
             let asked = Asked::about(format!("entry {entry}"), format!("comity list show {entry}"));
-            let request = v1::ReviewEntryRequest { entry: entry.to_string(), ..Default::default() };
-            let approval = node.list().review_entry(request).await.map_err(|s| asked.refused(s))?.into_inner();
+            let approval = Entry::review(&node, &entry).await.map_err(|error| asked.refused(error))?;
             let is_asked = |c: &Command| matches!(c, Command::Review(review) if review.entry == entry);
             approve::deferred(session, &node, approval, is_asked).await
         }
@@ -249,15 +250,15 @@ async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&view.name);
-        page.field("federation", &view.federation);
+        page.field("federation", view.federation.to_string());
         page.field("entries", view.entries.to_string());
         page.field("publications", format!("{}, of which {} agreed", view.publications, view.agreed_publications));
         page.field("commands", format!("{}, of which {} agreed", view.commands, view.agreed_commands));
-        page.field("cosigned by", format!("{} ({} are needed)", view.cosigners.join(", "), view.cosigners_needed));
-        page.field("missing", view.cosigners_missing.join(", "));
+        page.field("cosigned by", format!("{} ({} are needed)", joined(&view.cosigners, ", "), view.cosigners_needed));
+        page.field("missing", joined(&view.cosigners_missing, ", "));
         page.field("list time", when::local(view.list_time));
         page.field("rules version", view.rules_version.to_string());
-        page.field("leader", if view.leader.is_empty() { "none is known" } else { view.leader.as_str() });
+        page.field("leader", view.leader.as_ref().map_or("none is known", |leader| leader.as_str()));
         crate::quorum::add_lines(&mut page, view.quorum.as_ref());
         page.finish()
     })?;

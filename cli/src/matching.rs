@@ -4,14 +4,12 @@ mod candidates;
 mod review;
 
 use clap::{Args, Subcommand};
-use comity_client::Node;
-use comity_client::answer::{Candidate, MatchDecision, MatchedSubject};
+use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, NewMatchDecision};
+use comity_client::{Node, StatusCode};
 use comity_core::subject::SourceRecord;
-use comity_proto::v1;
 use serde::Serialize;
-use tonic::Code;
 
-use self::candidates::{CandidateOptions, candidates, decide, decided};
+use self::candidates::{CandidateOptions, candidates, decided, refused};
 use crate::failure::Failure;
 use crate::page::{Page, table};
 use crate::refusal::Asked;
@@ -36,12 +34,12 @@ pub(crate) enum MatchCommand {
     },
     /// Decide that two records are about the same subject
     #[command(
-        after_long_help = "Examples:\n  comity match same us-ofac-sdn:9352 agreed:CW-2026-0001 --because 'the same centre in Barzeh'"
+        after_long_help = "Examples:\n  comity match same us-ofac-sdn:9352 agreed:CW-2026-0001 --reason 'the same centre in Barzeh'"
     )]
     Same(DecideOptions),
     /// Decide that two records are about different subjects
     #[command(
-        after_long_help = "Examples:\n  comity match different us-ofac-sdn:900002 au-dfat:5413 --because 'father and son'"
+        after_long_help = "Examples:\n  comity match different us-ofac-sdn:900002 au-dfat:5413 --reason 'father and son'"
     )]
     Different(DecideOptions),
     /// Show a record's subject: all its records, why they were matched, and whether it concerns the coalition
@@ -74,11 +72,11 @@ pub(crate) struct DecideOptions {
     #[arg(value_name = "LIST:ID")]
     b: SourceRecord,
     /// The reason, which is stored with the decision
-    #[arg(long, value_name = "TEXT")]
-    because: String,
+    #[arg(long, alias = "because", value_name = "TEXT")]
+    reason: String,
     /// Withdraw the earlier decisions that this one contradicts
-    #[arg(long)]
-    anyway: bool,
+    #[arg(long, alias = "anyway")]
+    force: bool,
 }
 
 pub(crate) async fn run(command: MatchCommand, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -96,13 +94,12 @@ pub(crate) async fn run(command: MatchCommand, session: &mut Session<'_>) -> Res
 async fn find(name: String, limit: Limit, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(format!("subjects called `{name}`"), "comity import lists");
-    let request = v1::ListSubjectsRequest { name, ..Default::default() };
-    let mut found = node.matches().list_subjects(request).await.map_err(|s| asked.refused(s))?.into_inner().subjects;
+    let mut found = MatchedSubject::find(&node, &name).await.map_err(|error| asked.refused(error))?;
     let left_out = limit.cut(&mut found, session.output.format());
-    let view = SubjectsView { subjects: found.into_iter().map(MatchedSubject::from).collect() };
+    let view = SubjectsView { subjects: found };
     session.output.show(&view, |style| {
         let rows = view.subjects.iter().map(|subject| {
-            let records = subject.records.iter().map(|record| record.record.as_str()).collect::<Vec<_>>().join(", ");
+            let records = subject.records.iter().map(|record| record.record.to_string()).collect::<Vec<_>>().join(", ");
             vec![subject.name.clone(), if subject.is_in_scope { "yes" } else { "no" }.to_owned(), records]
         });
         table(style, &["NAME", "IN SCOPE", "RECORDS"], rows.collect())
@@ -118,10 +115,10 @@ pub(crate) async fn undecided(node: &Node) -> Result<usize, Failure> {
 
 /// Whether an imported list or the agreed list has this record.
 pub(crate) async fn is_known(node: &Node, record: &SourceRecord) -> Result<bool, Failure> {
-    match MatchedSubject::get(node, &record.to_string()).await {
+    match MatchedSubject::get(node, record).await {
         Ok(_) => Ok(true),
-        Err(status) if status.code() == Code::NotFound => Ok(false),
-        Err(status) => Err(Asked::about(record.to_string(), "comity import lists").refused(status)),
+        Err(error) if error.code() == Some(StatusCode::NotFound) => Ok(false),
+        Err(error) => Err(Asked::about(record.to_string(), "comity import lists").refused(error)),
     }
 }
 
@@ -130,12 +127,12 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
     let view = CandidatesView { candidates: found };
     session.output.show(&view, |style| {
         let rows = view.candidates.iter().map(|c| {
-            let because = c.because.join("; ");
-            vec![c.score.to_string(), c.a.clone(), c.name_a.clone(), c.b.clone(), c.name_b.clone(), because]
+            let reasons = c.reasons.join("; ");
+            vec![c.score.to_string(), c.a.to_string(), c.name_a.clone(), c.b.to_string(), c.name_b.clone(), reasons]
         });
-        table(style, &["SCORE", "RECORD", "NAME", "OTHER", "ITS NAME", "BECAUSE"], rows.collect())
+        table(style, &["SCORE", "RECORD", "NAME", "OTHER", "ITS NAME", "REASON"], rows.collect())
     })?;
-    if view.candidates.len() >= usize::try_from(options.limit).unwrap_or(usize::MAX) {
+    if view.candidates.len() >= usize::from(options.limit) {
         session.output.note(&format!("these are the {} likeliest; there may be more: --limit", options.limit));
     }
     session.output.note(match view.candidates.is_empty() {
@@ -148,19 +145,19 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
 }
 
 async fn record_decision(options: DecideOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
-    let DecideOptions { a, b, because, anyway } = options;
-    let request =
-        v1::DecideMatchRequest { a: a.to_string(), b: b.to_string(), is_same, because, anyway, ..Default::default() };
-    let view = decide(&session.node().await?, request).await?;
-    let said = |decision: &MatchDecision| {
+    let DecideOptions { a, b, reason, force } = options;
+    let decision = NewMatchDecision { a, b, is_same, reason, force };
+    let answer = MatchDecision::decide(&session.node().await?, &decision).await;
+    let view = answer.map_err(|error| refused(&decision, error))?;
+    let in_words = |decision: &MatchDecision| {
         let what = if decision.is_same { "one subject" } else { "two subjects" };
         format!("{} and {} are {what}", decision.a, decision.b)
     };
     session.output.show(&view, |_| {
-        let withdrawn = view.withdrawn.iter().map(|earlier| format!("withdrawn: {}", said(earlier)));
-        std::iter::once(said(&view)).chain(withdrawn).collect::<Vec<_>>().join("\n")
+        let withdrawn = view.withdrawn.iter().map(|earlier| format!("withdrawn: {}", in_words(earlier)));
+        std::iter::once(in_words(&view)).chain(withdrawn).collect::<Vec<_>>().join("\n")
     })?;
-    session.output.note(&format!("next:  comity match show {a}"));
+    session.output.note(&format!("next:  comity match show {}", decision.a));
     Ok(())
 }
 
@@ -170,44 +167,53 @@ async fn decisions(session: &mut Session<'_>) -> Result<(), Failure> {
         let rows = view.decisions.iter().map(|d| {
             let time = when::minute(d.time);
             let what = if d.is_same { "same" } else { "different" };
-            vec![d.a.clone(), d.b.clone(), what.to_owned(), time, wire::short_id(&d.author), d.because.clone()]
+            vec![
+                d.a.to_string(),
+                d.b.to_string(),
+                what.to_owned(),
+                time,
+                wire::short_id(&d.author.to_string()),
+                d.reason.clone(),
+            ]
         });
-        table(style, &["RECORD", "OTHER", "ARE", "DECIDED", "BY", "BECAUSE"], rows.collect())
+        table(style, &["RECORD", "OTHER", "ARE", "DECIDED", "BY", "REASON"], rows.collect())
     })
 }
 
 async fn show(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(record.to_string(), format!("comity import lists --of {}", record.list));
-    let view = MatchedSubject::get(&node, &record.to_string()).await.map_err(|s| asked.refused(s))?;
+    let view = MatchedSubject::get(&node, record).await.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         page.heading(&view.name);
-        let width = view.records.iter().map(|r| r.record.chars().count()).max().unwrap_or(0);
+        let width = view.records.iter().map(|r| r.record.to_string().chars().count()).max().unwrap_or(0);
         page.fields(
             "records",
             view.records.iter().map(|r| {
-                let gone =
-                    if r.delisted_on.is_empty() { String::new() } else { format!(" (delisted {})", r.delisted_on) };
-                format!("{:width$}  {}{gone}", r.record, r.name)
+                let gone = r.delisted_on.map(|day| format!(" (delisted {day})")).unwrap_or_default();
+                format!("{:width$}  {}{gone}", r.record.to_string(), r.name)
             }),
         );
         page.fields(
-            "one because",
-            view.joins.iter().map(|join| format!("{}: {}", join.because, join.records.join(", "))),
+            "matched by",
+            view.joins.iter().map(|join| {
+                let records: Vec<String> = join.records.iter().map(ToString::to_string).collect();
+                format!("{}: {}", join.reason, records.join(", "))
+            }),
         );
         page.field(
             "in scope",
             match (view.is_in_scope, view.scope.as_str()) {
-                (true, because) => format!("yes: {because}"),
-                (false, "") => "no: no rule of the scope speaks of it".to_owned(),
-                (false, because) => format!("no: {because}"),
+                (true, reason) => format!("yes: {reason}"),
+                (false, "") => "no: no rule of the scope matches it".to_owned(),
+                (false, reason) => format!("no: {reason}"),
             },
         );
         page.finish()
     })?;
     if !view.is_in_scope && view.scope.is_empty() {
-        session.output.note(&format!("next:  comity gaps include {record} --because TEXT  brings it in"));
+        session.output.note(&format!("next:  comity gaps include {record} --reason TEXT  includes it"));
     }
     Ok(())
 }

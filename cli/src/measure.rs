@@ -7,7 +7,6 @@ use comity_client::answer;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{Command, EntryId, Measure, MeasureId};
 use comity_core::subject::Slug;
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::approve;
@@ -102,63 +101,46 @@ async fn attach(session: &mut Session<'_>, entry: &EntryId, measure: Measure) ->
     let mut violations = comity_core::Violations::default();
     measure.check_new("measure", &mut violations);
     if let Err(violations) = violations.into_result() {
-        return Err(Failure::error("the measure is not as it must be; nothing was sent")
+        return Err(Failure::error("the measure is invalid; nothing was sent")
             .fields(&violations)
             .next("comity measure attach --help"));
     }
     let node = session.node().await?;
-    let wire = v1::Measure {
-        member: String::new(),
-        id: measure.id.to_string(),
-        programme: measure.programme.clone(),
-        legal_act: measure.legal_act.clone(),
-        reference: measure.reference.clone().unwrap_or_default(),
-        imposes: measure.imposes.iter().map(ToString::to_string).collect(),
-        from: measure.from.to_string(),
-        until: measure.until.map(|until| until.to_string()).unwrap_or_default(),
-        ended: String::new(),
-    };
-    let request = v1::AttachMeasureRequest { entry: entry.to_string(), measure: Some(wire), ..Default::default() };
-    let approval = node.list().attach_measure(request).await.map_err(|s| asked(entry).refused(s))?.into_inner();
+    let approval =
+        answer::Measure::attach(&node, entry, &measure).await.map_err(|error| asked(entry).refused(error))?;
     let is_asked = |c: &Command| matches!(c, Command::AttachMeasure(attach) if attach.entry == *entry && attach.measure == measure);
     approve::deferred(session, &node, approval, is_asked).await
 }
 
 async fn end(session: &mut Session<'_>, entry: &EntryId, id: &MeasureId, ended: PartialDate) -> Result<(), Failure> {
     let node = session.node().await?;
-    let request = v1::EndMeasureRequest {
-        entry: entry.to_string(),
-        measure: id.to_string(),
-        ended: ended.to_string(),
-        ..Default::default()
-    };
-    let approval = node.list().end_measure(request).await.map_err(|s| asked(entry).refused(s))?.into_inner();
+    let approval = answer::Measure::end(&node, entry, id, ended).await.map_err(|error| asked(entry).refused(error))?;
     let is_asked = |c: &Command| matches!(c, Command::EndMeasure(end) if end.entry == *entry && end.measure == *id && end.ended == ended);
     approve::deferred(session, &node, approval, is_asked).await
 }
 
 async fn list(session: &mut Session<'_>, id: &EntryId, all: bool) -> Result<(), Failure> {
     let entry = entry(&session.node().await?, id).await?;
-    let measures = entry.measures.into_iter().filter(|measure| all || !measure.standing().is_over());
+    let measures = entry.measures.into_iter().filter(|measure| all || !measure.status.is_over());
     let view = MeasuresView { entry: id.to_string(), measures: measures.collect() };
     session.output.show(&view, |style| {
         let rows = view.measures.iter().map(|m| {
-            let or_dash = |text: &str| if text.is_empty() { "-".to_owned() } else { text.to_owned() };
+            let or_dash = |text: Option<String>| text.unwrap_or_else(|| "-".to_owned());
             vec![
-                m.member.clone(),
-                m.id.clone(),
+                m.member.to_string(),
+                m.id.to_string(),
                 m.programme.clone(),
-                m.imposes.join(","),
-                m.standing.clone(),
-                lines::date_in_words(&m.from),
-                or_dash(&lines::date_in_words(&m.until)),
-                or_dash(&lines::date_in_words(&m.ended)),
-                or_dash(&m.reference),
+                lines::imposes(m, ","),
+                m.status.to_string(),
+                m.from.in_words(),
+                or_dash(m.until.map(|until| until.in_words())),
+                or_dash(m.ended.map(|ended| ended.in_words())),
+                or_dash(m.reference.clone()),
                 m.legal_act.clone(),
             ]
         });
         let headings =
-            ["MEMBER", "MEASURE", "PROGRAMME", "IMPOSES", "STANDS", "FROM", "UNTIL", "ENDED", "REFERENCE", "LEGAL ACT"];
+            ["MEMBER", "MEASURE", "PROGRAMME", "IMPOSES", "STATUS", "FROM", "UNTIL", "ENDED", "REFERENCE", "LEGAL ACT"];
         table(style, &headings, rows.collect())
     })?;
     if !view.measures.iter().any(answer::Measure::is_in_force) {

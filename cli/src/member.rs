@@ -2,13 +2,14 @@
 
 mod contact;
 pub(crate) mod genesis;
-mod hand_in;
+
 mod invite;
 mod join;
 mod keys;
 mod raise_version;
 mod replace_node;
 mod roster;
+mod submit;
 
 use std::path::PathBuf;
 
@@ -54,14 +55,14 @@ pub(crate) enum MemberCommand {
     },
     /// Write an invitation: one file with what a new member needs to join, which it can verify against the genesis
     ///
-    /// The file contains the genesis and the whole list. Nothing in it is secret from members. When you hand it over,
+    /// The file contains the genesis and the whole list. Nothing in it is secret from members. When you send it,
     /// compare the federation's name through a separate channel.
     #[command(after_long_help = "Examples:\n  comity member invite -O invite.json")]
     Invite {
         /// The file to write
         #[arg(short = 'O', long, value_name = "FILE")]
         out: PathBuf,
-        /// Replace the file if it is there
+        /// Replace the file if it exists
         #[arg(long)]
         force: bool,
     },
@@ -77,12 +78,12 @@ pub(crate) enum MemberCommand {
     Join(join::JoinOptions),
     /// Table a motion to admit a member or recipient; another person must approve
     #[command(
-        after_long_help = "Examples:\n  comity member admit jp/member.json --statement 'Japan has asked to take part.'"
+        after_long_help = "Examples:\n  comity member admit jp/member.json --statement 'Japan has applied for membership.'"
     )]
     Admit {
         /// Its member.json, made by `comity member join` or `comity pki init`
         file: PathBuf,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
@@ -93,7 +94,7 @@ pub(crate) enum MemberCommand {
     Suspend {
         /// The code of the member or recipient
         member: MemberId,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
@@ -102,7 +103,7 @@ pub(crate) enum MemberCommand {
     Readmit {
         /// The code of the member or recipient
         member: MemberId,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
@@ -114,7 +115,7 @@ pub(crate) enum MemberCommand {
     Expel {
         /// The code of the member or recipient
         member: MemberId,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
         /// Do not ask for confirmation
@@ -133,7 +134,7 @@ pub(crate) enum MemberCommand {
         /// Its machine was also lost: it will set up a new node, which gets the next number
         #[arg(long)]
         next_incarnation: bool,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
@@ -147,7 +148,7 @@ pub(crate) enum MemberCommand {
         kind: BallotKind,
         /// The new rule: unanimity, quorum(N/D) or no_objection(...)
         rule: Rule,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
@@ -160,7 +161,7 @@ pub(crate) enum MemberCommand {
         /// The next version
         #[arg(value_name = "VERSION")]
         next: u32,
-        /// The reasons, written for publication
+        /// The statement of reasons, which is published
         #[arg(long, value_name = "TEXT")]
         statement: String,
     },
@@ -172,7 +173,7 @@ pub(crate) enum MemberCommand {
         after_long_help = "Examples:\n  comity member rotate-keys --decision --dir fr\n  comity member rotate-keys --decision --node --dir fr\n  comity member rotate-keys --endpoint node2.fr.example:7101\n  comity member rotate-keys --root fr/ca.pem --root fr/ca-2027.pem"
     )]
     RotateKeys(keys::RotateOptions),
-    /// Revoke this member's decision or node key with its recovery key, at once
+    /// Revoke this member's decision or node key immediately, with its recovery key
     ///
     /// This needs no approval, so that a stolen key can be revoked without delay. Revoked keys are replaced by ballot.
     #[command(
@@ -182,18 +183,18 @@ pub(crate) enum MemberCommand {
     /// Replace this member's lost node, using its recovery key instead of a ballot
     ///
     /// The member that lost its node runs this; it needs no running node. It makes the new node's keys, and writes a
-    /// signed command that any other member can submit with `comity member hand-in`. Needs version 2 of the rules or
+    /// signed command that any other member can submit with `comity member submit`. Needs version 2 of the rules or
     /// later.
     #[command(
-        after_long_help = "Examples:\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key --keys /etc/comity --dir anew/fr"
+        after_long_help = "Examples:\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key --keys /etc/comity --dir new/fr"
     )]
     ReplaceNode(replace_node::ReplaceNodeOptions),
     /// Submit the command that replaces another member's lost node, signed with that member's recovery key
     ///
     /// This needs no approval: it is that member's own decision, and is valid only with the signature of its recovery
     /// key.
-    #[command(after_long_help = "Examples:\n  comity member hand-in replace-node.json")]
-    HandIn {
+    #[command(after_long_help = "Examples:\n  comity member submit replace-node.json", alias = "hand-in")]
+    Submit {
         /// The file that `comity member replace-node` wrote
         file: PathBuf,
     },
@@ -250,7 +251,7 @@ pub(crate) async fn run(command: MemberCommand, session: &mut Session<'_>) -> Re
             table(session, Motion::Readmit { target: member }, statement).await
         }
         MemberCommand::Expel { member, statement, yes } => {
-            let what = format!("once adopted, {member} belongs to the federation no more, which cannot be undone");
+            let what = format!("once adopted, {member} no longer belongs to the federation, which cannot be undone");
             session.confirm(&what, member.as_str(), yes)?;
             table(session, Motion::Expel { target: member }, statement).await
         }
@@ -263,7 +264,7 @@ pub(crate) async fn run(command: MemberCommand, session: &mut Session<'_>) -> Re
         }
         MemberCommand::RaiseVersion { next, statement } => raise_version::run(session, next, statement).await,
         MemberCommand::ReplaceNode(options) => replace_node::run(&options, session),
-        MemberCommand::HandIn { file } => hand_in::run(session, &file).await,
+        MemberCommand::Submit { file } => submit::run(session, &file).await,
         MemberCommand::Contact(options) => contact::run(session, options).await,
         MemberCommand::RotateKeys(options) => keys::rotate(session, options).await,
         MemberCommand::RevokeKeys(options) => keys::revoke(session, options).await,
@@ -291,25 +292,25 @@ async fn replacement(
     if row.member != member {
         return Err(Failure::usage(format!("{}: the keys of {}, not of {member}", file.display(), row.member)));
     }
-    let standing = roster::of(&session.node().await?, member).await?;
-    if standing.trust_domain != row.trust_domain.to_string() {
+    let current = roster::of(&session.node().await?, member).await?;
+    if current.trust_domain != row.trust_domain.to_string() {
         let message = format!(
-            "{}: the trust domain is {}, that of {member} stays {}",
+            "{}: the trust domain is {}, but that of {member} must remain {}",
             file.display(),
             row.trust_domain,
-            standing.trust_domain
+            current.trust_domain
         );
-        let next = format!("comity pki init --member {member} --trust-domain {}", standing.trust_domain);
+        let next = format!("comity pki init --member {member} --trust-domain {}", current.trust_domain);
         return Err(Failure::new(Exit::Conflict, message).next(next));
     }
-    let endpoint = if row.endpoint.is_empty() { standing.endpoint } else { row.endpoint };
+    let endpoint = if row.endpoint.is_empty() { current.endpoint } else { row.endpoint };
     let keys = ReplacedKeys {
         decision_key: row.decision_key,
         node_key: row.node_key,
         recovery_key: row.recovery_key,
         roots_pem: row.roots_pem,
         endpoint,
-        incarnation: standing.incarnation + u32::from(next_incarnation),
+        incarnation: current.incarnation + u32::from(next_incarnation),
     };
     Ok(Motion::ReplaceKeys { target: member, keys: Box::new(keys) })
 }

@@ -1,9 +1,7 @@
 //! Tables motions that have no proposal, with a statement for publication.
 
-use comity_client::answer::Approval;
-use comity_core::canonical;
+use comity_client::answer::Ballot;
 use comity_core::list::{Motion, Statement};
-use comity_proto::v1;
 
 use crate::approve;
 use crate::failure::Failure;
@@ -18,10 +16,8 @@ pub(crate) async fn table(
     look: &str,
 ) -> Result<(), Failure> {
     let node = session.node().await?;
-    let text = Statement { statement: statement.clone() };
-    let request = v1::TableMotionRequest { motion_json: canonical::to_vec(motion), statement, ..Default::default() };
     let asked = Asked::about(motion.to_string(), look);
-    let approval = node.ballots().table_motion(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let approval = Approval::from(approval);
+    let approval = Ballot::table_motion(&node, motion, &statement).await.map_err(|error| asked.refused(error))?;
+    let text = Statement { statement };
     approve::deferred(session, &node, approval.clone(), |command| approval.tables(command, motion, &text)).await
 }

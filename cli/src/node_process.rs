@@ -29,7 +29,7 @@ pub(crate) async fn run(config: &Path) -> Result<(), Failure> {
             return if status.success() {
                 Ok(())
             } else {
-                Err(Failure::error(format!("the node ended: {status}; what it said is above"))
+                Err(Failure::error(format!("the node exited: {status}; its output is above"))
                     .next(format!("comity-node run --config {}", config.display())))
             };
         }

@@ -1,12 +1,14 @@
 //! `comity node`: the node's status and maintenance.
 
+mod next_step;
 mod partner;
 
 use clap::Subcommand;
 use comity_client::Node;
-use comity_client::answer::{ArchivedSegment, LostLeaves, NodeStatus};
+use comity_client::answer::{
+    self, Archived, ArchivedSegment, LostLeaves, NodeStatus, NodeWarning, ServingState, StoreKeyRotation,
+};
 use comity_core::counted;
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::failure::Failure;
@@ -18,7 +20,7 @@ use crate::when::{When, span};
 /// The verbs of `comity node`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum NodeCommand {
-    /// Show the node's state: list, access log, how far partners are behind
+    /// Show the node's status: list, access log, how far partners are behind, and which document version each reads
     Status,
     /// Replace the store key, which encrypts the keys of records, while the node runs
     ///
@@ -36,7 +38,7 @@ pub(crate) enum NodeCommand {
     /// If the whole data folder came from a backup, its consensus.db cannot be used again, because Raft's vote and log
     /// must never be restored. The node detects this from what the other nodes remember, shows the state `put-back`,
     /// and serves nothing. Then do the following, in this order. First, run `comity member replace-node` with the
-    /// recovery key. Second, have another member hand in the result and write a new invitation. Third, run `comity
+    /// recovery key. Second, have another member submit the result and write a new invitation. Third, run `comity
     /// member join` with a new folder beside the old one. Fourth, before the new node starts, put the old folder's
     /// national.db, erasures and store key into the new folder. Fifth, run this command.
     ///
@@ -83,7 +85,7 @@ pub(crate) enum NodeCommand {
     /// enough members have answered. If one of them has seen more of the log than the node has, the node stops serving.
     /// This command does not start a node that is known to be behind.
     #[command(
-        after_long_help = "Examples:\n  comity node start-unconfirmed --reason \"the line to both partners is cut until Monday\""
+        after_long_help = "Examples:\n  comity node start-unconfirmed --reason \"the connection to both partners is down until Monday\""
     )]
     StartUnconfirmed {
         /// The reason, which is recorded in the access log
@@ -108,24 +110,24 @@ pub(crate) async fn run(command: NodeCommand, session: &mut Session<'_>) -> Resu
 async fn rotate_store_key(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("store key", "comity node status");
-    let rotated =
-        node.node().rotate_store_key(v1::RotateStoreKeyRequest::default()).await.map_err(|s| asked.refused(s))?;
-    let view = RotatedView { wrapped: rotated.into_inner().wrapped };
-    session.output.show(&view, |_| format!("exchanged; wrapped anew: {}", counted(view.wrapped, "key of records")))?;
+    let view = StoreKeyRotation::run(&node).await.map_err(|e| asked.refused(e))?;
+    session
+        .output
+        .show(&view, |_| format!("replaced; encrypted again: {}", counted(view.wrapped, "key of records")))?;
     session.output.note("back up the key file now: without it the store does not open");
     Ok(())
 }
 
 async fn status_of(node: &Node) -> Result<NodeStatus, Failure> {
     let asked = Asked::about("node", "comity context check");
-    NodeStatus::get(node).await.map_err(|s| asked.refused(s))
+    NodeStatus::get(node).await.map_err(|e| asked.refused(e))
 }
 
 async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result<(), Failure> {
     let node = session.node().await?;
     let status = status_of(&node).await?;
     let mut lost: Vec<String> = status.lost.iter().map(lost_range).collect();
-    if lost.is_empty() && status.standing == "behind" {
+    if lost.is_empty() && status.state == ServingState::Behind {
         lost.push("the last writes to the national store".to_owned());
     }
     if !lost.is_empty() {
@@ -134,18 +136,15 @@ async fn restore(session: &mut Session<'_>, reason: String, yes: bool) -> Result
         if !unheard.is_empty() {
             let unheard = unheard.join(", ");
             session.output.note(&format!(
-                "{unheard} has not said how far it saw the log: what it saw beyond this is to be declared again"
+                "{unheard} has not reported how much of the log it has seen: if it saw more, that must be declared too"
             ));
         }
-        session
-            .output
-            .note("partners go on holding what they were given of lost records: afterwards see comity recall lost");
-        let what = format!("{} will be declared lost, for ever and in the open", lost.join("; "));
+        session.output.note("partners keep their copies of lost records: afterwards see comity recall lost");
+        let what = format!("{} will be declared lost, permanently and visibly to all members", lost.join("; "));
         session.confirm(&what, "lost", yes)?;
     }
     let asked = Asked::about("access log", "comity node status");
-    let request = v1::DeclareLossRequest { reason, ..Default::default() };
-    let approval = node.node().declare_loss(request).await.map_err(|s| asked.refused(s))?.into_inner();
+    let approval = answer::declare_loss(&node, &reason).await.map_err(|e| asked.refused(e))?;
     crate::approve::deferred(session, &node, approval, |_| false).await
 }
 
@@ -153,11 +152,8 @@ async fn start_unconfirmed(session: &mut Session<'_>, reason: String, yes: bool)
     let node = session.node().await?;
     session.confirm("the node will serve although its access log may have been rolled back", "unconfirmed", yes)?;
     let asked = Asked::about("access log", "comity node status");
-    node.node()
-        .start_unconfirmed(v1::StartUnconfirmedRequest { reason, ..Default::default() })
-        .await
-        .map_err(|s| asked.refused(s))?;
-    session.output.note("the node serves; that you said so, and why, is in its access log");
+    answer::start_unconfirmed(&node, &reason).await.map_err(|e| asked.refused(e))?;
+    session.output.note("the node serves; your decision and its reason are in its access log");
     Ok(())
 }
 
@@ -165,15 +161,14 @@ async fn archive(session: &mut Session<'_>, before: When) -> Result<(), Failure>
     let node = session.node().await?;
     let asked = Asked::about("access log", "comity node status");
     session.output.note(&format!("leaves from before {}", before.said()));
-    let (before, mut segments) = (before.to_proto(), Vec::new());
-    loop {
-        let request = v1::ArchiveLogRequest { before: Some(before), ..Default::default() };
-        let done = node.node().archive_log(request).await.map_err(|s| asked.refused(s))?.into_inner();
-        let Some(segment) = done.segment else { break };
-        if done.remaining > 0 {
-            session.output.note(&format!("{}; {} to go", segment.file, counted(done.remaining, "leaf")));
+    let mut segments = Vec::new();
+    while let Some(Archived { segment, remaining }) =
+        Archived::next(&node, before.0).await.map_err(|e| asked.refused(e))?
+    {
+        if remaining > 0 {
+            session.output.note(&format!("{}; {} to go", segment.file, counted(remaining, "leaf")));
         }
-        segments.push(ArchivedSegment::from(segment));
+        segments.push(segment);
     }
     let view = SegmentsView { segments };
     session.output.show(&view, |style| segments_table(style, &view))?;
@@ -188,15 +183,15 @@ async fn archive(session: &mut Session<'_>, before: When) -> Result<(), Failure>
 /// A table of archived leaves, with one row for each file.
 pub(crate) fn segments_table(style: &Style, view: &SegmentsView) -> String {
     let rows = view.segments.iter().map(|segment| {
-        let there = if segment.is_there { "yes" } else { "MISSING" };
+        let present = if segment.is_there { "yes" } else { "MISSING" };
         vec![
             format!("{} to {}", segment.first, segment.last),
             segment.file.clone(),
-            there.to_owned(),
+            present.to_owned(),
             segment.sha256.clone(),
         ]
     });
-    table(style, &["LEAVES", "FILE", "THERE", "SHA-256"], rows.collect())
+    table(style, &["LEAVES", "FILE", "PRESENT", "SHA-256"], rows.collect())
 }
 
 /// Archived leaves as `-o json` writes them.
@@ -213,24 +208,26 @@ async fn show(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let view = status_of(&node).await?;
     session.output.show(&view, |style| page(style, &view))?;
-    match view.standing.as_str() {
-        "waiting" => session.output.note(&format!(
-            "nothing is served yet: {} of {} members have said how far they saw the access log;  comity node start-unconfirmed  does not wait",
-            view.witnesses_heard, view.witnesses_asked
-        )),
-        "behind" => session.output.note(
-            "nothing is served: the access log was rolled back or rewritten, or the national store went back in time. Put the newer store back, or: comity node restore --declare-loss",
-        ),
-        "put-back" => session.output.note(
-            "nothing is served: consensus.db was put back from a copy, or is gone, and is never used again. Put the newer file back, or see \
-             comity node restore --help",
-        ),
-        _ => {}
-    }
-    if !view.unconfirmed_by.is_empty() {
+    let reported = format!(
+        "{} of {} members have reported how much of the access log they have seen",
+        view.witnesses_heard, view.witnesses_asked
+    );
+    match view.state {
+ServingState::Waiting => session.output.note(&format!("nothing is served yet: {reported};  comity node start-unconfirmed  does not wait")),
+ServingState::Behind => session.output.note(
+    "nothing is served: the access log was rolled back or rewritten, or the national store was rolled back. Restore the newer store, or: \
+     comity node restore --declare-loss",
+),
+ServingState::ConsensusRolledBack => session.output.note(
+    "nothing is served: consensus.db was rolled back, or is missing, and is never used again. Return the newer file to its place, or see \
+     comity node restore --help",
+),
+ServingState::Unknown => session.output.note("the node is in a state that this version of comity does not know: upgrade comity"),
+ServingState::Serving => {}
+}
+    if let Some(person) = &view.unconfirmed_by {
         session.output.note(&format!(
-            "served on the word of {}: {} of {} members have said how far they saw the access log. If one saw more than there is, the node stops",
-            view.unconfirmed_by, view.witnesses_heard, view.witnesses_asked
+            "served on the authority of {person}: {reported}. If one saw more than there is, the node stops"
         ));
     }
     if view.witness_conflicts > 0 {
@@ -239,22 +236,28 @@ async fn show(session: &mut Session<'_>) -> Result<(), Failure> {
         );
     }
     for warning in &view.warnings {
-        session.output.note(&format!("warning: {}", warning.message));
+        session.output.note(&warning_note(warning));
     }
     if !view.access_log_healthy {
         session.output.note("the access log cannot be written: the node refuses every access until it can");
     }
-    if view.leader.is_empty() && !view.recipient {
+    if view.leader.is_none() && !view.recipient {
         session.output.note("no leader is known: too few members' nodes reach one another to decide anything");
     }
     Ok(())
 }
 
+/// A warning of the node with its next step.
+pub(crate) fn warning_note(warning: &NodeWarning) -> String {
+    let next = warning.message.code.as_ref().and_then(next_step::of).map(|next| format!("\nnext:  {next}"));
+    format!("warning: {}{}", warning.message.english, next.unwrap_or_default())
+}
+
 fn page(style: &Style, view: &NodeStatus) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("Node of {}, version {}", view.member, view.version));
-    page.field("federation", &view.federation);
-    page.field("you are", &view.caller);
+    page.field("federation", view.federation.to_string());
+    page.field("you are", view.caller.to_string());
     page.field("up", span(view.uptime_seconds));
     if view.recipient {
         page.field("part", "receives; has no vote and holds no list");
@@ -264,9 +267,9 @@ fn page(style: &Style, view: &NodeStatus) -> String {
         };
         page.field("roster", roster);
     } else {
-        let leader = match view.leader.as_str() {
-            "" => "none is known".to_owned(),
-            leader => format!("{leader}, term {}", view.term),
+        let leader = match view.leader {
+            None => "none is known".to_owned(),
+            Some(leader) => format!("{leader}, term {}", view.term),
         };
         page.field("leader", leader);
         page.field("commands", view.commands.to_string());
@@ -282,7 +285,7 @@ fn page(style: &Style, view: &NodeStatus) -> String {
     if view.access_log_incarnation > 1 {
         page.field("", format!("incarnation {}: it was restored", view.access_log_incarnation));
     }
-    if !view.unconfirmed_by.is_empty() {
+    if view.unconfirmed_by.is_some() {
         page.field("", format!("UNCONFIRMED for {}", span(view.unconfirmed_seconds)));
     }
     page.field("witnessed", witnessed(view));
@@ -302,8 +305,7 @@ fn witnessed(node: &NodeStatus) -> String {
     }
     let behind = node.access_log_size.saturating_sub(node.access_log_witnessed);
     let (needed, of) = (node.witnesses_needed, node.witnesses.len());
-    let failing: Vec<&str> =
-        node.witnesses.iter().filter(|w| !w.problem.is_empty()).map(|w| w.member.as_str()).collect();
+    let failing: Vec<&str> = node.witnesses.iter().filter(|w| w.problem.is_some()).map(|w| w.member.as_str()).collect();
     let failing = if failing.is_empty() { String::new() } else { format!("; not by {}", failing.join(", ")) };
     format!(
         "{} by {needed} of {}, {behind} since; every {} s{failing}",
@@ -313,7 +315,23 @@ fn witnessed(node: &NodeStatus) -> String {
     )
 }
 
-#[derive(Debug, Clone, Serialize)]
-struct RotatedView {
-    wrapped: u64,
+#[cfg(test)]
+mod tests {
+    use comity_client::Coded;
+    use comity_core::warning::Warning;
+
+    use super::*;
+
+    #[test]
+    fn a_known_warning_has_its_next_step_and_an_unknown_one_its_english_text() {
+        let note = |code| {
+            warning_note(&NodeWarning {
+                reason: "RECORDS_LOST".to_owned(),
+                message: Coded { code, english: "lost".to_owned() },
+            })
+        };
+        let known = Warning::RecordsLost { partner: "DE".parse().unwrap(), count: 2 };
+        assert_eq!(note(Some(known)), "warning: lost\nnext:  comity recall lost");
+        assert_eq!(note(None), "warning: lost");
+    }
 }

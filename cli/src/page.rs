@@ -286,8 +286,8 @@ mod tests {
     #[test]
     fn tables_are_aligned_and_have_no_borders() {
         let text =
-            table(&PLAIN, &["ID", "STATE"], vec![vec!["FR-P-1".into(), "draft".into()], vec!["x".into(), "y".into()]]);
-        assert_eq!(text, "ID      STATE\nFR-P-1  draft\nx       y");
+            table(&PLAIN, &["ID", "STATUS"], vec![vec!["FR-P-1".into(), "draft".into()], vec!["x".into(), "y".into()]]);
+        assert_eq!(text, "ID      STATUS\nFR-P-1  draft\nx       y");
     }
 
     #[test]

@@ -12,7 +12,7 @@ use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::PersonName;
 use comity_core::{KeyId, MemberId, Role, Tier, TrustDomain};
-use comity_identity::{Authority, DnsName, SigningKeyFile, pki};
+use comity_identity::{Authority, DnsName, PkiError, SigningKeyFile, pki};
 use serde::Serialize;
 
 pub(crate) use self::clock::now;
@@ -217,14 +217,11 @@ fn check_overwrite(
 ) -> Result<(), Failure> {
     let Some(there) = files.iter().find(|file| file.exists()) else { return Ok(()) };
     if !overwrite.force {
-        return Err(Failure::error(format!(
-            "{}: exists already and is left as it is; nothing was written",
-            there.display()
-        ))
-        .next("comity pki show FILE, or repeat this with --force to replace it"));
+        return Err(Failure::error(format!("{}: already exists; nothing was written", there.display()))
+            .next("comity pki show FILE, or repeat this with --force to replace it"));
     }
     session.confirm(
-        &format!("{} and what belongs to it will be replaced, which cannot be undone", there.display()),
+        &format!("{} and its related files will be replaced, which cannot be undone", there.display()),
         word,
         overwrite.yes,
     )
@@ -249,10 +246,9 @@ fn init(
     let files = names.map(|name| folder.join(name));
     if let Some(there) = files.iter().find(|file| file.exists() && !overwrite.force) {
         // INVARIANT: the suggested command never replaces existing signing keys.
-        let message = format!("{}: exists already and is left as it is; nothing was written", there.display());
+        let message = format!("{}: already exists; nothing was written", there.display());
         return Err(Failure::error(message).next(format!(
-            "comity pki new-authority --member {member}{}, where the authority is lost or ends: the signing keys stay. For other keys beside \
-             these: comity pki init --member {member} --dir ANOTHER",
+            "comity pki new-authority --member {member}{}, if the authority is lost or expires: the signing keys are kept. For a second set of keys: comity pki init --member {member} --dir ANOTHER",
             in_folder(dir)
         )));
     }
@@ -305,7 +301,7 @@ fn issue(
     let Holder { member, role, name, dns } = *holder;
     if !dns.is_empty() && role != Role::Node {
         return Err(Failure::usage(format!(
-            "--dns: a certificate with a DNS name is for a node, and this is to be one of role {role}: a person is known by the SPIFFE id alone"
+            "--dns: a certificate with a DNS name is for a node, not for the role {role}: a person is identified only by the SPIFFE id"
         ))
         .next(format!("comity pki issue --member {member} --role {role} --name {name}{}", in_folder(dir))));
     }
@@ -326,7 +322,7 @@ fn issue(
         [] => authority.issue(role, name, now(), valid),
         dns => authority.issue_with_dns_names(name, dns, now(), valid),
     };
-    let issued = issued.map_err(Failure::error)?;
+    let issued = issued.map_err(|error| not_issued(&error, member, dir))?;
     let files = ["pem", "key"].map(|kind| folder.join(format!("{}.{kind}", issued.file_stem)));
     check_overwrite(session, &files, name, &overwrite)?;
     let paths = issued.save(&folder, overwrite.force).map_err(Failure::error)?;
@@ -348,14 +344,14 @@ fn issue(
     })?;
     let next = match role {
         Role::Node if !dns.is_empty() => format!(
-            "next:  name {} and {} as certificate and key under [operator.dns] in the node's configuration, then  comity-node config \
+            "next:  set {} and {} as certificate and key under [operator.dns] in the node's configuration, then  comity-node config \
              check  and a restart. Clients trust {}",
             view.certificate,
             view.key,
             folder.join(pki::AUTHORITY_CERTIFICATE_FILE).display()
         ),
         Role::Node => format!(
-            "next:  name {} and {} in the node's configuration, then  comity-node config check",
+            "next:  set {} and {} in the node's configuration, then  comity-node config check",
             view.certificate, view.key
         ),
         _ => format!(
@@ -367,6 +363,18 @@ fn issue(
     };
     session.output.note(&next);
     Ok(())
+}
+
+fn not_issued(error: &PkiError, member: MemberId, dir: &Path) -> Failure {
+    let failure = Failure::error(error);
+    match error {
+        PkiError::OutlivesAuthority { .. } => failure.next(format!(
+            "repeat this with fewer --days, or  comity pki new-authority --member {member}{}",
+            in_folder(dir)
+        )),
+        PkiError::Name(_) => failure.next("repeat this with another --name"),
+        _ => failure,
+    }
 }
 
 fn person(session: &mut Session<'_>, name: &PersonName, out: &Path) -> Result<(), Failure> {

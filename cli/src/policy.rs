@@ -5,11 +5,10 @@ mod people;
 mod trials;
 
 use clap::Subcommand;
+use comity_client::StatusCode;
 use comity_client::answer::{Policy, PolicyCheck, Simulation};
-use comity_client::collect;
 use comity_core::counted;
 use comity_core::{MemberId, RecordId};
-use comity_proto::v1;
 use serde::Serialize;
 
 use self::file::read_policy;
@@ -156,7 +155,7 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
         PolicyCommand::Show { party, number, document } => {
             let node = session.node().await?;
             let asked = Asked::about(format!("policy for {party}"), "comity policy list");
-            let get = async |number| Policy::get(&node, party.as_str(), number).await.map_err(|s| asked.refused(s));
+            let get = async |number| Policy::get(&node, party, number).await.map_err(|error| asked.refused(error));
             let policy = get(number.unwrap_or(0)).await?;
             if !document {
                 return show(session, &policy);
@@ -176,18 +175,17 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
 async fn apply(session: &mut Session<'_>, party: MemberId, file: &str) -> Result<(), Failure> {
     let Versioned { version, document: text } = without_version_line(&read_policy(file)?, COMMENT);
     let node = session.node().await?;
-    let etag = version.map(|version| version.to_string()).unwrap_or_default();
-    let request = v1::ApplyPolicyRequest { party: party.to_string(), text: text.clone(), etag, ..Default::default() };
-    let approval = node.policies().apply_policy(request).await.map_err(|status| {
-        let next = match status.code() {
-            tonic::Code::Aborted => format!("comity policy show --party {party} --document"),
-            _ => format!("comity policy check --party {party} {file}"),
+    let approval = Policy::apply(&node, party, text.clone(), version).await.map_err(|error| {
+        let next = if error.code() == Some(StatusCode::Aborted) {
+            format!("comity policy show --party {party} --document")
+        } else {
+            format!("comity policy check --party {party} {file}")
         };
-        Asked::about(format!("policy for {party}"), next).refused(status)
+        Asked::about(format!("policy for {party}"), next).refused(error)
     })?;
-    approve::deferred(session, &node, approval.into_inner(), |_| false).await?;
+    approve::deferred(session, &node, approval, |_| false).await?;
     // The approval exists already, so a failed simulation is ignored.
-    if let Ok(Simulation { lost: lost @ 1.., .. }) = Simulation::get(&node, party.as_str(), text).await {
+    if let Ok(Simulation { lost: lost @ 1.., .. }) = Simulation::get(&node, party, text).await {
         session.output.note(&format!(
             "warning: once this is approved, {party} loses all or a part of {}\nnext:  comity policy simulate --party {party} {file}",
             counted(lost, "record")
@@ -199,7 +197,7 @@ async fn apply(session: &mut Session<'_>, party: MemberId, file: &str) -> Result
 async fn check(session: &mut Session<'_>, party: MemberId, text: String, file: &str) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(format!("policy for {party}"), "comity policy list");
-    let view = PolicyCheck::get(&node, party, text).await.map_err(|s| asked.refused(s))?;
+    let view = PolicyCheck::get(&node, party, text).await.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |_| {
         let mut text = match view.valid {
             true if view.policy_ids.is_empty() => format!("valid, and without any policy: {party} would see nothing"),
@@ -232,8 +230,8 @@ fn show(session: &mut Session<'_>, view: &Policy) -> Result<(), Failure> {
         let mut page = Page::new(style);
         page.heading(&format!("Policy for {}, version {}", view.party, view.version));
         page.field("applied", when::local(view.apply_time));
-        page.field("author", &view.author);
-        page.field("approver", &view.approver);
+        page.field("author", view.author.to_string());
+        page.field("approver", view.approver.to_string());
         page.field("sha256", &view.sha256);
         page.field("policies", view.policy_ids.join(", "));
         page.line("");
@@ -245,24 +243,15 @@ fn show(session: &mut Session<'_>, view: &Policy) -> Result<(), Failure> {
 async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("policies", "comity node status");
-    let policies = Policy::in_force(&node).await.map_err(|s| asked.refused(s))?;
+    let policies = Policy::in_force(&node).await.map_err(|error| asked.refused(error))?;
     show_all(session, &PoliciesView { policies })
 }
 
 async fn history(session: &mut Session<'_>, party: MemberId) -> Result<(), Failure> {
-    let client = session.node().await?.policies();
+    let node = session.node().await?;
     let asked = Asked::about(format!("policies for {party}"), "comity policy list");
-    let (policies, _) = collect(HISTORY_MAX, |page_size, page_token| {
-        let mut client = client.clone();
-        async move {
-            let request = v1::ListPolicyVersionsRequest { party: party.to_string(), page_size, page_token };
-            let page = client.list_policy_versions(request).await?.into_inner();
-            Ok((page.policies, page.next_page_token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
-    let view = PoliciesView { policies: policies.into_iter().map(Policy::from).collect() };
+    let policies = Policy::history(&node, party, HISTORY_MAX).await.map_err(|error| asked.refused(error))?;
+    let view = PoliciesView { policies };
     show_all(session, &view)?;
     match view.policies.first() {
         Some(newest) => {
@@ -279,8 +268,8 @@ fn show_all(session: &mut Session<'_>, view: &PoliciesView) -> Result<(), Failur
         let rows = view.policies.iter().map(|p| {
             let applied = when::local(p.apply_time);
             let sha256 = wire::digits(&p.sha256);
-            let (author, approver) = (wire::short_id(&p.author), wire::short_id(&p.approver));
-            vec![p.party.clone(), p.version.to_string(), applied, author, approver, sha256, p.policy_ids.join(",")]
+            let (author, approver) = (wire::short_id(&p.author.to_string()), wire::short_id(&p.approver.to_string()));
+            vec![p.party.to_string(), p.version.to_string(), applied, author, approver, sha256, p.policy_ids.join(",")]
         });
         table(style, &["PARTY", "VERSION", "APPLIED", "AUTHOR", "APPROVER", "SHA256", "POLICIES"], rows.collect())
     })

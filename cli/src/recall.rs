@@ -3,17 +3,15 @@
 mod lost;
 
 use clap::{Subcommand, ValueEnum};
-use comity_client::answer::{Recall, ReceivedRecall};
-use comity_client::collect;
+use comity_client::answer::{ListedRecall, Recall, RecallAnswer, RecallPartyState, ReceivedRecall};
 use comity_core::RecordId;
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::page::{Page, Style, table};
 use crate::records::asked;
 use crate::refusal::Asked;
-use crate::selection::{Selection, has_state};
+use crate::selection::Selection;
 use crate::session::Session;
 use crate::{approve, when};
 
@@ -53,9 +51,9 @@ pub(crate) enum RecallCommand {
     },
     /// List the recalls that this member made and received
     List {
-        /// Only those in this state
-        #[arg(long, value_enum, value_name = "STATE")]
-        stands: Option<StateFilter>,
+        /// Only those with this status
+        #[arg(long, alias = "stands", value_enum, value_name = "STATUS")]
+        status: Option<StatusFilter>,
         #[command(flatten)]
         selection: Selection,
     },
@@ -70,17 +68,18 @@ pub(crate) enum RecallCommand {
     Lost,
     /// Keep a copy even if it is recalled, for example because a court ordered it; another person must approve
     #[command(
-        after_long_help = "Examples:\n  comity recall retain FR-E-8K3M9QXT2V4N6R7W --because 'order of the district court, 12 O 34/26'"
+        after_long_help = "Examples:\n  comity recall retain FR-E-8K3M9QXT2V4N6R7W --reason 'order of the district court, 12 O 34/26'"
     )]
     Retain {
         /// The partner's record
         record: RecordId,
         /// The reason, which is sent to the record's originator
-        #[arg(long, value_name = "TEXT")]
-        because: String,
+        #[arg(long, alias = "because", value_name = "TEXT")]
+        reason: String,
     },
     /// Stop retaining a copy; another person must approve
-    GiveUp {
+    #[command(alias = "give-up")]
+    StopRetaining {
         /// The partner's record
         record: RecordId,
     },
@@ -90,110 +89,124 @@ pub(crate) enum RecallCommand {
         /// The recall that this member received
         recall: RecordId,
         /// The reason, which is sent to the record's originator
-        #[arg(long, value_name = "TEXT")]
-        because: String,
+        #[arg(long, alias = "because", value_name = "TEXT")]
+        reason: String,
     },
 }
 
-/// The values of `--stands`.
-#[derive(Debug, Clone, Copy, ValueEnum)]
-pub(crate) enum StateFilter {
+/// The values of `--status`.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub(crate) enum StatusFilter {
     /// An answer has not reached the originator yet
     Open,
     /// All answers have reached the originator
     Answered,
 }
 
+impl StatusFilter {
+    fn of(recall: &ListedRecall) -> Self {
+        let is_answered = match recall {
+            ListedRecall::Made(recall) => recall.parties.iter().all(|party| party.has_answered()),
+            ListedRecall::Received(recall) => recall.deliver_time.is_some(),
+        };
+        if is_answered { Self::Answered } else { Self::Open }
+    }
+}
+
 pub(crate) async fn run(command: RecallCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     let approval = match command {
         RecallCommand::Status { id } => return status(session, id).await,
-        RecallCommand::List { stands, selection } => return list(session, stands, &selection).await,
+        RecallCommand::List { status, selection } => return list(session, status, &selection).await,
         RecallCommand::Lost => return lost::list(session).await,
         RecallCommand::Start { record: None, lost: _, reason, yes } => lost::recall_all(session, reason, yes).await?,
         RecallCommand::Start { record: Some(record), lost: _, reason, yes } => {
             session.confirm(
-                &format!("{record} will be taken back from everybody who ever received it, which cannot be undone"),
+                &format!("{record} will be recalled from everybody who ever received it, which cannot be undone"),
                 &record.to_string(),
                 yes,
             )?;
-            let request = v1::StartRecallRequest { record: record.to_string(), reason, ..Default::default() };
             let node = session.node().await?;
-            node.recalls().start_recall(request).await.map_err(|s| asked(record).refused(s))?
+            Recall::start(&node, record, reason).await.map_err(|error| asked(record).refused(error))?
         }
-        RecallCommand::Retain { record, because } => {
-            let request = v1::HoldCopyRequest { record: record.to_string(), because, ..Default::default() };
-            session.node().await?.recalls().hold_copy(request).await.map_err(|s| asked(record).refused(s))?
+        RecallCommand::Retain { record, reason } => {
+            let node = session.node().await?;
+            ReceivedRecall::retain_copy(&node, record, reason).await.map_err(|error| asked(record).refused(error))?
         }
-        RecallCommand::GiveUp { record } => {
-            let request =
-                v1::HoldCopyRequest { record: record.to_string(), because: String::new(), ..Default::default() };
-            session.node().await?.recalls().hold_copy(request).await.map_err(|s| asked(record).refused(s))?
+        RecallCommand::StopRetaining { record } => {
+            let node = session.node().await?;
+            ReceivedRecall::stop_retaining_copy(&node, record).await.map_err(|error| asked(record).refused(error))?
         }
-        RecallCommand::CannotComply { recall, because } => {
-            let request = v1::AnswerCannotComplyRequest { recall: recall.to_string(), because, ..Default::default() };
+        RecallCommand::CannotComply { recall, reason } => {
+            let node = session.node().await?;
             let asked = Asked::about(format!("recall {recall}"), "comity recall list");
-            session.node().await?.recalls().answer_cannot_comply(request).await.map_err(|s| asked.refused(s))?
+            ReceivedRecall::cannot_comply(&node, recall, reason).await.map_err(|error| asked.refused(error))?
         }
     };
     let node = session.node().await?;
-    approve::deferred(session, &node, approval.into_inner(), |_| false).await
+    approve::deferred(session, &node, approval, |_| false).await
 }
 
 async fn status(session: &mut Session<'_>, id: RecordId) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(format!("recall {id}"), "comity recall list");
-    let request = v1::GetRecallRequest { id: id.to_string() };
-    let recall = Recall::from(node.recalls().get_recall(request).await.map_err(|s| asked.refused(s))?.into_inner());
+    let recall = Recall::get(&node, id).await.map_err(|error| asked.refused(error))?;
     session.output.show(&recall, |style| page(style, &recall))
 }
 
 fn page(style: &Style, recall: &Recall) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("Recall of {}", recall.record));
-    page.field("recall", &recall.id);
+    page.field("recall", recall.id.to_string());
     page.field("since", when::local(recall.start_time));
-    page.field("author", &recall.author);
+    page.field("author", recall.author.to_string());
     page.field("reason", &recall.reason);
     let mut text = page.finish();
     let rows = recall.parties.iter().map(|party| {
         let has_backups = party.has_answered() && party.backup_days > 0;
         let backups = if has_backups { format!("{} d", party.backup_days) } else { String::new() };
         let answered = when::local(party.answer_time);
-        let standing = party.standing.replace('_', " ");
-        [party.party.clone(), standing, answered, backups, party.because.clone()].map(or_dash).to_vec()
+        let state = state_in_words(party.state).to_owned();
+        [party.party.to_string(), state, answered, backups, party.reason.clone()].map(or_dash).to_vec()
     });
     text.push('\n');
-    text.push_str(&table(style, &["PARTY", "ANSWER", "WHEN", "IN BACKUPS", "BECAUSE"], rows.collect()));
+    text.push_str(&table(style, &["PARTY", "ANSWER", "WHEN", "IN BACKUPS", "REASON"], rows.collect()));
     text
+}
+
+fn state_in_words(state: RecallPartyState) -> &'static str {
+    match state {
+        RecallPartyState::Destroyed => "destroyed",
+        RecallPartyState::Retained => "retained",
+        RecallPartyState::CannotComply => "cannot comply",
+        RecallPartyState::Notified => "notified",
+        RecallPartyState::NotReachedYet => "not reached yet",
+        RecallPartyState::Unreachable => "unreachable",
+        RecallPartyState::Unknown => "unknown",
+    }
 }
 
 fn or_dash(text: String) -> String {
     if text.is_empty() { "-".to_owned() } else { text }
 }
 
-async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection: &Selection) -> Result<(), Failure> {
+async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection: &Selection) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("recalls", "comity node status");
-    // Each answer has a page of made recalls and a page of received ones.
-    let (mut found, more) = collect(RECALLS_MAX, |page_size, page_token| {
-        let mut client = node.recalls();
-        async move {
-            let request = v1::ListRecallsRequest { page_size, page_token };
-            let page = client.list_recalls(request).await?.into_inner();
-            let made = page.made.into_iter().map(|recall| Listed::Made(recall.into()));
-            let received = page.received.into_iter().map(|recall| Listed::Received(recall.into()));
-            Ok((made.chain(received).collect(), page.next_page_token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
-    found.retain(|recall: &Listed| has_state(stands, recall.state()) && selection.matches(&recall.texts()));
+    let (mut found, more) = Recall::list(&node, RECALLS_MAX).await.map_err(|error| asked.refused(error))?;
+    found.retain(|recall| {
+        let (id, record, text) = match recall {
+            ListedRecall::Made(recall) => (recall.id, recall.record, recall.reason.as_str()),
+            ListedRecall::Received(recall) => (recall.id, recall.record, recall.answer.as_str()),
+        };
+        status.is_none_or(|status| status == StatusFilter::of(recall))
+            && selection.matches(&[&id.to_string(), &record.to_string(), text])
+    });
     let left_out = selection.limit.cut(&mut found, session.output.format());
     let mut view = RecallsView::default();
     for recall in found {
         match recall {
-            Listed::Made(recall) => view.made.push(recall),
-            Listed::Received(recall) => view.received.push(recall),
+            ListedRecall::Made(recall) => view.made.push(recall),
+            ListedRecall::Received(recall) => view.received.push(recall),
         }
     }
     session.output.show(&view, |style| {
@@ -201,17 +214,17 @@ async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection:
             let answered = recall.parties.iter().filter(|party| party.has_answered()).count();
             let answers = format!("{answered} of {} answered", recall.parties.len());
             let since = when::local(recall.start_time);
-            vec![recall.id.clone(), "made".to_owned(), recall.record.clone(), since, answers]
+            vec![recall.id.to_string(), "made".to_owned(), recall.record.to_string(), since, answers]
         });
         let received = view.received.iter().map(|recall| {
-            let told = match recall.deliver_time {
+            let delivery = match recall.deliver_time {
                 Some(_) => "",
-                None if recall.is_answered() => ", not delivered yet",
-                None => ", not answered yet",
+                None if recall.answer == RecallAnswer::Deleted => ", not answered yet",
+                None => ", not delivered yet",
             };
-            let answer = format!("{}{told}", recall.answer.replace('_', " "));
+            let answer = format!("{}{delivery}", recall.answer.as_str().replace('_', " "));
             let since = when::local(recall.receive_time);
-            vec![recall.id.clone(), format!("by {}", recall.originator), recall.record.clone(), since, answer]
+            vec![recall.id.to_string(), format!("by {}", recall.originator), recall.record.to_string(), since, answer]
         });
         table(style, &["RECALL", "WHOSE", "RECORD", "SINCE", "ANSWER"], made.chain(received).collect())
     })?;
@@ -220,28 +233,6 @@ async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection:
         session.output.note(&format!("there are more than these {RECALLS_MAX}"));
     }
     Ok(())
-}
-
-enum Listed {
-    Made(Recall),
-    Received(ReceivedRecall),
-}
-
-impl Listed {
-    fn state(&self) -> &'static str {
-        let is_answered = match self {
-            Self::Made(recall) => recall.parties.iter().all(|party| party.has_answered()),
-            Self::Received(recall) => recall.deliver_time.is_some(),
-        };
-        if is_answered { "answered" } else { "open" }
-    }
-
-    fn texts(&self) -> [&str; 3] {
-        match self {
-            Self::Made(recall) => [&recall.id, &recall.record, &recall.reason],
-            Self::Received(recall) => [&recall.id, &recall.record, &recall.answer],
-        }
-    }
 }
 
 #[derive(Debug, Clone, Default, Serialize)]

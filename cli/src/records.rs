@@ -8,17 +8,17 @@ pub(crate) mod proposal;
 mod view;
 
 use clap::{Args, ValueEnum};
-use comity_client::answer::{Approval, Reached, Record, Withdrawal};
-use comity_client::{Node, collect};
+use comity_client::answer::{ProposalStatus, Reached, Record, RecordChange, RecordFilter, RecordState, ShareRequest};
+use comity_client::{Node, StatusCode};
 use comity_core::document::Document;
 use comity_core::{MemberId, RecordId, RecordKind, VersionId, counted};
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::approve;
 use crate::documents;
 use crate::draft_file::{self, Versioned};
 use crate::failure::Failure;
+use crate::member_codes::joined;
 use crate::output::Format;
 use crate::page::{Page, clean, table};
 use crate::refusal::Asked;
@@ -26,6 +26,7 @@ use crate::session::Session;
 use crate::when::Until;
 use crate::{when, wire};
 use view::RecordsView;
+pub(crate) use view::title;
 
 /// The records to share, and with whom.
 #[derive(Debug, Clone, Args)]
@@ -36,7 +37,7 @@ pub(crate) struct ShareOptions {
     /// The partners, by code
     #[arg(long, value_name = "PARTY", value_delimiter = ',', required = true)]
     with: Vec<MemberId>,
-    /// When the share ends: an instant, a last day, or a time from now such as 90d [default: no end]
+    /// When the share expires: an instant, a last day, or a time from now such as 90d [default: never]
     #[arg(long, value_name = "WHEN")]
     until: Option<Until>,
 }
@@ -50,21 +51,21 @@ pub(crate) struct ListOptions {
     /// Only those with this text in their title
     #[arg(long, value_name = "TEXT")]
     title: Option<String>,
-    /// Only those in this state
-    #[arg(long, value_enum, value_name = "STATE")]
-    stands: Option<StateFilter>,
+    /// Only those with this status
+    #[arg(long, alias = "stands", value_enum, value_name = "STATUS")]
+    status: Option<StatusFilter>,
 }
 
-/// The state of a record.
+/// The status of a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-enum StateFilter {
+enum StatusFilter {
     /// This member's, and not shared in its current version
     Draft,
     /// This member's, and shared with partners
     Shared,
-    /// This member's, and on a ballot or on the list
+    /// This member's, and on an open ballot or adopted
     Tabled,
-    /// This member's, and its ballot ended without an entry; it can be tabled again
+    /// This member's, and its ballot was rejected or withdrawn; it can be tabled again
     NotAdopted,
     /// This member's, and withdrawn
     Withdrawn,
@@ -74,25 +75,17 @@ enum StateFilter {
     Received,
 }
 
-impl StateFilter {
-    fn to_proto(self) -> v1::RecordState {
+impl StatusFilter {
+    /// The state of such records and, if the state alone does not say enough, whether they have a ballot.
+    fn state_and_ballot(self) -> (RecordState, Option<bool>) {
         match self {
-            Self::Draft => v1::RecordState::Draft,
-            Self::Shared => v1::RecordState::Shared,
-            // The node has one state for both.
-            Self::Tabled | Self::NotAdopted => v1::RecordState::Tabled,
-            Self::Withdrawn => v1::RecordState::Withdrawn,
-            Self::Recalled => v1::RecordState::Recalled,
-            Self::Received => v1::RecordState::Received,
-        }
-    }
-
-    /// Distinguishes the states that the node's filter treats as one.
-    fn fits(self, record: &Record) -> bool {
-        match self {
-            Self::Tabled => !record.ballot.is_empty(),
-            Self::NotAdopted => record.ballot.is_empty(),
-            _ => true,
+            Self::Draft => (RecordState::Draft, None),
+            Self::Shared => (RecordState::Shared, None),
+            Self::Tabled => (RecordState::Tabled, Some(true)),
+            Self::NotAdopted => (RecordState::Tabled, Some(false)),
+            Self::Withdrawn => (RecordState::Withdrawn, None),
+            Self::Recalled => (RecordState::Recalled, None),
+            Self::Received => (RecordState::Received, None),
         }
     }
 }
@@ -101,7 +94,7 @@ impl StateFilter {
 fn noun(kind: RecordKind) -> &'static str {
     match kind {
         RecordKind::Proposal => "proposal",
-        RecordKind::Opinion => "opinion",
+        RecordKind::Opinion | RecordKind::DelistingRequest | RecordKind::DelistingRefusal => "opinion",
         RecordKind::Incident => "incident",
         RecordKind::Evidence => "evidence",
         RecordKind::Request | RecordKind::Grant => "release",
@@ -114,7 +107,12 @@ pub(crate) fn show_command(id: RecordId) -> String {
     match id.kind() {
         RecordKind::Request | RecordKind::Grant => "comity release list".to_owned(),
         RecordKind::Recall => format!("comity recall status {id}"),
-        RecordKind::Proposal | RecordKind::Opinion | RecordKind::Incident | RecordKind::Evidence => {
+        RecordKind::Proposal
+        | RecordKind::Opinion
+        | RecordKind::DelistingRequest
+        | RecordKind::DelistingRefusal
+        | RecordKind::Incident
+        | RecordKind::Evidence => {
             format!("comity {} show {id}", noun(id.kind()))
         }
     }
@@ -130,12 +128,6 @@ fn ensure_kind(kind: RecordKind, id: RecordId) -> Result<(), Failure> {
         return Ok(());
     }
     Err(Failure::usage(format!("{id} is of the kind {}: expected {kind}", id.kind())).next(show_command(id)))
-}
-
-/// Converts a kind to the wire value with the same name.
-fn wire_kind(kind: RecordKind) -> v1::RecordKind {
-    let name = format!("RECORD_KIND_{}", kind.as_str().to_ascii_uppercase());
-    v1::RecordKind::from_str_name(&name).unwrap_or_default()
 }
 
 fn read_document(kind: RecordKind, source: &str, verb: &str) -> Result<Versioned<Document, VersionId>, Failure> {
@@ -162,19 +154,15 @@ pub(crate) async fn create(
     request_id: Option<String>,
 ) -> Result<(), Failure> {
     let node = session.node().await?;
-    let request_id = request_id.unwrap_or_else(|| uuid::Uuid::now_v7().to_string());
-    let kind = document.kind();
-    let request = v1::CreateRecordRequest {
-        document: document.to_json(),
-        request_id,
-        kind: wire_kind(kind).into(),
-        ..Default::default()
+    let node = match request_id {
+        Some(request_id) => node.with_request_id(request_id),
+        None => node,
     };
+    let kind = document.kind();
     let verb = if kind == RecordKind::Proposal { "draft" } else { "add" };
     let asked = Asked::about("draft", format!("comity {} {verb} --example", noun(kind)));
-    let created = node.records().create_record(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = Record::from(created);
-    session.output.show(&view, |_| format!("{}  {}  drafted: {}", view.id, view.banner, clean(&view.title)))?;
+    let view = Record::create(&node, document, None).await.map_err(|e| asked.refused(e))?;
+    session.output.show(&view, |_| format!("{}  {}  drafted: {}", view.id, view.banner, clean(&title(&view.title))))?;
     let mut next = format!("next:  comity {} share {} --with PARTY", noun(kind), view.id);
     if kind == RecordKind::Proposal {
         next.push_str(&format!(", or  comity proposal table {}", view.id));
@@ -185,13 +173,23 @@ pub(crate) async fn create(
 
 async fn get(node: &Node, id: RecordId) -> Result<Record, Failure> {
     let asked = Asked::about(format!("{} {id}", id.kind()), format!("comity {} list", noun(id.kind())));
-    Record::get(node, &id.to_string()).await.map_err(|s| asked.refused(s))
+    Record::get(node, id).await.map_err(|s| asked.refused(s))
 }
 
 async fn show(session: &mut Session<'_>, kind: RecordKind, id: RecordId) -> Result<(), Failure> {
     ensure_kind(kind, id)?;
-    let view = get(&session.node().await?, id).await?;
-    session.output.show(&view, |style| view::page(style, &view, kind))
+    let node = session.node().await?;
+    let record = get(&node, id).await?;
+    let status = statuses(session.output.format(), &node, std::slice::from_ref(&record)).await?.pop();
+    session.output.show(&record, |style| view::page(style, &record, status.as_ref()))
+}
+
+/// The status of each record. Empty for JSON and YAML, which have only the record's own state.
+async fn statuses(format: Format, node: &Node, records: &[Record]) -> Result<Vec<ProposalStatus>, Failure> {
+    if format != Format::Table {
+        return Ok(Vec::new());
+    }
+    ProposalStatus::of_all(node, records).await.map_err(|e| Asked::about("ballots", "comity node status").refused(e))
 }
 
 async fn list(
@@ -203,32 +201,29 @@ async fn list(
     let node = &session.node().await?;
     let asked = Asked::about(format!("{kind} records"), "comity node status");
     let limit = options.limit as usize;
-    let wanted = v1::ListRecordsRequest {
-        kind: wire_kind(kind).into(),
-        about: about.map(|about| about.to_string()).unwrap_or_default(),
+    let (state, has_ballot) = options.status.map(StatusFilter::state_and_ballot).unzip();
+    let filter = RecordFilter {
+        about,
         title: options.title.clone().unwrap_or_default(),
-        state: options.stands.map_or(v1::RecordState::Unspecified, StateFilter::to_proto).into(),
-        ..Default::default()
+        state,
+        has_ballot: has_ballot.flatten(),
+        ..RecordFilter::of_kind(kind)
     };
-    let (records, more) = collect(limit, |page_size, page_token| {
-        let request = v1::ListRecordsRequest { page_size, page_token, ..wanted.clone() };
-        async move {
-            let (mut records, token) = Record::page(node, request).await?;
-            records.retain(|record| options.stands.is_none_or(|state| state.fits(record)));
-            Ok((records, token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
+    let (records, more) = Record::list(node, &filter, limit).await.map_err(|e| asked.refused(e))?;
+    let statuses = statuses(session.output.format(), node, &records).await?;
     let view = RecordsView { records };
     session.output.show(&view, |style| {
-        let rows = view.records.iter().map(|r| {
-            let changed = when::local(r.update_time);
-            let shared = r.shared_with.join(",");
-            let state = view::state_in_words(r).to_owned();
-            vec![r.id.clone(), state, r.banner.clone(), shared, changed, r.title.clone()]
+        let rows = view.records.iter().zip(&statuses).map(|(record, status)| {
+            vec![
+                record.id.to_string(),
+                view::status_text(record.state, status),
+                record.banner.clone(),
+                joined(&record.shared_with, ","),
+                when::local(record.update_time),
+                title(&record.title),
+            ]
         });
-        table(style, &["ID", "STATE", "MARKING", "SHARED WITH", "CHANGED", "TITLE"], rows.collect())
+        table(style, &["ID", "STATUS", "MARKING", "SHARED WITH", "CHANGED", "TITLE"], rows.collect())
     })?;
     if more {
         session.output.note(&format!("there are more than {limit}: ask for more with --limit"));
@@ -242,57 +237,36 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
     for id in &options.ids {
         ensure_kind(kind, *id)?;
         // Share the current version, which the approver will see.
-        let etag = get(&node, *id).await?.etag;
-        records.push(v1::RecordVersion { id: id.to_string(), etag });
+        records.push((*id, Some(get(&node, *id).await?.etag)));
     }
-    let parties = options.with.iter().map(ToString::to_string).collect();
-    let until = options.until.map(Until::to_proto);
-    let request = v1::ShareRecordsRequest { records, parties, until, ..Default::default() };
+    let request = ShareRequest { records, parties: options.with, until: options.until.map(Until::instant) };
     let asked = match options.ids.as_slice() {
         [id] => asked(*id),
         ids => Asked::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),
     };
-    match Reached::preview(&node, request.clone()).await {
+    match request.preview(&node).await {
         Ok(reached) => warn_of_hidden_records(session, &reached),
         // A node of the first release has no preview.
-        Err(status) if status.code() == tonic::Code::Unimplemented => {}
-        Err(status) => return Err(asked.refused(status)),
+        Err(error) if error.code() == Some(StatusCode::Unimplemented) => {}
+        Err(error) => return Err(asked.refused(error)),
     }
-    let approval = node.records().share_records(request).await.map_err(|s| asked.refused(s))?;
+    let approval = request.send(&node).await.map_err(|e| asked.refused(e))?;
     options.until.iter().for_each(|until| session.output.note(&until.said()));
     // Sharing makes no command for the list, so there is nothing to sign.
-    approve::deferred(session, &node, approval.into_inner(), |_| false).await
+    approve::deferred(session, &node, approval, |_| false).await
 }
 
-/// Warns if the policy for a partner hides this member's answer to that partner's record.
-pub(crate) async fn warn_if_hidden_from_originator(
-    session: &mut Session<'_>,
-    node: &Node,
-    approval: &Approval,
-    about: RecordId,
-) {
-    warn_if_hidden_from(session, node, approval, about.originator().to_string()).await;
-}
-
-/// Like [`warn_if_hidden_from_originator`], for any party.
-pub(crate) async fn warn_if_hidden_from(session: &mut Session<'_>, node: &Node, approval: &Approval, party: String) {
-    let records = vec![v1::RecordVersion { id: approval.resource.clone(), etag: String::new() }];
-    let request = v1::ShareRecordsRequest { records, parties: vec![party], ..Default::default() };
+/// Warns if a party would see nothing of a record that waits for approval.
+pub(crate) async fn warn_if_hidden_from(session: &mut Session<'_>, node: &Node, record: RecordId, party: MemberId) {
     // The approval exists already, so a failed preview is ignored.
-    if let Ok(reached) = Reached::preview(node, request).await {
+    if let Ok(reached) = ShareRequest::one(record, None, vec![party]).preview(node).await {
         warn_of_hidden_records(session, &reached);
     }
 }
 
 /// Warns of the partners that would see nothing of a record, with the reasons.
 fn warn_of_hidden_records(session: &mut Session<'_>, reached: &[Reached]) {
-    for nothing in reached.iter().filter(|reached| reached.sees.is_empty()) {
-        let (party, record) = (clean(&nothing.party), clean(&nothing.record));
-        let why = nothing.missing.as_ref().map(|missing| format!(": {}", clean(missing))).unwrap_or_default();
-        session.output.note(&format!(
-            "{party} would see nothing of {record}{why}\nnext:  comity policy explain {record} --party {party}"
-        ));
-    }
+    reached.iter().filter_map(view::hidden_warning).for_each(|warning| session.output.note(&warning));
 }
 
 async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes: bool) -> Result<(), Failure> {
@@ -300,22 +274,19 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
     session.confirm(&format!("{id} will be withdrawn, which cannot be undone"), &id.to_string(), yes)?;
     let node = session.node().await?;
     let Record { etag, shared_with, .. } = get(&node, id).await?;
-    let request = v1::WithdrawRecordRequest { id: id.to_string(), etag, ..Default::default() };
-    let answer = node.records().withdraw_record(request).await.map_err(|s| asked(id).refused(s))?.into_inner();
-    let when = match Withdrawal::read(answer) {
-        Some(Withdrawal::Waits(approval)) => {
+    let when = match Record::withdraw(&node, id, etag).await.map_err(|e| asked(id).refused(e))? {
+        RecordChange::Pending(approval) => {
             approve::deferred(session, &node, (*approval).clone(), |command| approval.withdraws(&node, command, id))
                 .await?;
             " once this is approved"
         }
-        Some(Withdrawal::Done(view)) => {
+        RecordChange::Done(view) => {
             session.output.show(&view, |_| format!("{}  {}", view.id, view.state))?;
             ""
         }
-        None => return Err(Failure::error(format!("{id}: the node's answer says nothing")).next(show_command(id))),
     };
     if !shared_with.is_empty() {
-        session.output.note(&format!("{id} is withdrawn from {}{when}", clean(&shared_with.join(", "))));
+        session.output.note(&format!("{id} is withdrawn from {}{when}", joined(&shared_with, ", ")));
     }
     Ok(())
 }

@@ -1,7 +1,8 @@
-//! Converts a node's refusal into a message and an exit code. This is the only place that does so for a gRPC status.
+//! Converts a node's refusal into a message and an exit code. The node names no command, so the next step is chosen here.
 
-use comity_client::{CallError, Refusal};
-use tonic::{Code, Status};
+use comity_client::{CallError, InvalidField, Refusal, StatusCode as Code};
+use comity_core::FieldProblem;
+use comity_core::reason::Reason;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -23,51 +24,41 @@ impl Asked {
         Self { what: what.into(), look: look.into() }
     }
 
-    /// Converts a status into a failure for the user.
-    pub(crate) fn refused(&self, status: Status) -> Failure {
-        let Refusal { code, reason, message, fields, more } = match CallError::from(status) {
+    /// Converts the error of a call into a failure for the user.
+    pub(crate) fn refused(&self, error: CallError) -> Failure {
+        let Refusal { code, reason, raw_reason, message, fields, more } = match error {
             CallError::Unreachable(unreachable) => return unreachable.into(),
+            CallError::InvalidAnswer { .. } => {
+                return Failure::error(format!("{}: {error}", self.what)).next("comity node status");
+            }
             CallError::Refused(refusal) => refusal,
         };
-        let exit = exit_of(code, &reason);
+        let exit = exit_of(code, reason);
         // The node's message would repeat the fields, in one long line.
-        let said = if fields.is_empty() { message } else { "the node does not take it as it is".to_owned() };
-        let tag = if reason.is_empty() { String::new() } else { format!(" [{reason}]") };
-        let failure = Failure::new(exit, format!("{}: {said}{tag}", self.what))
-            .next(self.next_command(exit, &reason))
-            .because(&reason);
-        let failure = fields.into_iter().fold(failure, |failure, wrong| {
+        let message = if fields.is_empty() { message } else { "the request is invalid".to_owned() };
+        let tag = if raw_reason.is_empty() { String::new() } else { format!(" [{raw_reason}]") };
+        let next = reason.and_then(next_for_reason).or_else(|| fields.iter().find_map(next_for_field));
+        let next = next.map_or_else(|| self.next_for_exit(exit, !raw_reason.is_empty()), str::to_owned);
+        let failure = Failure::new(exit, format!("{}: {message}{tag}", self.what)).next(next).because(reason);
+        let failure = fields.into_iter().fold(failure, |failure, invalid| {
             // Show paths relative to the user's document.
-            let field = wrong.field.strip_prefix(DOCUMENT).unwrap_or(&wrong.field);
-            failure.field(field, wrong.description)
+            let field = invalid.field.strip_prefix(DOCUMENT).unwrap_or(&invalid.field);
+            failure.field(field, invalid.problem.english)
         });
-        if more == 0 { failure } else { failure.field("...", format!("and {more} more; mend these first")) }
+        if more == 0 { failure } else { failure.field("...", format!("and {more} more; fix these first")) }
     }
 
-    /// INVARIANT: the suggested command works in the state that caused the refusal.
-    fn next_command(&self, exit: Exit, reason: &str) -> String {
+    fn next_for_exit(&self, exit: Exit, has_reason: bool) -> String {
         match exit {
-            _ if reason == "ACCESS_LOG_UNAVAILABLE" => {
-                "comity-node status --config FILE on the node's own machine, as root or as its user: that is answered meanwhile".into()
-            }
             Exit::NotAuthenticated => "comity context show".into(),
             Exit::NotFound => self.list(),
             Exit::RoleMayNot => "comity context list, then repeat this with --context NAME of a person who may".into(),
-            Exit::NoQuorum => {
-                "comity node status, and repeat this once enough nodes reach one another: nothing is done twice".into()
-            }
             Exit::VerificationFailed => "comity node status".into(),
-            _ if matches!(reason, "OTHER_FEDERATION" | "METHOD_UNKNOWN") => "comity context show".into(),
-            // The party may not be a member at all.
-            _ if reason == "MEMBER_STANDING" => "comity member list".into(),
-            _ if reason == "NO_SUCH_ENTRY" => "comity list list --all".into(),
-            Exit::Error if reason.is_empty() => "comity context check".into(),
+            Exit::Error if !has_reason => "comity context check".into(),
             _ => self.look.clone(),
         }
     }
-}
 
-impl Asked {
     /// The list command to suggest if something was not found: `comity proposal list` for `comity proposal show X`.
     fn list(&self) -> String {
         match self.look.split_once(" show ") {
@@ -78,12 +69,66 @@ impl Asked {
     }
 }
 
-/// The exit code for a status. For some reasons the gRPC code is not specific enough.
-fn exit_of(code: Code, reason: &str) -> Exit {
-    match reason {
-        "NO_QUORUM" | "NO_LEADER" => return Exit::NoQuorum,
-        "VERIFICATION_FAILED" => return Exit::VerificationFailed,
-        _ => {}
+impl From<CallError> for Failure {
+    fn from(error: CallError) -> Self {
+        Asked::about("the node", "comity node status").refused(error)
+    }
+}
+
+/// The next step, if it depends on the reason and not on the resource.
+///
+/// INVARIANT: the suggested command works in the state that caused the refusal.
+fn next_for_reason(reason: Reason) -> Option<&'static str> {
+    Some(match reason {
+        Reason::AccessLogUnavailable => {
+            "comity-node status --config FILE on the node's own machine, as root or as its user: that is answered meanwhile"
+        }
+        Reason::AccessLogBehind => "comity node status; if the newer store is lost: comity node restore --declare-loss",
+        Reason::ConsensusPutBack => {
+            "comity member replace-node --help; or another member tables `comity member replace-keys --next-incarnation`"
+        }
+        Reason::AccessLogUnconfirmed | Reason::NotWaiting | Reason::NothingLost | Reason::TooFewHeard => {
+            "comity node status"
+        }
+        Reason::NoQuorum => {
+            "comity node status, and repeat this once enough nodes are reachable: nothing is done twice. With --stale-ok a command reads \
+             what this node knows"
+        }
+        Reason::OtherFederation | Reason::MethodUnknown => "comity context show",
+        // The party may not be a member at all.
+        Reason::MemberStanding => "comity member list",
+        Reason::NoSuchEntry => "comity list list --all",
+        Reason::NothingAgreed => "comity list status",
+        Reason::RecipientHoldsNoList => "comity list verify FILE, with a member's export",
+        Reason::RulesTooOld => "comity member raise-version --help",
+        Reason::LeafArchived => "comity audit verify FILE, with that archive",
+        Reason::ProposerLeft => "comity list delist --help",
+        Reason::HeldBack => "to send it now: comity opinion withdraw ID, then repeat this",
+        Reason::AlreadyVoted => "repeat this with --correct, to replace that vote",
+        Reason::NothingToReplace => "repeat this without --correct",
+        Reason::NeverInProceedings => "repeat this with --use lead",
+        Reason::HardlyFollows => {
+            "check the file and its date (--published); to import it all the same, repeat this with --force"
+        }
+        Reason::Contradicts => {
+            "comity match list --decided; to withdraw the earlier decisions, repeat this with --force"
+        }
+        _ => return None,
+    })
+}
+
+fn next_for_field(invalid: &InvalidField) -> Option<&'static str> {
+    Some(match invalid.problem.code.as_ref()? {
+        FieldProblem::AboveClearance => "comity policy people, with a context of a policy officer or an approver",
+        FieldProblem::NotAPartner { .. } => "comity member list",
+        _ => return None,
+    })
+}
+
+/// The exit code for a refusal. For a missing quorum the gRPC code is not specific enough.
+fn exit_of(code: Code, reason: Option<Reason>) -> Exit {
+    if reason == Some(Reason::NoQuorum) {
+        return Exit::NoQuorum;
     }
     match code {
         Code::Ok => Exit::Ok,
@@ -106,17 +151,22 @@ fn exit_of(code: Code, reason: &str) -> Exit {
 
 #[cfg(test)]
 mod tests {
-    use tonic_types::{ErrorDetails, StatusExt as _};
+    use comity_client::Coded;
 
     use super::*;
 
+    fn refusal(code: Code, reason: &str) -> Refusal {
+        let (reason, raw_reason) = (Reason::from_code(reason), reason.to_owned());
+        Refusal { code, reason, raw_reason, message: "in English".to_owned(), fields: Vec::new(), more: 0 }
+    }
+
     fn refused(code: Code, reason: &str) -> Failure {
-        let mut details = ErrorDetails::new();
-        if !reason.is_empty() {
-            details.set_error_info(reason, "comity", std::collections::HashMap::new());
-        }
-        let status = Status::with_error_details(code, "said", details);
-        Asked::about("proposal X", "comity proposal show X").refused(status)
+        Asked::about("proposal X", "comity proposal show X").refused(refusal(code, reason).into())
+    }
+
+    #[test]
+    fn an_unknown_reason_shows_the_english_text() {
+        assert_eq!(refused(Code::Aborted, "OF_TOMORROW").message(), "proposal X: in English [OF_TOMORROW]");
     }
 
     #[test]
@@ -138,7 +188,7 @@ mod tests {
             let failure = refused(code, reason);
             assert_eq!(failure.exit().code(), exit, "{code:?} {reason}");
             assert!(failure.next_command().is_some_and(|next| next.starts_with("comity ")), "{code:?} {reason}");
-            assert!(failure.message().starts_with("proposal X: said"), "{failure}");
+            assert!(failure.message().starts_with("proposal X: in English"), "{failure}");
         }
         assert_eq!(refused(Code::NotFound, "NOT_FOUND").next_command(), Some("comity proposal list"));
         assert_eq!(refused(Code::Aborted, "VERSION_CHANGED").next_command(), Some("comity proposal show X"));
@@ -146,14 +196,16 @@ mod tests {
 
     #[test]
     fn each_invalid_field_has_its_own_line() {
-        let mut details = ErrorDetails::new();
-        details.add_bad_request_violation("title", "expected 1 to 200 characters");
-        details.add_bad_request_violation("subject.names", "0 names are primary");
-        let status = Status::with_error_details(Code::InvalidArgument, "the document is not valid", details);
-        let failure = Asked::about("draft", "comity proposal draft --example").refused(status);
+        let fields = [("document.title", "expected 1 to 200 characters"), ("subject.names", "0 names are primary")]
+            .map(|(field, english)| InvalidField {
+                field: field.into(),
+                problem: Coded { code: None, english: english.into() },
+            });
+        let refusal = Refusal { fields: fields.into(), ..refusal(Code::InvalidArgument, "") };
+        let failure = Asked::about("draft", "comity proposal draft --example").refused(refusal.into());
         assert_eq!(
             failure.to_string(),
-            "draft: the node does not take it as it is\n  title: expected 1 to 200 characters\n  subject.names: 0 names are primary"
+            "draft: the request is invalid\n  title: expected 1 to 200 characters\n  subject.names: 0 names are primary"
         );
     }
 }

@@ -2,18 +2,18 @@
 
 use clap::{Subcommand, ValueEnum};
 use comity_client::Node;
-use comity_client::answer::{Approval, OnwardRelease};
+use comity_client::answer::{Approval, NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};
+use comity_client::wire::text_or_empty;
 use comity_core::document::IntendedUse;
 use comity_core::{MemberId, RecordId};
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::output::Format;
-use crate::page::{clean, table};
-use crate::records::{asked, warn_if_hidden_from_originator};
+use crate::page::table;
+use crate::records::{asked, warn_if_hidden_from};
 use crate::refusal::Asked;
-use crate::selection::{Selection, has_state};
+use crate::selection::Selection;
 use crate::session::Session;
 use crate::when::Until;
 use crate::{approve, typed, when};
@@ -23,7 +23,7 @@ use crate::{approve, typed, when};
 pub(crate) enum ReleaseCommand {
     /// Ask a record's originator to release it to a third party; another person must approve
     ///
-    /// This node never passes on a record that it received. If the originator grants the request, its own node releases
+    /// This node never forwards a record that it received. If the originator grants the request, its own node releases
     /// the record.
     #[command(
         after_long_help = "Examples:\n  comity release request FR-E-8K3M9QXT2V4N6R7W --to CA --purpose 'for its own listing' --use lead --until 90d"
@@ -40,13 +40,13 @@ pub(crate) enum ReleaseCommand {
         /// lead (to direct an inquiry, not as evidence) or proceedings; a record marked `never` is refused for proceedings
         #[arg(long = "use", value_name = "USE", value_parser = typed::word::<IntendedUse>)]
         intended_use: Option<IntendedUse>,
-        /// When the release ends: an instant, a last day, or a time from now such as 90d [default: no end]
+        /// When the release expires: an instant, a last day, or a time from now such as 90d [default: never]
         #[arg(long, value_name = "WHEN")]
         until: Option<Until>,
     },
     /// Grant a request, or release one of this member's records onward without a request; another person must approve
     ///
-    /// Until the release ends, that party gets as much of the record as the policy for it allows, even if the marking
+    /// Until the release expires, that party gets as much of the record as the policy for it allows, even if the marking
     /// does not name the party. Options that you leave out are taken from the request.
     #[command(
         after_long_help = "Examples:\n  comity release grant DE-Q-8K3M9QXT2V4N6R7W\n  comity release grant FR-E-8K3M9QXT2V4N6R7W --to CA --purpose 'trial in Toronto' --use proceedings --until 2026-12-31"
@@ -63,7 +63,7 @@ pub(crate) enum ReleaseCommand {
         /// lead (to direct an inquiry, not as evidence) or proceedings; a record marked `never` is refused for proceedings
         #[arg(long = "use", value_name = "USE", value_parser = typed::word::<IntendedUse>)]
         intended_use: Option<IntendedUse>,
-        /// When the release ends: an instant, a last day, or a time from now such as 90d
+        /// When the release expires: an instant, a last day, or a time from now such as 90d
         #[arg(long, value_name = "WHEN")]
         until: Option<Until>,
     },
@@ -72,111 +72,99 @@ pub(crate) enum ReleaseCommand {
         /// The request
         request: RecordId,
         /// The reason, for the member that made the request
-        #[arg(long, value_name = "TEXT")]
-        because: String,
+        #[arg(long, alias = "because", value_name = "TEXT")]
+        reason: String,
     },
-    /// List the requests that this member made and received, with the state of each
+    /// List the requests that this member made and received, with the status of each
     List {
-        /// Only those in this state
-        #[arg(long, value_enum, value_name = "STATE")]
-        stands: Option<StateFilter>,
+        /// Only those with this status
+        #[arg(long, alias = "stands", value_enum, value_name = "STATUS")]
+        status: Option<StatusFilter>,
         #[command(flatten)]
         selection: Selection,
     },
 }
 
-/// The values of `--stands`.
+/// The values of `--status`.
 #[derive(Debug, Clone, Copy, ValueEnum)]
-pub(crate) enum StateFilter {
+pub(crate) enum StatusFilter {
     /// Not answered yet
     Open,
-    /// Granted, and its time has not ended
+    /// Granted, and not expired
     Granted,
     /// Refused by the originator
     Refused,
-    /// Granted, and its time has ended
+    /// Granted, and expired
     Ended,
+}
+
+impl StatusFilter {
+    fn matches(self, state: ReleaseState) -> bool {
+        state
+            == match self {
+                Self::Open => ReleaseState::Open,
+                Self::Granted => ReleaseState::Granted,
+                Self::Refused => ReleaseState::Refused,
+                Self::Ended => ReleaseState::Ended,
+            }
+    }
 }
 
 pub(crate) async fn run(command: ReleaseCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let approval = match command {
-        ReleaseCommand::List { stands, selection } => return list(session, stands, &selection).await,
+        ReleaseCommand::List { status, selection } => return list(session, status, &selection).await,
         ReleaseCommand::Request { record, to, purpose, intended_use, until } => {
-            let request = v1::RequestReleaseRequest {
-                record: record.to_string(),
-                to: to.to_string(),
-                purpose,
-                intended_use: intended_use.map(|it| it.to_string()).unwrap_or_default(),
-                until: until.map(Until::to_proto),
-                ..Default::default()
-            };
-            let approval = node.releases().request_release(request).await.map_err(|s| asked(record).refused(s))?;
-            let approval = Approval::from(approval.into_inner());
-            ensure_use_was_taken(&node, &approval, intended_use).await?;
-            warn_if_hidden_from_originator(session, &node, &approval, record).await;
+            let new = NewReleaseRequest { record, to, purpose, intended_use, until: until.map(Until::instant) };
+            let approval = OnwardRelease::request(&node, new).await.map_err(|error| asked(record).refused(error))?;
+            ensure_use_was_accepted(&node, &approval, intended_use).await?;
+            if let Some(request) = approval.record() {
+                warn_if_hidden_from(session, &node, request, record.originator()).await;
+            }
             until.iter().for_each(|until| session.output.note(&until.said()));
             approval
         }
         ReleaseCommand::Grant { about, to, purpose, intended_use, until } => {
-            let request = v1::AnswerReleaseRequest {
-                about: about.to_string(),
-                grant: true,
-                to: to.map(|to| to.to_string()).unwrap_or_default(),
-                purpose: purpose.unwrap_or_default(),
-                intended_use: intended_use.map(|it| it.to_string()).unwrap_or_default(),
-                until: until.map(Until::to_proto),
-                ..Default::default()
-            };
-            let approval = node.releases().answer_release(request).await.map_err(|s| asked(about).refused(s))?;
-            let approval = Approval::from(approval.into_inner());
-            ensure_use_was_taken(&node, &approval, intended_use).await?;
+            let terms = ReleaseTerms { to, purpose, intended_use, until: until.map(Until::instant) };
+            let approval =
+                OnwardRelease::grant(&node, about, terms).await.map_err(|error| asked(about).refused(error))?;
+            ensure_use_was_accepted(&node, &approval, intended_use).await?;
             until.iter().for_each(|until| session.output.note(&until.said()));
             approval
         }
-        ReleaseCommand::Refuse { request: about, because } => {
-            let request = v1::AnswerReleaseRequest {
-                about: about.to_string(),
-                grant: false,
-                to: String::new(),
-                purpose: because,
-                until: None,
-                ..Default::default()
-            };
-            node.releases().answer_release(request).await.map_err(|s| asked(about).refused(s))?.into_inner().into()
+        ReleaseCommand::Refuse { request, reason } => {
+            OnwardRelease::refuse(&node, request, reason).await.map_err(|error| asked(request).refused(error))?
         }
     };
     approve::deferred(session, &node, approval, |_| false).await
 }
 
 /// An older node ignores the use, and would release the record without it.
-async fn ensure_use_was_taken(node: &Node, approval: &Approval, named: Option<IntendedUse>) -> Result<(), Failure> {
+async fn ensure_use_was_accepted(node: &Node, approval: &Approval, named: Option<IntendedUse>) -> Result<(), Failure> {
     if named.is_none() || approval.act.as_ref().and_then(|act| act.intended_use) == named {
         return Ok(());
     }
-    let request = v1::WithdrawApprovalRequest { id: approval.id.clone(), ..Default::default() };
-    let id = clean(&approval.id);
-    let result = match node.approvals().withdraw_approval(request).await {
-        Ok(_) => format!("{id} is taken back"),
+    let id = &approval.id;
+    let result = match Approval::withdraw(node, id).await {
+        Ok(_) => format!("{id} is withdrawn"),
         Err(_) => format!("have an approver refuse {id}"),
     };
     Err(Failure::error(format!("this node's version does not know --use: {result}"))
         .next("have the node upgraded, or leave out --use and name the use in --purpose"))
 }
 
-async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection: &Selection) -> Result<(), Failure> {
+async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection: &Selection) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("onward releases", "comity node status");
-    let request = v1::ListReleasesRequest::default();
-    let (mut found, _) = OnwardRelease::page(&node, request).await.map_err(|s| asked.refused(s))?;
+    let mut found = OnwardRelease::all(&node).await.map_err(|error| asked.refused(error))?;
     found.retain(|it| {
-        has_state(stands, &it.state)
-            && selection.matches(&[&it.request, &it.grant, &it.record, &it.requested_by, &it.to, &it.purpose])
+        let [request, grant, record] = [it.request, it.grant, Some(it.record)].map(text_or_empty);
+        status.is_none_or(|status| status.matches(it.state))
+            && selection.matches(&[&request, &grant, &record, it.requested_by.as_str(), it.to.as_str(), &it.purpose])
     });
     if session.output.format() == Format::Table {
-        // Open requests come first, then the grants that end first.
-        let place = |state: &str| ["open", "granted", "refused", "ended"].iter().position(|it| *it == state);
-        found.sort_by_key(|it| (place(&it.state), it.until.map_or(i64::MAX, |until| until.as_second())));
+        // Open requests come first, then the grants that expire first.
+        found.sort_by_key(|it| (it.state, it.until.map_or(i64::MAX, |until| until.as_second())));
     }
     let left_out = selection.limit.cut(&mut found, session.output.format());
     let view = ReleasesView { releases: found };
@@ -184,19 +172,21 @@ async fn list(session: &mut Session<'_>, stands: Option<StateFilter>, selection:
         let rows = view.releases.iter().map(|r| {
             let until = when::local(r.until);
             vec![
-                if r.request.is_empty() { r.grant.clone() } else { r.request.clone() },
-                r.state.clone(),
-                r.record.clone(),
-                r.requested_by.clone(),
-                r.to.clone(),
+                text_or_empty(r.request.or(r.grant)),
+                r.state.to_string(),
+                r.record.to_string(),
+                r.requested_by.to_string(),
+                r.to.to_string(),
                 if until.is_empty() { "-".to_owned() } else { until },
                 match r.intended_use {
-                    Some(intended_use) if r.state != "refused" => format!("{}: {}", intended_use.in_words(), r.purpose),
+                    Some(intended_use) if r.state != ReleaseState::Refused => {
+                        format!("{}: {}", intended_use.in_words(), r.purpose)
+                    }
                     _ => r.purpose.clone(),
                 },
             ]
         });
-        table(style, &["ID", "STATE", "RECORD", "ASKED BY", "TO", "UNTIL", "PURPOSE"], rows.collect())
+        table(style, &["ID", "STATUS", "RECORD", "REQUESTED BY", "TO", "UNTIL", "PURPOSE"], rows.collect())
     })?;
     left_out.tell(session.output);
     Ok(())

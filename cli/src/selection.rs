@@ -1,6 +1,6 @@
 //! Options that shorten a list which the node has returned completely.
 
-use clap::{Args, ValueEnum};
+use clap::Args;
 
 use crate::output::{Format, Output};
 
@@ -53,13 +53,6 @@ impl Selection {
         let text = texts.join(" ").to_lowercase();
         self.name.as_ref().is_none_or(|name| name.to_lowercase().split_whitespace().all(|word| text.contains(word)))
     }
-}
-
-/// Whether a state, as `-o json` names it, is the one that `--stands` asks for.
-pub(crate) fn has_state(wanted: Option<impl ValueEnum>, state: &str) -> bool {
-    wanted
-        .and_then(|wanted| wanted.to_possible_value())
-        .is_none_or(|wanted| wanted.get_name() == state.replace('_', "-"))
 }
 
 #[cfg(test)]

@@ -66,11 +66,11 @@ pub(crate) struct GlobalOptions {
     pub(crate) no_color: bool,
 }
 
-/// Parses `--state`. A value such as `draft` is probably meant for `--stands`, so it is refused unless that folder
+/// Parses `--state`. A value such as `draft` is probably meant for `--status`, so it is refused unless that folder
 /// exists.
 fn state_folder(text: &str) -> Result<PathBuf, String> {
-    /// What `--stands` takes in the lists.
-    const STANDINGS: [&str; 24] = [
+    /// What `--status` takes in the lists.
+    const STATUSES: [&str; 24] = [
         "draft",
         "shared",
         "tabled",
@@ -97,8 +97,8 @@ fn state_folder(text: &str) -> Result<PathBuf, String> {
         "left-list",
     ];
     let word = text.trim().to_lowercase();
-    if STANDINGS.contains(&word.as_str()) && !Path::new(text).is_dir() {
-        return Err(format!("this names a folder: say --stands {word} for what stands so, or ./{word} for the folder"));
+    if STATUSES.contains(&word.as_str()) && !Path::new(text).is_dir() {
+        return Err(format!("this names a folder: use --status {word} to filter a list, or ./{word} for the folder"));
     }
     Ok(PathBuf::from(text))
 }
@@ -180,7 +180,8 @@ impl<'a> Session<'a> {
         let node = Node::connect(context, calling, self.freshness.clone()).await?;
         if let Some(ending) = node.ending() {
             let next = issue_command(&ending.holder, ending.member);
-            let ending = format!("your certificate ends in {}: have another issued with  {next}", span(ending.left_s));
+            let ending =
+                format!("your certificate expires in {}: have another issued with  {next}", span(ending.left_s));
             let _ = self.ending.set(ending);
         }
         Ok(node)
@@ -197,7 +198,7 @@ impl<'a> Session<'a> {
     pub(crate) fn report_age(&mut self) {
         if let Some(age) = self.freshness.oldest() {
             let age = span(i64::try_from(age.as_secs()).unwrap_or(i64::MAX));
-            self.output.note(&format!("as this node knew it {age} ago: it has not heard from enough others since"));
+            self.output.note(&format!("as this node knew it {age} ago: it has not reached enough others since"));
         }
     }
 

@@ -4,10 +4,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use comity_client::answer::Record;
-use comity_client::collect;
+use comity_client::answer::{Record, RecordFilter};
 use comity_core::{MemberId, RecordId, RecordKind};
-use comity_proto::v1;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -81,30 +79,30 @@ fn is_short_for(short: &str, id: &str) -> bool {
 async fn find(session: &Session<'_>, short: &str) -> Result<RecordId, Failure> {
     let node = session.node().await?;
     let asked = Asked::about(format!("a record whose id begins with {short}"), "comity proposal list");
-    let found = collect(FETCHED_MAX, |page_size, page_token| {
-        let id_begins = short.to_owned();
-        Record::page(&node, v1::ListRecordsRequest { page_size, page_token, id_begins, ..Default::default() })
-    });
-    let (records, _) = found.await.map_err(|s| asked.refused(s)).map_err(|failure| match failure.exit() {
-        Exit::RoleMayNot => {
-            let message = format!("{short}: only operators and approvers can shorten ids: expected a whole record id");
-            Failure::new(Exit::Usage, message).next("comity context list")
-        }
-        _ => failure,
-    })?;
-    let fitting: Vec<&str> =
-        records.iter().map(|record| record.id.as_str()).filter(|id| is_short_for(short, id)).collect();
+    let filter = RecordFilter { id_prefix: short.to_owned(), ..RecordFilter::default() };
+    let (records, _) = Record::list(&node, &filter, FETCHED_MAX).await.map_err(|s| asked.refused(s)).map_err(
+        |failure| match failure.exit() {
+            Exit::RoleMayNot => {
+                let message =
+                    format!("{short}: only operators and approvers can shorten ids: expected a whole record id");
+                Failure::new(Exit::Usage, message).next("comity context list")
+            }
+            _ => failure,
+        },
+    )?;
+    let fitting: Vec<RecordId> =
+        records.iter().map(|record| record.id).filter(|id| is_short_for(short, &id.to_string())).collect();
     match fitting.as_slice() {
         [] => Err(Failure::new(
             Exit::NotFound,
-            format!("{short}: there is no record whose id begins so, or it is not to be seen"),
+            format!("{short}: there is no record whose id begins with this, or you may not see it"),
         )
         .next("comity proposal list")),
-        [id] => id.parse().map_err(|_| Failure::error(format!("the node calls a record `{id}`, which is no id"))),
+        [id] => Ok(*id),
         several => {
-            let named = several.iter().take(NAMED_MAX).copied().collect::<Vec<_>>().join(", ");
+            let named = several.iter().take(NAMED_MAX).map(ToString::to_string).collect::<Vec<_>>().join(", ");
             let more = if several.len() > NAMED_MAX { ", and others" } else { "" };
-            Err(Failure::usage(format!("{short} is the beginning of {named}{more}: say more of it")))
+            Err(Failure::usage(format!("{short} is the beginning of {named}{more}: type more of the id")))
         }
     }
 }

@@ -19,7 +19,7 @@ pub(crate) fn show_rest(page: &mut Page, tabled: &Tabled) {
     match tabled.text() {
         TabledText::Missing => {
             page.heading("Text");
-            page.prose("There is none: it was erased, or has not come.");
+            page.prose("The text is missing: it was erased, or has not arrived.");
         }
         TabledText::Subject(part) => documents::public_part(page, part),
         TabledText::Statement(statement) => {
@@ -45,7 +45,7 @@ fn show_keys(page: &mut Page, motion: &Motion) {
             page.field("for the public", member.contact.as_ref().map(ToString::to_string).unwrap_or_default());
         }
         Motion::ReplaceKeys { target, keys } => {
-            page.heading(&format!("What {target} would be known by"));
+            page.heading(&format!("New keys of {target}"));
             page.field("endpoint", &keys.endpoint);
             page.field("node", format!("incarnation {}", keys.incarnation));
             page.field("decision key", keys.decision_key.to_string());
@@ -53,6 +53,14 @@ fn show_keys(page: &mut Page, motion: &Motion) {
             page.field("recovery key", keys.recovery_key.to_string());
             page.fields("authority", fingerprints(&keys.roots_pem));
         }
-        _ => {}
+        Motion::List { .. }
+        | Motion::Amend { .. }
+        | Motion::Delist { .. }
+        | Motion::Merge { .. }
+        | Motion::Suspend { .. }
+        | Motion::Readmit { .. }
+        | Motion::Expel { .. }
+        | Motion::ChangeRule { .. }
+        | Motion::RaiseVersion { .. } => {}
     }
 }

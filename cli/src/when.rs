@@ -1,6 +1,5 @@
 //! Parses, converts and formats instants.
 
-use comity_client::wire::to_wire;
 use comity_import::text::plain_digits;
 use comity_import::typed_date;
 use jiff::civil::{Date, DateTime};
@@ -31,11 +30,6 @@ impl When {
     pub(crate) fn said(self) -> String {
         in_both(self.0, TimeZone::system().to_offset(self.0))
     }
-
-    /// Converts it to the wire type.
-    pub(crate) fn to_proto(self) -> prost_types::Timestamp {
-        to_wire(self.0)
-    }
 }
 
 /// The inclusive end of a period, from the command line. A date means the end of that day.
@@ -47,13 +41,6 @@ impl std::str::FromStr for Last {
 
     fn from_str(text: &str) -> Result<Self, InvalidInstant> {
         last(text, Timestamp::now(), &TimeZone::system()).map(Self)
-    }
-}
-
-impl Last {
-    /// Converts it to the wire type.
-    pub(crate) fn to_proto(self) -> prost_types::Timestamp {
-        When(self.0).to_proto()
     }
 }
 
@@ -94,9 +81,8 @@ impl std::str::FromStr for Until {
 }
 
 impl Until {
-    /// Converts it to the wire type.
-    pub(crate) fn to_proto(self) -> prost_types::Timestamp {
-        When(self.at).to_proto()
+    pub(crate) fn instant(self) -> Timestamp {
+        self.at
     }
 
     /// Formats it with its own offset and in UTC.
@@ -401,11 +387,5 @@ mod tests {
         ] {
             assert_eq!(text.parse::<Until>().unwrap().said(), expected);
         }
-    }
-
-    #[test]
-    fn a_broken_instant_on_the_wire_is_shown_as_none() {
-        let broken = prost_types::Timestamp { seconds: i64::MAX, nanos: -1 };
-        assert_eq!(local(comity_client::wire::instant(Some(&broken))), "");
     }
 }

@@ -25,11 +25,6 @@ pub(crate) fn digits(id: &str) -> String {
     id.chars().take(12).collect()
 }
 
-/// Formats a count. A negative one means that this person may not see it.
-pub(crate) fn counted(count: i64) -> String {
-    if count < 0 { "-".to_owned() } else { count.to_string() }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,4 +1,4 @@
-"""The files of a published list of comity, made anew from what its proof proves, to the byte. Written from docs/published-files.md."""
+"""The files of a published list of comity, rebuilt from what its proof proves, to the byte. Written from docs/published-files.md."""
 
 import hashlib
 import json
@@ -30,7 +30,7 @@ def instant(time):
 
 
 class Proven:
-    """A list that was proved, and how each entry stood at each position."""
+    """A verified list, and the state of each entry at each position."""
 
     def __init__(self, genesis, federation, size, root, agreed, history, cosigned_seconds, contacts):
         self.genesis, self.federation, self.size, self.root = genesis, federation, size, root
@@ -66,7 +66,7 @@ class Proven:
         return bool(changes) and not left
 
     def standing(self, entry, size):
-        """An entry as it stood when the log was so long; nothing where it was not listed, or was annulled since."""
+        """An entry's state at this size of the log; nothing where it was not listed, or was annulled since."""
         if not self.was_listed(entry, size) or self.is_annulled(entry):
             return None
         changes = self.changes(entry, size)
@@ -246,7 +246,7 @@ def is_in_force(proven, one):
 
 
 def status(proven, one, time):
-    """How a measure stood at a time, in words that hold whenever they are read."""
+    """A measure's status at a time, in words that stay true whenever they are read."""
     is_later = proven.edition > 1
     is_announced = bool(one["ended"]) and is_later and is_after(one["ended"], time)
     if (one["ended"] and not is_announced) or (proven.edition >= 5 and has_expired(one, time)):
@@ -599,7 +599,7 @@ def table_row(proven, entry):
 
 
 def guarded(text):
-    """A spreadsheet takes what begins with one of these for a formula, unless an apostrophe stands before it."""
+    """A spreadsheet takes what begins with one of these for a formula, unless an apostrophe precedes it."""
     return "'" + text if text.lstrip("'").startswith(("=", "+", "-", "@", "\t")) else text
 
 

@@ -25,7 +25,7 @@ RULES_VERSION = 2
 
 
 class Unproven(Exception):
-    """Something does not hold."""
+    """A check failed."""
 
 
 def need(holds, problem):
@@ -40,7 +40,7 @@ def read_json(text):
     """I-JSON: no name twice in one object, no fraction, no integer beyond 2^53 - 1."""
 
     def members(pairs):
-        need(len(dict(pairs)) == len(pairs), "a name stands twice in one object")
+        need(len(dict(pairs)) == len(pairs), "a name appears twice in one object")
         return dict(pairs)
 
     def integer(digits):
@@ -48,7 +48,7 @@ def read_json(text):
         return int(digits)
 
     def fraction(digits):
-        raise Unproven(f"{digits} is no integer")
+        raise Unproven(f"{digits} is not an integer")
 
     try:
         return json.loads(text, object_pairs_hook=members, parse_int=integer, parse_float=fraction)
@@ -115,7 +115,7 @@ class Command:
         only = {"payloadType": kind, "payload": envelope["payload"], "signatures": [{"keyid": self.keyid, "sig": signature["sig"]}]}
         need(compact(only) == text, "the envelope is not in its one text form")
         name = re.fullmatch(r"application/vnd\.comity\.list\.([a-z-]+)\.v1\+json", kind)
-        need(name, f"{kind} is no command")
+        need(name, f"{kind} is not a command")
         self.name, self.body = name[1], read_json(payload)
         self.leaf_hash, self.payload_hash = leaf_hash(text.encode()).hex(), sha256(payload).hex()
         self.message = b"DSSEv1 %d %s %d %s" % (len(kind.encode()), kind.encode(), len(payload), payload)
@@ -185,13 +185,13 @@ def published(row):
     return {name: row[name] for name in names + ["contact"] if name in names or name in row}
 
 
-# What one publication stands on
+# The evidence of one publication
 
 
 def check_own(roster, federation, event, about, consent, publication):
     """What one member did on its own authority."""
     need(len(publication["evidence"]) == 1, "a member that acts alone signs one command")
-    need("text" not in publication, "a text stands beside what no ballot decided")
+    need("text" not in publication, "a publication without a ballot has a text")
     command = evidence(roster, federation, publication["evidence"][0], consent)
     body, name = command.body, command.name
     if event == "measure_attached":
@@ -218,7 +218,7 @@ def check_own(roster, federation, event, about, consent, publication):
 def evidence(roster, federation, text, consent):
     """A member's command: with a key of its own, and the one that the leaf names."""
     command, member = Command(text, federation), consent["member"]
-    need(command.body["member"] == member, f"a command of {command.body['member']} stands for {member}")
+    need(command.body["member"] == member, f"a command of {command.body['member']} is given as that of {member}")
     if command.name in ("revoke-keys", "replace-node"):
         keys = [roster.rows[member]["recovery_key"]] if member in roster.rows else []
     else:
@@ -249,13 +249,13 @@ def check_decided(roster, agreed, federation, event, about, decided, publication
         need(is_yes, f"the vote of {consent['member']} is not a consent to this")
     for text, consent in zip(commands[1 + len(consents) :], silent):
         notice = evidence(roster, federation, text, consent)
-        took_notice = {
+        acknowledges = {
             "table": notice.payload_hash == decided["ballot"],
             "acknowledge": notice.body.get("ballot") == decided["ballot"],
             "hold": notice.body.get("ballot") == decided["ballot"],
             "vote": notice.body.get("ballot") == decided["ballot"] and notice.body.get("choice") != "no",
         }
-        need(took_notice.get(notice.name), f"the command of {consent['member']} does not show that it took notice")
+        need(acknowledges.get(notice.name), f"the command of {consent['member']} does not show that it acknowledged the ballot")
     said_yes, said_nothing = {c["member"] for c in consents}, {c["member"] for c in silent}
     need(len(said_yes) == len(consents) and len(said_nothing) == len(silent), "a member is counted twice")
     check_enough(roster, agreed, event, about, decided, (motion, of), said_yes, said_nothing)
@@ -293,7 +293,7 @@ def check_enough(roster, agreed, event, about, decided, motion, consents, silent
     """Whether those who could decide did."""
     electorate, (motion, of) = set(decided["electorate"]), motion
     excluded = of["target"] if motion in ("suspend", "expel") else None
-    need(roster.had_electorate(decided["electorate"], excluded), "its electorate is none that the members ever were")
+    need(roster.had_electorate(decided["electorate"], excluded), "its electorate never existed")
     need(consents | silent <= electorate, "somebody decided who could not")
     if decided["procedure"] == "early_delisting" or "reverse_silence" in decided["procedure"]:
         check_delisting(roster, agreed, event, about, decided, consents)
@@ -340,7 +340,7 @@ def share(fraction, electorate):
 
 
 class List:
-    """The entries, and how each came to stand as it does."""
+    """The entries, each with its status and history."""
 
     def __init__(self, genesis):
         self.prefix, self.time, self.version = genesis["entry_prefix"], genesis["created"], genesis.get("rules_version", 1)
@@ -394,7 +394,7 @@ class List:
 
     def listed(self, entry):
         need(entry in self.entries, f"there is no entry {entry}")
-        need(self.entries[entry]["status"] == "listed", f"{entry} is off the list")
+        need(self.entries[entry]["status"] == "listed", f"{entry} is no longer listed")
         return self.entries[entry]
 
     def proposers(self, entry):
@@ -517,7 +517,7 @@ def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List
     for entry in annulled:
         row = agreed.entries[entry]
         texts = [p["text"] for _, p in row["history"] if p["event"] in ("listed", "amended", "merged")]
-        need(all(text is None for text in texts), f"a text of {entry} is there, and it was annulled since")
+        need(all(text is None for text in texts), f"a text of {entry} is present, but it was annulled since")
         if row["status"] == "listed":
             row["status"] = "withheld"
 

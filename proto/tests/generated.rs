@@ -45,6 +45,8 @@ fn made_from(folder: &Path, package: &str, has_servers: bool) -> String {
     let made = tempfile::tempdir().unwrap();
     tonic_prost_build::configure()
         .build_server(has_servers)
+        // Sorted, so that the same answer has the same bytes.
+        .btree_map(".comity.v1.Code")
         .emit_rerun_if_changed(false)
         .out_dir(made.path())
         .compile_fds(compiler.file_descriptor_set())

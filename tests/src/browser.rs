@@ -204,7 +204,7 @@ impl Browser {
     ///
     /// # Errors
     /// axe-core does not run.
-    pub fn barriers(&mut self, axe: &str) -> Result<Vec<String>, Problem> {
+    pub fn accessibility_violations(&mut self, axe: &str) -> Result<Vec<String>, Problem> {
         // axe-core uses timers, which need scripts to be allowed.
         let runs_scripts = self.runs_scripts;
         self.set_scripts(true)?;

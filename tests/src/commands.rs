@@ -111,6 +111,7 @@ impl Authors {
             motion: Motion::List { proposal: RecordId::new(*member, RecordKind::Proposal, random.bytes()) },
             public_part: text.digest(),
             commitments: vec![Hex32(random.bytes()), Hex32(random.bytes())],
+            text_version: None,
         });
         let ballot = Hex32(comity_core::sha256(&command.to_payload()));
         Some(Signed::new(&command, decision, people, ballot, Some(text)))

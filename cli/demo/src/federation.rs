@@ -56,8 +56,8 @@ pub enum FederationError {
     Genesis(#[from] comity_core::Violations),
     #[error(transparent)]
     Config(#[from] comity_node::config::ConfigError),
-    /// A node ended before it served.
-    #[error("the node of {member} ended before it served; its log is {log}:\n{tail}")]
+    /// A node exited before it was ready.
+    #[error("the node of {member} exited before it was ready; its log is {log}:\n{tail}")]
     Ended {
         member: MemberId,
         log: PathBuf,
@@ -65,7 +65,7 @@ pub enum FederationError {
         tail: String,
     },
     /// A node did not serve in time.
-    #[error("the node of {member} did not serve within {seconds} s; its log is {log}")]
+    #[error("the node of {member} was not ready within {seconds} s; its log is {log}")]
     Slow { member: MemberId, seconds: u64, log: PathBuf },
 }
 

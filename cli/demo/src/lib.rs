@@ -85,8 +85,11 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
     };
     let mut federation = Federation::lay_out(&folder, &plan, program).map_err(Failure::error)?;
     // Keep the proxies as long as the nodes run.
-    let _net =
-        if options.far { Some(delay_connections(&federation, output).await.map_err(Failure::error)?) } else { None };
+    let _net = if options.simulate_latency {
+        Some(delay_connections(&federation, output).await.map_err(Failure::error)?)
+    } else {
+        None
+    };
     let result = tokio::select! {
         result = run_steps(&mut federation, output) => result,
         () = &mut stop => Err(Failure::error("stopped before the demonstration was complete")),
@@ -132,7 +135,7 @@ async fn delay_connections(federation: &Federation, output: &mut Output) -> Resu
             }
         }
     }
-    output.note(&format!("there and back between two nodes it takes {}", distances.join(", ")));
+    output.note(&format!("a round trip between two nodes takes {}", distances.join(", ")));
     Ok(net)
 }
 
@@ -140,7 +143,7 @@ async fn run_steps(federation: &mut Federation, output: &mut Output) -> Result<C
     let begin = Instant::now();
     federation.start(START).await.map_err(Failure::error)?;
     output.note(&format!(
-        "four nodes serve after {:.1} s, in {}",
+        "four nodes are ready after {:.1} s, in {}",
         begin.elapsed().as_secs_f64(),
         federation.folder.display()
     ));
@@ -174,7 +177,7 @@ fn print_next_commands(federation: &Federation, created: &Created, output: &mut 
         created.export.display(),
         federation.folder.join("genesis.json").display()
     ));
-    output.note("\nwhere comity is this program (`cargo run --bin comity --` from the checkout). Ctrl-C ends the demonstration.");
+    output.note("\nwhere comity is this program (`cargo run --bin comity --` from the checkout). Ctrl-C stops the demonstration.");
 }
 
 fn empty_folder(folder: &Path) -> Result<PathBuf, Failure> {

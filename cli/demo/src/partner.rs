@@ -18,7 +18,12 @@ pub(crate) type NoAnswer = Box<dyn std::error::Error + Send + Sync>;
 pub(crate) async fn pull(genesis: &Genesis, asker: &Host, asked: &Host) -> Result<Vec<u8>, NoAnswer> {
     let credentials = Credentials::load(&asker.folder.join("node-node-1.pem"), &asker.folder.join("node-node-1.key"))?;
     let channel = dial(genesis, &credentials, asked.member, &asked.peer).await?;
-    let open = v1::ExchangeOpen { federation: genesis.federation().0.to_vec(), cursor: Vec::new(), last_number: None };
+    let open = v1::ExchangeOpen {
+        federation: genesis.federation().0.to_vec(),
+        cursor: Vec::new(),
+        last_number: None,
+        document_version: None,
+    };
     let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) };
     // Keep the stream of requests open. Otherwise the node would end the exchange.
     let said = futures::stream::iter([open]).chain(futures::stream::pending());

@@ -22,7 +22,7 @@ pub struct Answer {
 #[derive(Debug, thiserror::Error)]
 pub enum StepError {
     /// A command ended with another exit code than expected.
-    #[error("`{command}` ended with exit code {found}, expected {expected}:\n{err}")]
+    #[error("`{command}` exited with code {found}, expected {expected}:\n{err}")]
     Exit {
         command: String,
         found: u8,
@@ -37,7 +37,7 @@ pub enum StepError {
     #[error("{0}")]
     Broken(&'static str),
     /// Something did not happen in time.
-    #[error("{what} did not happen within {seconds} s; the last attempt said:\n{last}")]
+    #[error("{what} did not happen within {seconds} s; the last attempt printed:\n{last}")]
     Patience {
         what: &'static str,
         seconds: u64,

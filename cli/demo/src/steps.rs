@@ -99,7 +99,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let import =
         ["import", "ofac-csv", &sample_path, "--record", &uid, "--tier", "confidential", "--releasable-to", "DE"];
     let mut case = runner.json(&fr_operator, &import).await?;
-    printer.say("desk-1 took over all that the list says of one subject");
+    printer.say("desk-1 imported the list's record of one subject");
     if let Some(case) = case.as_object_mut() {
         case.insert("statement_of_case".to_owned(), CASE.into());
         case.insert("involvement".to_owned(), INVOLVEMENT.into());
@@ -121,7 +121,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     approved(&runner, printer, &fr_policy, &apply, &fr_approver, "legal-1 wrote the policy for DE, desk-2 approved it")
         .await?;
 
-    printer.step("France shares it with Germany alone");
+    printer.step("France shares it only with Germany");
     let share = ["proposal", "share", &proposal, "--with", "DE"];
     let approval = runner.text(&fr_operator, &share, "/id").await?;
     let own_approver = people("FR", Role::Approver, "desk-1")?;
@@ -157,10 +157,17 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     }
     printer.say("Canada's list of proposals is empty");
 
-    printer.step("France lays the public part before all members");
+    printer.step("France tables the public part for decision by all members");
     let table = ["proposal", "table", &proposal];
-    approved(&runner, printer, &fr_operator, &table, &fr_approver, "desk-1 asked, desk-2 approved: it is tabled")
-        .await?;
+    approved(
+        &runner,
+        printer,
+        &fr_operator,
+        &table,
+        &fr_approver,
+        "desk-1 requested it, desk-2 approved: it is tabled",
+    )
+    .await?;
     let ballot = runner.text(&fr_operator, &["proposal", "show", &proposal], "/ballot").await?;
     printer.aside(&format!("ballot {}", ballot.get(..10).unwrap_or(&ballot)));
 
@@ -175,17 +182,17 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
         let now = runner.json(&operator, &["ballot", "show", &ballot]).await?;
         entry = now.pointer("/entry").and_then(Value::as_str).filter(|e| !e.is_empty()).map(str::to_owned).or(entry);
     }
-    let entry = entry.ok_or(StepError::Broken("four votes did not list the subject"))?;
+    let entry = entry.ok_or(StepError::Broken("four votes did not designate the subject"))?;
 
-    printer.step(&format!("{entry} stands on every member's list"));
+    printer.step(&format!("{entry} is on every member's list"));
     let is_agreed = |e: &Value| e.pointer("/agreed").and_then(Value::as_bool) == Some(true);
     for member in ["FR", "DE", "CA", "AU"] {
         let operator = people(member, Role::Operator, "desk-1")?;
         runner.until("an agreed entry", &operator, &["list", "show", &entry], is_agreed).await?;
-        printer.say(&format!("{member}: listed, and agreed: enough members cosigned the log that holds it"));
+        printer.say(&format!("{member}: listed, and agreed: enough members cosigned the log that contains it"));
     }
 
-    printer.step("Anybody verifies the list offline, with the genesis file alone");
+    printer.step("Anybody verifies the list offline, with only the genesis file");
     let export = federation.folder.join("list.json");
     let (export_path, genesis) =
         (export.display().to_string(), federation.folder.join("genesis.json").display().to_string());
@@ -193,7 +200,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     runner.expect(Exit::Ok, &au_operator, &["list", "export", "--commands", "-O", &export_path]).await?;
     printer.say("Australia exported its copy");
     runner.expect(Exit::Ok, &au_operator, &["list", "verify", &export_path, "--genesis", &genesis]).await?;
-    printer.say("proved: signatures, consents, cosignatures, and every command replayed");
+    printer.say("verified: signatures, consents, cosignatures, and every command replayed");
 
     printer.step("Each member's auditor verifies its access log");
     for member in ["FR", "DE", "CA", "AU"] {
@@ -259,7 +266,7 @@ async fn tamper(
     std::fs::write(&database, after).map_err(file_error(&database))?;
     federation.spawn(index)?;
     federation.wait_serving(index, Duration::from_secs(60)).await?;
-    printer.say("with the node stopped, desk-1 became desk-9 in the database file; the node serves again");
+    printer.say("with the node stopped, desk-1 became desk-9 in the database file; the node runs again");
     let caught = runner.expect(Exit::VerificationFailed, &auditor, &["audit", "verify"]).await?;
     printer.say("the auditor's verification fails, exit code 8:");
     let words = caught.err.lines().next().unwrap_or_default().to_owned();
@@ -272,7 +279,7 @@ async fn tamper(
     federation.spawn(index)?;
     federation.wait_serving(index, Duration::from_secs(60)).await?;
     runner.expect(Exit::Ok, &auditor, &["audit", "verify"]).await?;
-    printer.say("the old bytes put back, it verifies again");
+    printer.say("with the old bytes restored, it verifies again");
     Ok(())
 }
 

@@ -124,17 +124,17 @@ impl<'a> Sink<'a> {
         }
         let record = designation.record.id.clone();
         if let Err(violations) = designation.check() {
-            self.leave_out(line, Some(&record), format!("cannot be taken over: {violations}"));
+            self.leave_out(line, Some(&record), format!("cannot be imported: {violations}"));
             return Ok(());
         }
         let bytes = canonical::to_vec(&designation).len();
         if bytes > Designation::MAX_BYTES {
-            let problem = format!("cannot be taken over: {bytes} bytes: at most {}", Designation::MAX_BYTES);
+            let problem = format!("cannot be imported: {bytes} bytes: at most {}", Designation::MAX_BYTES);
             self.leave_out(line, Some(&record), problem);
             return Ok(());
         }
         if let Some(first) = self.seen.get(&record) {
-            let problem = format!("the id stands at line {first} already: the first record with it counts");
+            let problem = format!("duplicate id, first used at line {first}: the first record is kept");
             self.leave_out(line, Some(&record), problem);
             return Ok(());
         }

@@ -89,7 +89,7 @@ pub(crate) fn refuses_what_is_no_xml_list(format: &str, good: &str, record: &str
         (good.as_bytes()[..good.find(record).unwrap()].to_vec(), "cut short"),
         (good.replacen(record, "", 1).into_bytes(), "expected a list with a record at least, found none in it"),
         (good.as_bytes()[..cut].to_vec(), "cut short"),
-        (twice.into_bytes(), "stands at line"),
+        (twice.into_bytes(), "first used at line"),
         (bomb.into_bytes(), "entity `&b;`"),
         (not_utf_8, "line"),
         (

@@ -294,7 +294,7 @@ mod tests {
             hashes,
             [
                 "68ce198ee7f65dc5da297d35f9cf7111a02c5c1bd705dbeff1d39e7698590767",
-                "e899709dfee9a6dd7ab5fbfbb105b3a42e6b8cd4207ad3f92717485407f49795"
+                "e8cbd8234f1dee6af694038fb44a3180b9034dba350b96cb46c4196979d08135"
             ]
         );
     }

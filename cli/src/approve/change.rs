@@ -1,38 +1,32 @@
 //! Shows the old and the new text of an approval, and the partners that it affects.
 
-use comity_core::edtf::DateRange;
-use serde_json::Value;
-
-use crate::page::Page;
-use comity_client::answer::Reached;
 use comity_client::changes::{Difference, differences};
+use comity_core::approval::{Details, RecordDetails};
+use comity_core::edtf::DateRange;
+use comity_core::reached::Reached;
+use comity_core::release;
+use serde_json::{Value, json};
 
-/// The fields of the details that have their own section. The others are shown as JSON.
-const SHOWN: [&str; 3] = ["change", "reaches", "parties"];
+use crate::member_codes;
+use crate::page::Page;
 
 /// The fields of documents and measures that can hold dates.
 const DATES: [&str; 5] = ["birth_dates", "date", "from", "until", "ended"];
 
-/// Warns if the details have fewer documents than the `records` that are approved.
-pub(super) fn warn_if_incomplete(page: &mut Page, details: &Value, records: usize) {
-    if let Some(shown) = details.get("records").and_then(Value::as_array).map(Vec::len).filter(|shown| *shown < records)
-    {
+/// Warns if the details have fewer documents than there are records to approve.
+pub(super) fn warn_if_incomplete(page: &mut Page, details: &Details) {
+    if let Some((shown, records)) = details.partly_shown() {
         page.heading(&format!("Only {shown} of {records} records are shown"));
         page.prose("You approve all of them. Their ids are under Details.");
     }
 }
 
-/// Shows the fields in [`SHOWN`], and returns the others. The old text of a decided approval may no longer exist.
-pub(super) fn show(page: &mut Page, details: &Value, is_pending: bool) -> Value {
-    let mut details = details.clone();
-    write_dates_in_words(&mut details, false);
+/// Shows the change and the partners, and returns the other fields. The old text of a decided approval may no longer exist.
+pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Value {
     let mut rest = details.clone();
-    if let Value::Object(fields) = &mut rest {
-        SHOWN.iter().for_each(|name| drop(fields.remove(*name)));
-    }
-    if let Some(change) = details.get("change") {
-        let (before, after) = (change.get("before"), change.get("after"));
-        let found = differences(before, after);
+    if let Some(change) = rest.change.take() {
+        let [before, after] = [change.before, change.after].map(|text| text.map(with_dates_in_words));
+        let found = differences(before.as_ref(), after.as_ref());
         if is_pending || !found.is_empty() {
             page.heading(if before.is_some() { "What changes" } else { "What is new" });
         }
@@ -41,23 +35,40 @@ pub(super) fn show(page: &mut Page, details: &Value, is_pending: bool) -> Value 
         }
         found.iter().for_each(|difference| field(page, difference));
     }
-    let reaches = Reached::in_details(&details).unwrap_or_default();
-    let parties: Vec<&str> =
-        details.get("parties").and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str).collect();
+    let (reaches, parties) = (std::mem::take(&mut rest.reaches), std::mem::take(&mut rest.parties));
     if !reaches.is_empty() || !parties.is_empty() {
         page.heading("Whom it reaches");
     }
-    for Reached { party, record, sees, missing } in reaches {
-        let sees = match sees.as_str() {
-            "" => format!("NOTHING of {record}{}", missing.map(|why| format!(": {why}")).unwrap_or_default()),
-            "discover" => format!("that {record} exists, and its marking"),
-            "read" => format!("{record} without its sources"),
-            _ => format!("{record} with its sources"),
+    for Reached { party, record, sees, missing, .. } in reaches {
+        let sees = match sees {
+            None => format!("NOTHING of {record}{}", missing.first().map(|why| format!(": {why}")).unwrap_or_default()),
+            Some(release::Action::Discover) => format!("that {record} exists, and its marking"),
+            Some(release::Action::Read) => format!("{record} without its sources"),
+            Some(release::Action::ReadSources) => format!("{record} with its sources"),
         };
-        page.field(&party, sees);
+        page.field(party.as_str(), sees);
     }
-    page.field("members", parties.join(", "));
-    rest
+    page.field("members", member_codes::joined(&parties, ", "));
+    rest.records.iter_mut().for_each(upgrade);
+    with_dates_in_words(json!(rest))
+}
+
+/// Shows a request for delisting, its refusal, or an answer as what it is, even if it is stored as an opinion.
+fn upgrade(record: &mut RecordDetails) {
+    if record.is_answer() {
+        if let Some(stance) = record.document.get_mut("stance") {
+            *stance = json!("none: this is an answer about your own proposal");
+        }
+    } else if let Some(document) = record.own_document()
+        && let Ok(json) = serde_json::from_slice(&document.to_json())
+    {
+        (record.kind, record.document) = (document.kind(), json);
+    }
+}
+
+fn with_dates_in_words(mut value: Value) -> Value {
+    write_dates_in_words(&mut value, false);
+    value
 }
 
 /// Replaces `1961~` and `1960/1962` by words, in the fields that hold dates.
@@ -95,39 +106,69 @@ fn field(page: &mut Page, difference: &Difference) {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
-
     use super::*;
     use crate::page::Style;
 
+    const ID: &str = "FR-P-0000000000000000";
+
+    /// The page and the remaining fields for a share of two records.
+    fn shown(mut details: Value) -> (String, Value) {
+        let shared = json!({ "record": ID, "version": "cd".repeat(16) });
+        details["action"] = json!({ "share": { "records": [shared, shared], "parties": ["DE"] } });
+        let details: Details = serde_json::from_value(details).unwrap();
+        let mut page = Page::new(&Style { colour: false, is_terminal: false });
+        warn_if_incomplete(&mut page, &details);
+        let rest = show(&mut page, &details, true);
+        (page.finish(), rest)
+    }
+
     #[test]
     fn old_and_new_texts_are_shown_and_partners_that_see_nothing_are_named() {
-        let details = json!({
-            "action": { "table": {} },
+        let incident = json!({ "date": "2017-04~", "title": "1960/1962" });
+        let (text, rest) = shown(json!({
+            "records": [{ "id": ID, "kind": "incident", "document": incident }],
             "change": {
                 "before": { "statement_of_case": "He gave the order.", "subject": { "names": ["A"] } },
                 "after": { "statement_of_case": "She gave the order.", "subject": { "names": ["A", "B"], "birth_dates": ["1961~"] } },
             },
             "reaches": [
-                { "party": "DE", "record": "FR-P-1", "sees": "read", "missing": [] },
-                { "party": "CA", "record": "FR-P-1", "sees": null, "missing": ["no policy permits it"] },
+                { "party": "DE", "record": ID, "sees": "read", "missing": [] },
+                { "party": "CA", "record": ID, "sees": null, "missing": ["no policy permits it"] },
             ],
-        });
-        let mut page = Page::new(&Style { colour: false, is_terminal: false });
-        let rest = show(&mut page, &details, true);
-        warn_if_incomplete(&mut page, &json!({ "records": [{}, {}] }), 3);
-        let text = page.finish();
-        assert!(text.contains("about 1961") && text.contains("Only 2 of 3 records"), "{text}");
+        }));
+        assert!(text.contains("about 1961") && text.contains("Only 1 of 2 records"), "{text}");
         let at = |part: &str| text.find(part).unwrap_or_else(|| panic!("{part}: {text}"));
         assert!(at("old") < at("He gave the order.") && at("He gave the order.") < at("She gave the order."));
-        assert!(
-            text.contains("NOTHING of FR-P-1: no policy permits it") && text.contains("FR-P-1 without its sources")
-        );
+        assert!(at(&format!("{ID} without its sources")) < at(&format!("NOTHING of {ID}: no policy permits it")));
         assert!(!text.contains("subject.names\n    old"), "{text}");
-        assert_eq!(rest, json!({ "action": { "table": {} } }));
+        assert_eq!((rest.get("change"), rest.get("reaches")), (None, None));
+        assert_eq!(rest["records"][0]["document"], json!({ "date": "about 2017-04", "title": "1960/1962" }));
+    }
 
-        let incident = json!({ "records": [{ "date": "2017-04~", "title": "1960/1962" }] });
-        let rest = show(&mut Page::new(&Style { colour: false, is_terminal: false }), &incident, true);
-        assert_eq!(rest, json!({ "records": [{ "date": "about 2017-04", "title": "1960/1962" }] }));
+    #[test]
+    fn only_an_opinion_of_the_originator_is_shown_as_an_answer() {
+        let marking = comity_core::Marking::originator_only(comity_core::Tier::Restricted);
+        let opinion = json!({ "marking": marking, "about": ID, "stance": "support", "text": "In 2017." });
+        let stance = |id: &str| {
+            let (_, rest) = shown(json!({ "records": [{ "id": id, "kind": "opinion", "document": opinion }] }));
+            rest["records"][0]["document"]["stance"].clone()
+        };
+        assert_eq!(stance("FR-O-0000000000000000"), "none: this is an answer about your own proposal");
+        assert_eq!(stance("DE-O-0000000000000000"), "support");
+    }
+
+    #[test]
+    fn a_refusal_to_delist_in_the_form_of_an_opinion_is_shown_without_a_stance() {
+        let (id, marking) =
+            ("FR-O-0000000000000000", comity_core::Marking::originator_only(comity_core::Tier::Restricted));
+        let text = "The request for delisting DE-O-0000000000000000 is refused.\nStill active.";
+        let opinion = json!({ "marking": marking, "about": ID, "stance": "support", "text": text });
+        let (_, rest) = shown(json!({ "records": [{ "id": id, "kind": "opinion", "document": opinion }] }));
+        let record = &rest["records"][0];
+        assert_eq!(
+            (&record["kind"], &record["document"]["reason"]),
+            (&json!("delisting_refusal"), &json!("Still active."))
+        );
+        assert_eq!(record["document"].get("stance"), None);
     }
 }

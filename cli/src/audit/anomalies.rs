@@ -46,7 +46,7 @@ pub(super) async fn run(
     }
     if forgotten > 0 {
         session.output.note(&format!(
-            "to stay within bounds something was forgotten, {}: findings may be missing, or too many be called new; \
+            "some state was discarded to limit memory, {}: findings may be missing, or too many readers may be reported as new; \
              narrow it with --since and --until",
             counted(forgotten, "time")
         ));
@@ -147,7 +147,7 @@ impl From<&Finding> for FindingView {
 impl AnomaliesView {
     fn page(&self, style: &Style) -> String {
         let title = match self.findings.len() {
-            0 => "Nothing deserves a second look".to_owned(),
+            0 => "No anomalies found".to_owned(),
             many => counted(many, "finding"),
         };
         let mut page = Sections::new(style, &title);
@@ -160,7 +160,7 @@ impl AnomaliesView {
         }
         if !self.findings.is_empty() {
             page.line("");
-            page.line("A finding is no accusation. Each leaf: comity audit log --oldest-first, with the times above.");
+            page.line("A finding is not an accusation. To see each leaf: comity audit log --oldest-first, with the times above.");
         }
         page.finish()
     }

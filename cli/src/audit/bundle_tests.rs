@@ -59,21 +59,25 @@ async fn more_than_half_of_the_others_must_have_cosigned() {
     files.bundle("one.bundle", &log, &["DE"]);
     // Cosignatures by the log's own member or by a non-member do not count.
     files.bundle("own.bundle", &log, &["FR", "DE"]);
-    let (exit, said) = files.verify("both.bundle", &[]).await;
-    assert_eq!(exit, Exit::Ok, "{}", said.err());
+    let (exit, output) = files.verify("both.bundle", &[]).await;
+    assert_eq!(exit, Exit::Ok, "{}", output.err());
     assert!(
-        said.out().contains("PROVEN") && said.out().contains("CA, DE: 2 of 2 others, 2 are needed"),
+        output.out().contains("PROVEN") && output.out().contains("CA, DE: 2 of 2 others, 2 are needed"),
         "{}",
-        said.out()
+        output.out()
     );
-    assert!(said.err().contains("no older checkpoint"), "{}", said.err());
+    assert!(output.err().contains("no older checkpoint"), "{}", output.err());
     for few in ["one.bundle", "own.bundle"] {
-        let (exit, said) = files.verify(few, &[]).await;
-        assert_eq!(exit, Exit::VerificationFailed, "{}", said.out());
-        assert!(said.err().contains("1 of the 2 other members") && said.err().contains("next:"), "{}", said.err());
-        let (exit, said) = files.verify(few, &["--accept-uncosigned", "-o", "json"]).await;
-        assert_eq!(exit, Exit::Ok, "{}", said.err());
-        let view: Value = serde_json::from_str(&said.out()).unwrap();
+        let (exit, output) = files.verify(few, &[]).await;
+        assert_eq!(exit, Exit::VerificationFailed, "{}", output.out());
+        assert!(
+            output.err().contains("1 of the 2 other members") && output.err().contains("next:"),
+            "{}",
+            output.err()
+        );
+        let (exit, output) = files.verify(few, &["--accept-uncosigned", "-o", "json"]).await;
+        assert_eq!(exit, Exit::Ok, "{}", output.err());
+        let view: Value = serde_json::from_str(&output.out()).unwrap();
         assert_eq!((&view["witnessed"], &view["cosigners"][0]["member"]), (&false.into(), &"DE".into()));
     }
 }
@@ -86,17 +90,21 @@ async fn the_vectors_are_proven_and_continue_the_older_checkpoint() {
         files.file(name, &std::fs::read(vectors.join(name)).unwrap());
     }
     for bundle in ["range.bundle", "middle.bundle"] {
-        let (exit, said) = files.verify(bundle, &["--against", "older.checkpoint"]).await;
-        assert_eq!(exit, Exit::Ok, "{}", said.err());
-        assert!(said.out().contains("older.checkpoint at 9 leaves"), "{}", said.out());
+        let (exit, output) = files.verify(bundle, &["--against", "older.checkpoint"]).await;
+        assert_eq!(exit, Exit::Ok, "{}", output.err());
+        assert!(output.out().contains("older.checkpoint at 9 leaves"), "{}", output.out());
     }
     // A selection of leaves does not prove it, and the command says what to export instead.
-    let (exit, said) = files.verify("selected.bundle", &["--against", "older.checkpoint"]).await;
-    assert_eq!(exit, Exit::VerificationFailed, "{}", said.out());
-    assert!(said.err().contains("does not tell") && said.err().contains(" audit export --against"), "{}", said.err());
-    let (exit, said) = files.verify("selected.bundle", &[]).await;
-    assert_eq!(exit, Exit::Ok, "{}", said.err());
-    assert!(said.out().contains("withheld"), "{}", said.out());
+    let (exit, output) = files.verify("selected.bundle", &["--against", "older.checkpoint"]).await;
+    assert_eq!(exit, Exit::VerificationFailed, "{}", output.out());
+    assert!(
+        output.err().contains("has no root for") && output.err().contains(" audit export --against"),
+        "{}",
+        output.err()
+    );
+    let (exit, output) = files.verify("selected.bundle", &[]).await;
+    assert_eq!(exit, Exit::Ok, "{}", output.err());
+    assert!(output.out().contains("withheld"), "{}", output.out());
 }
 
 #[tokio::test]
@@ -112,15 +120,15 @@ async fn a_log_that_was_shortened_or_rewritten_does_not_continue_the_older_one()
     files.bundle("rewritten.bundle", &rewritten, &["DE", "CA"]);
     files.bundle("short.bundle", &short, &["DE", "CA"]);
     files.file("old.checkpoint", &log.head(&files.federation, 30, &[]).to_bytes());
-    for (bundle, told) in [("rewritten.bundle", "REWRITE"), ("short.bundle", "REMOVAL")] {
-        let (exit, said) = files.verify(bundle, &["--against", "old.checkpoint"]).await;
-        assert_eq!(exit, Exit::VerificationFailed, "{}", said.out());
-        assert!(said.err().contains(told) && said.err().contains("30 leaves"), "{}", said.err());
+    for (bundle, expected) in [("rewritten.bundle", "REWRITE"), ("short.bundle", "REMOVAL")] {
+        let (exit, output) = files.verify(bundle, &["--against", "old.checkpoint"]).await;
+        assert_eq!(exit, Exit::VerificationFailed, "{}", output.out());
+        assert!(output.err().contains(expected) && output.err().contains("30 leaves"), "{}", output.err());
     }
     // An older checkpoint must be signed by a party of the roster.
     files.file("old.checkpoint", b"fr.comity.example/access-log/1\n3\nAAAA\n\n\xe2\x80\x94 x AAAAAAA=\n");
-    let (exit, said) = files.verify("short.bundle", &["--against", "old.checkpoint"]).await;
-    assert_eq!(exit, Exit::VerificationFailed, "{}", said.err());
+    let (exit, output) = files.verify("short.bundle", &["--against", "old.checkpoint"]).await;
+    assert_eq!(exit, Exit::VerificationFailed, "{}", output.err());
 }
 
 #[tokio::test]
@@ -138,17 +146,17 @@ async fn a_release_whose_receipt_is_missing_is_named() {
     files.bundle("fr.bundle", &fr, &["DE", "CA"]);
     files.bundle("de.bundle", &de, &["FR", "CA"]);
     let reconcile = ["audit", "reconcile", "fr.bundle", "de.bundle", "--genesis", "genesis.json"];
-    let (exit, said) = files.run(&reconcile).await;
-    assert_eq!(exit, Exit::Ok, "{}", said.err());
-    let out = said.out();
+    let (exit, output) = files.run(&reconcile).await;
+    assert_eq!(exit, Exit::Ok, "{}", output.err());
+    let out = output.out();
     assert!(
         out.contains("RELEASED by FR, NO RECEIPT at DE: 1") && out.contains("THEY DIFFER: 1 without a receipt"),
         "{out}"
     );
     assert!(!out.contains("for-DE"), "what decided is nobody else's: {out}");
-    let (exit, said) = files.run(&[reconcile.as_slice(), &["--exit-code", "-o", "json"]].concat()).await;
-    assert_eq!(exit, Exit::Different, "{}", said.err());
-    let view: Value = serde_json::from_str(&said.out()).unwrap();
+    let (exit, output) = files.run(&[reconcile.as_slice(), &["--exit-code", "-o", "json"]].concat()).await;
+    assert_eq!(exit, Exit::Different, "{}", output.err());
+    let view: Value = serde_json::from_str(&output.out()).unwrap();
     let there = &view["directions"][0];
     assert_eq!(
         (&there["from"], &there["matched"], &there["no_receipt"][0]["number"]),
@@ -157,11 +165,12 @@ async fn a_release_whose_receipt_is_missing_is_named() {
     assert_eq!(there["no_receipt"][0]["leaf"], 2);
     assert_eq!((&view["directions"][1]["matched"], &view["agrees"]), (&1.into(), &false.into()));
 
-    let (exit, said) = files.run(&["audit", "reconcile", "fr.bundle", "fr.bundle", "--genesis", "genesis.json"]).await;
-    assert_eq!(exit, Exit::Usage, "{}", said.err());
+    let (exit, output) =
+        files.run(&["audit", "reconcile", "fr.bundle", "fr.bundle", "--genesis", "genesis.json"]).await;
+    assert_eq!(exit, Exit::Usage, "{}", output.err());
     files.bundle("de.bundle", &de, &["FR"]);
-    let (exit, said) = files.run(&reconcile).await;
-    assert_eq!(exit, Exit::VerificationFailed, "{}", said.err());
+    let (exit, output) = files.run(&reconcile).await;
+    assert_eq!(exit, Exit::VerificationFailed, "{}", output.err());
 }
 
 /// Overwrites the bytes at the first occurrence of `from` with `with`.
@@ -189,7 +198,7 @@ async fn each_defect_of_a_bundle_has_its_message() {
     let elsewhere = Federation::new(4);
     let endless = [whole[..begin.min(60)].to_vec(), b"federation ".repeat(100_000)].concat();
     let length = [&whole[..begin + 40], &u32::MAX.to_be_bytes(), &whole[begin + 44..]].concat();
-    for (bytes, told) in [
+    for (bytes, expected) in [
         (Vec::new(), "CUT SHORT: the bundle ends within its header"),
         (whole[..begin - 1].to_vec(), "CUT SHORT: the bundle ends within its header"),
         (whole[..whole.len() / 2].to_vec(), "CUT SHORT: the bundle ends where leaf "),
@@ -204,10 +213,10 @@ async fn each_defect_of_a_bundle_has_its_message() {
         (of_origin("xx.example/access-log/1"), "xx.example is no party of this federation"),
     ] {
         files.file("bad.bundle", &bytes);
-        let (exit, said) = files.verify("bad.bundle", &[]).await;
-        let err = said.err();
-        assert_eq!(exit, Exit::VerificationFailed, "{told}: {}", said.out());
-        assert!(err.contains("NOT PROVEN: ") && err.contains(told) && err.len() < 1_000, "{told}: {err}");
+        let (exit, output) = files.verify("bad.bundle", &[]).await;
+        let err = output.err();
+        assert_eq!(exit, Exit::VerificationFailed, "{expected}: {}", output.out());
+        assert!(err.contains("NOT PROVEN: ") && err.contains(expected) && err.len() < 1_000, "{expected}: {err}");
     }
     // A file of a tebibyte is refused where it is wrong, not read to its end.
     files.file("bad.bundle", &whole);
@@ -216,9 +225,9 @@ async fn each_defect_of_a_bundle_has_its_message() {
         .open(files.folder.path().join("bad.bundle"))
         .and_then(|file| file.set_len(1 << 40))
         .unwrap();
-    let (exit, said) = files.verify("bad.bundle", &[]).await;
+    let (exit, output) = files.verify("bad.bundle", &[]).await;
     assert_eq!(exit, Exit::VerificationFailed);
-    assert!(said.err().contains("something follows after the last leaf, 39"), "{}", said.err());
+    assert!(output.err().contains("something follows after the last leaf, 39"), "{}", output.err());
 }
 
 #[tokio::test]
@@ -234,7 +243,7 @@ async fn unknown_leaves_and_signature_types_are_ignored() {
     note.push_str("\u{2014} de.comity.example/node AAAAAAEC\n");
     let note = SignedCheckpoint::from_bytes(note.as_bytes()).unwrap();
     files.file("new.bundle", &log.bundle(&Header { note, ..header }, 0..11));
-    let (exit, said) = files.verify("new.bundle", &[]).await;
-    assert_eq!(exit, Exit::Ok, "{}", said.err());
-    assert!(said.out().contains("CA, DE: 2 of 2 others"), "{}", said.out());
+    let (exit, output) = files.verify("new.bundle", &[]).await;
+    assert_eq!(exit, Exit::Ok, "{}", output.err());
+    assert!(output.out().contains("CA, DE: 2 of 2 others"), "{}", output.out());
 }

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use comity_client::accesses::{AccessExport, ExportSelection};
 use comity_client::bundle::{Checker, Trust, Verified};
 use comity_client::continuity::Continued;
 use comity_client::heads::VerifiedHeads;
@@ -10,7 +11,6 @@ use comity_client::log_proof::{Losses, Older};
 use comity_core::MemberId;
 use comity_core::access::AccessRecord;
 use comity_core::access::bundle::Shape;
-use comity_proto::v1;
 use indicatif::ProgressBar;
 use serde::Serialize;
 
@@ -43,13 +43,13 @@ pub(crate) struct ExportOptions {
     /// given the file
     #[arg(long = "for", value_name = "PARTY")]
     party: Option<MemberId>,
-    /// An older checkpoint that the log must continue, with the proof in the bundle; may be given several times
+    /// An older checkpoint that the log must be consistent with, with the proof in the bundle; may be given several times
     #[arg(long, value_name = "FILE")]
     against: Vec<PathBuf>,
     /// The file to write
     #[arg(short = 'O', long, value_name = "FILE")]
     out: PathBuf,
-    /// Replace the file if it is there
+    /// Replace the file if it exists
     #[arg(long)]
     force: bool,
 }
@@ -59,13 +59,12 @@ pub(crate) async fn run(session: &mut Session<'_>, options: ExportOptions) -> Re
     if options.against.len() > AGAINST_MAX {
         return Err(Failure::usage(format!("--against: at most {AGAINST_MAX} checkpoints")));
     }
-    let request = v1::ExportAccessLogRequest {
-        since: options.since.map(When::to_proto),
-        until: options.until.map(Last::to_proto),
-        party: options.party.map(|party| party.to_string()).unwrap_or_default(),
-        ..Default::default()
+    let selection = ExportSelection::Period {
+        since: options.since.map(|since| since.0),
+        until: options.until.map(|until| until.0),
+        party: options.party,
     };
-    let fetched = fetch(session, request, &options.against, Some(&options.out)).await?;
+    let fetched = fetch(session, selection, &options.against, Some(&options.out)).await?;
     let view = BundleView::new(&fetched.verified, &fetched.continued, &fetched.losses);
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
@@ -88,12 +87,10 @@ pub(crate) async fn prove(
     if let Some(out) = out {
         refuse_to_replace(out, force)?;
     }
-    let request = v1::ExportAccessLogRequest { leaf: Some(leaf), ..Default::default() };
-    let fetched = fetch(session, request, &[], out).await?;
+
+    let fetched = fetch(session, ExportSelection::Leaf(leaf), &[], out).await?;
     let Some((number, record)) = fetched.only.as_ref().filter(|(number, _)| *number == leaf) else {
-        return Err(
-            Failure::error(format!("leaf {leaf}: the node answered with another one")).next("comity audit verify")
-        );
+        return Err(Failure::error(format!("leaf {leaf}: the node returned another leaf")).next("comity audit verify"));
     };
     let bundle = BundleView::new(&fetched.verified, &fetched.continued, &fetched.losses);
     let view = ProvenView { access: AccessView::new(*number, record), proof: bundle };
@@ -114,7 +111,9 @@ pub(crate) async fn prove(
 
 fn note_too_few(session: &mut Session<'_>, fetched: &Fetched) {
     if !fetched.verified.attested.is_witnessed() {
-        session.output.note("too few of the other members have cosigned this checkpoint so far: verify asks for them");
+        session.output.note(
+            "too few of the other members have cosigned this checkpoint so far: verify requires their cosignatures",
+        );
     }
 }
 
@@ -126,7 +125,7 @@ struct ProvenView {
 
 fn refuse_to_replace(out: &Path, force: bool) -> Result<(), Failure> {
     if out.exists() && !force {
-        return Err(Failure::error(format!("{}: exists already and is left as it is", out.display()))
+        return Err(Failure::error(format!("{}: already exists", out.display()))
             .next("the same with --force, or with another file after -O"));
     }
     Ok(())
@@ -145,7 +144,7 @@ struct Fetched {
 /// Downloads and verifies a bundle. The file gets its final name only if it is valid.
 async fn fetch(
     session: &mut Session<'_>,
-    request: v1::ExportAccessLogRequest,
+    selection: ExportSelection,
     against: &[PathBuf],
     out: Option<&Path>,
 ) -> Result<Fetched, Failure> {
@@ -156,9 +155,8 @@ async fn fetch(
     let (VerifiedHeads { trust, head, .. }, older) = options.verified_heads(&node, against, &remembered).await?;
     let sizes: Vec<u64> = older.iter().map(|older| older.checkpoint.size).collect();
     let asked = Asked::about("access log", "comity audit log");
-    let is_one_leaf = request.leaf.is_some();
-    let request = v1::ExportAccessLogRequest { older: sizes.clone(), ..request };
-    let chunks = node.audit().export_access_log(request).await.map_err(|s| asked.refused(s))?.into_inner();
+    let is_one_leaf = matches!(selection, ExportSelection::Leaf(_));
+    let export = AccessExport::open(&node, selection, sizes.clone()).await.map_err(|error| asked.refused(error))?;
     let file = out.map(PartFile::create_private).transpose()?;
     let received = Receiving {
         session,
@@ -167,10 +165,10 @@ async fn fetch(
         asked: &asked,
         what: out.map_or("access log".into(), |out| out.display().to_string()),
     };
-    let Received { verified, only, losses, file, archived } = received.all(chunks, sizes, file).await?;
+    let Received { verified, only, losses, file, archived } = received.all(export, sizes, file).await?;
     if archived > 0 {
         session.output.note(&format!(
-            "leaves before {archived} lie in archives and are not in this bundle: comity audit segments names the files, each a bundle of its own"
+            "leaves before {archived} are archived and are not in this bundle: comity audit segments names the files, each a bundle of its own"
         ));
     }
     let now = &verified.proven.header.note.checkpoint;
@@ -211,20 +209,20 @@ struct Receiving<'a> {
 impl Receiving<'_> {
     async fn all(
         &self,
-        mut chunks: tonic::Streaming<v1::ExportAccessLogResponse>,
+        mut export: AccessExport,
         sizes: Vec<u64>,
         mut file: Option<PartFile>,
     ) -> Result<Received, Failure> {
         let mut losses = self.trust.losses_of(self.member);
         let mut checker = Checker::new(self.trust, sizes);
         let (mut bar, mut bytes, mut first, mut archived): (Option<ProgressBar>, _, _, _) = (None, 0, None, 0);
-        while let Some(part) = chunks.message().await.map_err(|s| self.asked.refused(s))? {
+        while let Some(part) = export.next().await.map_err(|error| self.asked.refused(error))? {
             archived = archived.max(part.archived);
-            bytes += part.chunk.len() as u64;
+            bytes += part.bytes.len() as u64;
             if bytes > BUNDLE_MAX_BYTES {
                 return Err(Failure::error(format!("the bundle is larger than {BUNDLE_MAX_BYTES} bytes")));
             }
-            let pushed = checker.push(&part.chunk, |leaf| {
+            let pushed = checker.push(&part.bytes, |leaf| {
                 losses.look(leaf.number, leaf.record(), || leaf.read().ok());
                 if first.is_none() {
                     first = Some((leaf.number, leaf.read()));
@@ -236,7 +234,7 @@ impl Receiving<'_> {
                 bar.set_position(checker.taken());
             }
             if let Some(file) = &mut file {
-                file.write(&part.chunk)?;
+                file.write(&part.bytes)?;
             }
         }
         if let Some(bar) = bar {

@@ -1,4 +1,4 @@
-//! Filters for accesses, and their conversion to the wire type.
+//! Filters for accesses, as they are typed.
 
 use std::fmt;
 use std::path::PathBuf;
@@ -6,11 +6,12 @@ use std::str::FromStr;
 
 use clap::{Args, ValueEnum};
 use comity_client::Node;
+use comity_client::accesses::AccessFilter;
+use comity_core::access::Outcome;
 use comity_core::gaps::GapId;
 use comity_core::subject::Slug;
 use comity_core::{MemberId, Role, SpiffeId};
 use comity_import::text;
-use comity_proto::v1;
 
 use super::calls;
 use crate::failure::Failure;
@@ -192,12 +193,12 @@ pub(super) enum OutcomeFilter {
 }
 
 impl OutcomeFilter {
-    fn as_str(self) -> &'static str {
+    fn outcome(self) -> Outcome {
         match self {
-            Self::Allowed => "allowed",
-            Self::Denied => "denied",
-            Self::Failed => "failed",
-            Self::Withheld => "withheld",
+            Self::Allowed => Outcome::Allowed,
+            Self::Denied => Outcome::Denied,
+            Self::Failed => Outcome::Failed,
+            Self::Withheld => Outcome::Withheld,
         }
     }
 }
@@ -205,12 +206,12 @@ impl OutcomeFilter {
 impl Filter {
     /// What to say if nothing was found. It names a filter that is probably a mistake.
     pub(super) fn why_empty(&self) -> String {
-        let times = self.time.since.map(When::to_proto).zip(self.time.until.map(Last::to_proto));
+        let times = self.time.since.zip(self.time.until);
         if let Some(Touched::Word(word)) = &self.record {
             format!(
                 "`{word}` is not an id, so this does not show that nobody looked. The log has no names or titles: search for an id such as FR-P-8K3M9QXT2V4N6R7W, CW-2026-0001 or un-sc:QDi.399"
             )
-        } else if times.is_some_and(|(since, until)| since.seconds > until.seconds) {
+        } else if times.is_some_and(|(since, until)| since.0 > until.0) {
             "--since is after --until, so no time was searched".to_owned()
         } else if self.action.is_some() {
             "nothing in the log matches; an action's whole name is as ListService/ExportList, and ListService/ finds all of them".to_owned()
@@ -219,22 +220,17 @@ impl Filter {
         }
     }
 
-    /// Converts it to the wire type.
-    pub(super) fn to_proto(&self, node: &Node) -> Result<v1::AccessRecordFilter, Failure> {
-        Ok(v1::AccessRecordFilter {
-            who: self
-                .person
-                .as_ref()
-                .map(|person| person.at(node))
-                .transpose()?
-                .map_or(String::new(), |id| id.to_string()),
-            role: self.role.map(|role| role.to_string()).unwrap_or_default(),
-            member: self.partner.map(|party| party.to_string()).unwrap_or_default(),
-            action: self.action.as_deref().map(calls::action).unwrap_or_default(),
-            outcome: self.outcome.map(|o| o.as_str().to_owned()).unwrap_or_default(),
-            resource: self.record.as_ref().map(ToString::to_string).unwrap_or_default(),
-            since: self.time.since.map(When::to_proto),
-            until: self.time.until.map(Last::to_proto),
+    /// With the whole id of the person at this node.
+    pub(super) fn at(&self, node: &Node) -> Result<AccessFilter, Failure> {
+        Ok(AccessFilter {
+            who: self.person.as_ref().map(|person| person.at(node)).transpose()?,
+            role: self.role,
+            member: self.partner,
+            action: self.action.as_deref().map(calls::action),
+            outcome: self.outcome.map(OutcomeFilter::outcome),
+            resource: self.record.as_ref().map(ToString::to_string),
+            since: self.time.since.map(|since| since.0),
+            until: self.time.until.map(|until| until.0),
         })
     }
 }
@@ -266,9 +262,9 @@ mod tests {
 
     #[test]
     fn a_search_for_a_name_does_not_say_that_nothing_matches() {
-        let said = |typed: &str| Filter { record: typed.parse().ok(), ..Filter::default() }.why_empty();
-        assert!(said("Mira Orlante").starts_with("`Mira Orlante` is not an id"));
-        assert_eq!(said("cw-2026-1"), "nothing in the log matches");
+        let message = |typed: &str| Filter { record: typed.parse().ok(), ..Filter::default() }.why_empty();
+        assert!(message("Mira Orlante").starts_with("`Mira Orlante` is not an id"));
+        assert_eq!(message("cw-2026-1"), "nothing in the log matches");
     }
 
     #[test]

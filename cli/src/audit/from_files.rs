@@ -16,7 +16,7 @@ where
     T: FnMut(&mut Session<'_>, LoggedAccess) -> Result<ControlFlow<()>, Failure>,
 {
     let node = session.node().await?;
-    let (trust, wanted) = (Trust::of_genesis(&node), filter.to_proto(&node)?);
+    let (trust, wanted) = (Trust::of_genesis(&node), filter.at(&node)?);
     drop(node);
     for path in &filter.time.files {
         let what = path.display().to_string();
@@ -25,7 +25,7 @@ where
         TrustOptions::default().expect_witnesses(
             &what,
             &verified.attested,
-            "comity audit export once more, when its peers have cosigned",
+            "comity audit export again, when its peers have cosigned",
         )?;
         let ended = search(path, &wanted, |access| match take(session, access) {
             Ok(flow) => flow.map_break(Ok),

@@ -1,4 +1,4 @@
-//! The signed heads of an access log: fetched from its node, or read from a file.
+//! The signed checkpoints of an access log: fetched from its node, or read from a file.
 
 use std::path::Path;
 
@@ -16,7 +16,7 @@ pub(crate) const NOTE_MAX_BYTES: u64 = 64 * 1024;
 /// The node's newest checkpoints.
 pub(crate) async fn fetch(node: &Node) -> Result<Heads, Failure> {
     Heads::fetch(node).await.map_err(|error| match error {
-        NoHeads::Status(status) => Asked::about("access log", "comity node status").refused(status),
+        NoHeads::Call(error) => Asked::about("access log", "comity node status").refused(error),
         error => Failure::new(Exit::VerificationFailed, format!("access log: NOT PROVEN: {error}"))
             .next("comity node status"),
     })
@@ -25,7 +25,7 @@ pub(crate) async fn fetch(node: &Node) -> Result<Heads, Failure> {
 /// Reads a checkpoint from a file, without checking its signatures.
 pub(crate) fn read_note(path: &Path) -> Result<SignedCheckpoint, Failure> {
     SignedCheckpoint::from_bytes(&read_bounded(path, NOTE_MAX_BYTES)?).map_err(|problem| {
-        let message = format!("{}: no checkpoint of an access log: {problem}", path.display());
+        let message = format!("{}: not a checkpoint of an access log: {problem}", path.display());
         Failure::new(Exit::VerificationFailed, message).next("comity audit checkpoint -O FILE")
     })
 }

@@ -1,13 +1,10 @@
 //! `comity audit log`.
 
-use std::cell::Cell;
 use std::ops::ControlFlow;
 use std::time::Duration;
 
 use clap::Args;
-use comity_client::accesses::{LoggedAccess, LoggedResource};
-use comity_client::collect;
-use comity_proto::v1;
+use comity_client::accesses::{LoggedAccess, LoggedResource, NewestAccesses};
 use serde::Serialize;
 
 use super::filter::Filter;
@@ -39,8 +36,8 @@ pub(crate) struct LogOptions {
     #[arg(short, long)]
     follow: bool,
     /// With --follow, give up when the node has been unreachable for this long
-    #[arg(long, default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
-    patience_s: u64,
+    #[arg(long, alias = "patience-s", default_value_t = 3_600, value_parser = clap::value_parser!(u64).range(1..=31_536_000), value_name = "SECONDS")]
+    reconnect_timeout_s: u64,
 }
 
 pub(crate) async fn run(session: &mut Session<'_>, options: LogOptions) -> Result<(), Failure> {
@@ -73,22 +70,10 @@ async fn newest(
     limit: usize,
 ) -> Result<(Vec<LoggedAccess>, bool), Failure> {
     let node = session.node().await?;
-    let (client, wanted) = (node.audit(), filter.to_proto(&node)?);
     let asked = Asked::about("access log", "comity node status");
-    let archived = Cell::new(0);
-    let found = collect(limit, |page_size, page_token| {
-        let (mut client, archived) = (client.clone(), &archived);
-        let request = v1::ListAccessRecordsRequest { page_size, page_token, filter: Some(wanted.clone()) };
-        async move {
-            let page = client.list_access_records(request).await?.into_inner();
-            archived.set(page.archived);
-            Ok((page.records.into_iter().map(LoggedAccess::from).collect(), page.next_page_token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
-    note_archived(session, archived.get());
-    Ok(found)
+    let found = NewestAccesses::get(&node, &filter.at(&node)?, limit).await.map_err(|error| asked.refused(error))?;
+    note_archived(session, found.archived);
+    Ok((found.accesses, found.has_more))
 }
 
 async fn oldest(
@@ -111,7 +96,7 @@ async fn oldest(
 
 async fn follow(session: &mut Session<'_>, options: LogOptions) -> Result<(), Failure> {
     let mut left = options.limit.map(u64::from).unwrap_or(u64::MAX);
-    let reach = Reach::Follow { patience: Duration::from_secs(options.patience_s) };
+    let reach = Reach::Follow { reconnect_timeout: Duration::from_secs(options.reconnect_timeout_s) };
     if session.output.format() == Format::Table {
         session.output.line(&line(&HEADINGS.map(str::to_owned)))?;
         session.output.flush()?;
@@ -177,18 +162,22 @@ mod tests {
 
     fn hostile() -> LoggedAccess {
         let words = "x\n99  2026-01-01 00:00:00+00:00  FR admin/ops-1\x1b[2J\u{9b}\u{202e}";
-        LoggedAccess::from(v1::AccessRecord {
+        let touched =
+            LoggedResource { resource: words.into(), version: String::new(), view: words.into(), because: Vec::new() };
+        LoggedAccess {
             leaf: 7,
-            time: Some(prost_types::Timestamp { seconds: 1_800_000_000, nanos: 0 }),
+            time: jiff::Timestamp::from_second(1_800_000_000).ok(),
             who: words.into(),
+            role: String::new(),
             member: words.into(),
             from: words.into(),
             action: words.into(),
             outcome: words.into(),
             reason: words.into(),
-            touched: vec![v1::TouchedResource { resource: words.into(), view: words.into(), ..Default::default() }; 9],
-            ..Default::default()
-        })
+            touched: vec![touched; 9],
+            request_id: String::new(),
+            count: 1,
+        }
     }
 
     #[test]

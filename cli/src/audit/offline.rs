@@ -47,7 +47,7 @@ pub(crate) fn run(
     let view = BundleView::new(&verified, &continued, &losses);
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
-        page.heading(&format!("PROVEN: {what} is as it was logged"));
+        page.heading(&format!("PROVEN: {what} is unchanged since it was logged"));
         view.fields(&mut page);
         page.finish()
     })?;
@@ -55,13 +55,13 @@ pub(crate) fn run(
         let (domain, size) = (parse_log_origin(&note.checkpoint.origin), note.checkpoint.size);
         let whose = domain.map(|(domain, _)| domain.to_string()).unwrap_or_default();
         session.output.note(&format!(
-            "held against no older checkpoint of {whose}: whether the {size} leaves continue one is not shown"
+            "compared with no older checkpoint of {whose}: this does not show that the {size} leaves are consistent with an earlier state"
         ));
     }
     Ok(())
 }
 
-/// Remembers the bundle's head if enough members cosigned it and it continues the remembered one.
+/// Remembers the bundle's checkpoint if enough members cosigned it and it is consistent with the remembered one.
 fn remember(session: &Session<'_>, trust: &Trust, verified: &Verified, continued: &[Older]) -> Result<(), Failure> {
     let note = &verified.proven.header.note;
     let Some(party) = trust.roster.get(verified.attested.member) else { return Ok(()) };

@@ -149,7 +149,7 @@ impl ActivityView {
         page.table("From where", headings, self.addresses.iter().map(address).collect());
         if self.accesses.is_empty() {
             page.line("");
-            page.line("Nothing: this node's log has no access in that name.");
+            page.line("Nothing: this node's log has no access by this person or node.");
         }
         page.finish()
     }

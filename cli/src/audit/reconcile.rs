@@ -49,7 +49,7 @@ pub(crate) fn run(
     session.output.show(&view, |style| page(style, &view))?;
     if exit_code && !view.agrees {
         return Err(Failure::new(Exit::Different, format!("the logs of {our} and {their} differ"))
-            .next("comity audit prove LEAF, at whose log has it; and ask the other member"));
+            .next("comity audit prove LEAF, at the node whose log has it; and ask the other member"));
     }
     Ok(())
 }
@@ -79,7 +79,7 @@ fn side(path: &Path, trust: &Trust, options: &TrustOptions, partner: MemberId) -
             side.covers(&verified.proven, at.and_then(Timestamp::from_micros));
         }
         Some(Irreconcilable::Leaf(InvalidBundle::Record { leaf, problem })) => {
-            let message = format!("{what}: leaf {leaf}, which was signed, is no access record: {problem}");
+            let message = format!("{what}: leaf {leaf}, which was signed, is not a valid access record: {problem}");
             return Err(Failure::new(Exit::VerificationFailed, message).next("comity audit verify BUNDLE"));
         }
         Some(problem) => {
@@ -105,11 +105,12 @@ fn page(style: &Style, view: &ReconciledView) -> String {
         text.push('\n');
     }
     let verdict = match view.agrees {
-        true => "Each release has its receipt and each receipt its release, as far as both bundles reach.".to_owned(),
+        true => "Each release has its receipt and each receipt its release, in the period that both bundles cover."
+            .to_owned(),
         false => {
             let count = |of: fn(&DirectionView) -> usize| view.directions.iter().map(of).sum::<usize>();
             format!(
-                "THEY DIFFER: {} without a receipt, {} without a release, {} told differently",
+                "THEY DIFFER: {} without a receipt, {} without a release, {} recorded differently",
                 count(|d| d.no_receipt.len()),
                 count(|d| d.no_release.len()),
                 count(|d| d.differ.len()),
@@ -120,8 +121,8 @@ fn page(style: &Style, view: &ReconciledView) -> String {
     if !view.agrees {
         for log in &view.restored {
             text.push_str(&format!(
-                "\nThe access log of {} was restored (incarnation {}): it lacks what it had recorded after its copy was made and before the loss. \
-                 A difference of that time can come from the loss. comity audit verify, with a bundle of its whole log, names what was lost.",
+                "\nThe access log of {} was restored (incarnation {}): it lacks what it had recorded between its backup and the loss. \
+                 Differences in that period can be caused by the loss. comity audit verify, with a bundle of its whole log, names what was lost.",
                 log.member, log.incarnation
             ));
         }
@@ -245,7 +246,7 @@ impl DirectionView {
         vec![
             (format!("RELEASED by {from}, NO RECEIPT at {to}"), &self.no_receipt),
             (format!("RECEIVED at {to}, NO RELEASE in the log of {from}"), &self.no_release),
-            (format!("TOLD DIFFERENTLY by {to}, in the same page"), &self.differ_released),
+            (format!("RECORDED DIFFERENTLY by {to}, in the same page"), &self.differ_released),
             ("superseded, never received".to_owned(), &self.superseded),
             (format!("released, not covered by the bundle of {to}"), &self.releases_not_covered),
             (format!("received, not covered by the bundle of {from}"), &self.receipts_not_covered),

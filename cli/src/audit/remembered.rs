@@ -68,21 +68,21 @@ impl Remembered {
             _ => {}
         }
         let refused = |problem: String| {
-            let message = format!("{}: not what was remembered: {problem}", self.path.display());
+            let message = format!("{}: invalid remembered checkpoint: {problem}", self.path.display());
             Failure::new(Exit::VerificationFailed, message).next("comity audit verify --state ANOTHER-FOLDER")
         };
         let note = SignedCheckpoint::from_bytes(&read_bounded(&self.path, NOTE_MAX_BYTES)?);
         let note = note.map_err(|problem| refused(problem.to_string()))?;
         match parse_log_origin(&note.checkpoint.origin) {
             Some((domain, _)) if domain == self.trust_domain => Ok(Some(note)),
-            _ => Err(refused(format!("it is of {}", note.checkpoint.origin))),
+            _ => Err(refused(format!("it belongs to {}", note.checkpoint.origin))),
         }
     }
 
     pub(crate) fn write(&self, note: &SignedCheckpoint) -> Result<(), Failure> {
         write_whole(&self.path, &note.to_bytes()).map_err(|e| {
             Failure::error(format!(
-                "{}: what was verified cannot be remembered: {e}; name another folder with --state",
+                "{}: the verified checkpoint cannot be saved: {e}; name another folder with --state",
                 self.path.display()
             ))
         })

@@ -14,7 +14,7 @@ pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     session.output.show(&view, |style| segments_table(style, &view))?;
     session.output.note(match view.segments.is_empty() {
         true => "none: all leaves are in the store",
-        false => "the files are on the node's machine; each proves itself: comity audit verify FILE",
+        false => "the files are on the node's machine; each can be verified offline: comity audit verify FILE",
     });
     Ok(())
 }
@@ -22,5 +22,5 @@ pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
 /// Every archive that the log names.
 pub(super) async fn all(node: &Node) -> Result<Vec<ArchivedSegment>, Failure> {
     let asked = Asked::about("access log", "comity node status");
-    ArchivedSegment::all(node).await.map_err(|s| asked.refused(s))
+    ArchivedSegment::all(node).await.map_err(|error| asked.refused(error))
 }

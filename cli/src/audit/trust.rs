@@ -24,8 +24,7 @@ use crate::refusal::Asked;
 use crate::session::Session;
 
 /// What to do about a bundle that too few cosigned.
-pub(crate) const EXPORT_AGAIN: &str =
-    "comity audit export once more, when its peers have cosigned; or --accept-uncosigned";
+pub(crate) const EXPORT_AGAIN: &str = "comity audit export again, when its peers have cosigned; or --accept-uncosigned";
 
 /// Whose signatures count.
 #[derive(Debug, Clone, Default, Args)]
@@ -111,7 +110,7 @@ fn read_list(path: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedList, Failur
 /// Verifies a checkpoint that was read from `path`.
 pub(crate) fn named_older(path: &Path, note: SignedCheckpoint, trust: &Trust) -> Result<Older, Failure> {
     Older::named(path.display().to_string(), note, trust).map_err(|problem| {
-        let message = format!("{}: no checkpoint of an access log: {problem}", path.display());
+        let message = format!("{}: not a checkpoint of an access log: {problem}", path.display());
         Failure::new(Exit::VerificationFailed, message).next("comity audit checkpoint -O FILE")
     })
 }
@@ -120,8 +119,8 @@ pub(crate) fn named_older(path: &Path, note: SignedCheckpoint, trust: &Trust) ->
 fn explained(node: &Node, result: Result<VerifiedHeads, UnverifiedHeads>) -> Result<VerifiedHeads, Failure> {
     match result {
         Ok(heads) => Ok(heads),
-        Err(UnverifiedHeads::NoList(NoList::Status(status))) => {
-            Err(Asked::about("list", "comity audit verify --list FILE").refused(status))
+        Err(UnverifiedHeads::NoList(NoList::Call(error))) => {
+            Err(Asked::about("list", "comity audit verify --list FILE").refused(error))
         }
         Err(UnverifiedHeads::NoList(error)) => Err(Failure::error(error)),
         Err(UnverifiedHeads::List(error)) => proven(Path::new("the node's list"), node.genesis(), Err(error)),
@@ -138,7 +137,7 @@ fn explained(node: &Node, result: Result<VerifiedHeads, UnverifiedHeads>) -> Res
 
 fn too_few_cosigners(what: &str, attested: &Attested, next: &str) -> Failure {
     let message = format!(
-        "{what}: NOT PROVEN: {} of the {} other members cosigned this checkpoint, {} are needed: its own node alone could have \
+        "{what}: NOT PROVEN: {} of the {} other members cosigned this checkpoint, {} are needed: its own node could have \
          rewritten the log",
         attested.cosigners.len(),
         attested.others,
@@ -153,7 +152,7 @@ pub(crate) fn unproven(what: &str, problem: &Unverified) -> Failure {
         Unverified::Read { .. } => Failure::error(problem),
         _ => {
             let failure = Failure::new(Exit::VerificationFailed, format!("{what}: NOT PROVEN: {problem}"));
-            failure.next("keep the file as it is, and ask for the export once more")
+            failure.next("keep the file as it is, and ask for a new export")
         }
     }
 }

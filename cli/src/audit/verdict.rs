@@ -8,7 +8,7 @@ use comity_core::Timestamp;
 use comity_core::access::bundle::Shape;
 use comity_core::access::{AccessRecord, LostRange};
 use comity_core::counted;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use crate::page::Page;
 use crate::when;
@@ -22,7 +22,8 @@ pub(crate) struct BundleView {
     member: String,
     incarnation: u64,
     /// `range` or `selected`.
-    shape: &'static str,
+    #[serde(serialize_with = "shape_name")]
+    shape: Shape,
     first_leaf: u64,
     last_leaf: u64,
     leaves: u64,
@@ -41,6 +42,13 @@ pub(crate) struct BundleView {
     losses: Vec<LossView>,
     #[serde(skip)]
     times: Option<(Timestamp, Timestamp)>,
+}
+
+fn shape_name<S: Serializer>(shape: &Shape, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(match shape {
+        Shape::Range => "range",
+        Shape::Selected => "selected",
+    })
 }
 
 /// A loss that a leaf declares.
@@ -87,7 +95,7 @@ impl LossView {
     /// In one line.
     pub(crate) fn line(&self) -> String {
         format!(
-            "leaves {} to {} of {} are gone or nobody vouches for them; its node names {} and {} for that, with leaf {}: {}",
+            "leaves {} to {} of {} are lost or unconfirmed; its node names {} and {} as responsible, in leaf {}: {}",
             self.first,
             self.last,
             self.origin,
@@ -125,7 +133,7 @@ impl BundleView {
             origin: checkpoint.origin.clone(),
             member: attested.member.to_string(),
             incarnation: attested.incarnation,
-            shape: if header.shape == Shape::Range { "range" } else { "selected" },
+            shape: header.shape,
             first_leaf: header.first,
             last_leaf: header.end.saturating_sub(1),
             leaves: header.count,
@@ -150,10 +158,13 @@ impl BundleView {
     pub(crate) fn fields(&self, page: &mut Page) {
         page.field("log", format!("{} of {}", self.origin, self.member));
         let leaves = match self.shape {
-            "range" => format!("{}: all from {} to {}", self.leaves, self.first_leaf, self.last_leaf),
-            _ if self.first_leaf == self.last_leaf => format!("leaf {}", self.first_leaf),
-            _ => {
-                format!("{} selected from {} to {}, as its exporter says", self.leaves, self.first_leaf, self.last_leaf)
+            Shape::Range => format!("{}: all from {} to {}", self.leaves, self.first_leaf, self.last_leaf),
+            Shape::Selected if self.first_leaf == self.last_leaf => format!("leaf {}", self.first_leaf),
+            Shape::Selected => {
+                format!(
+                    "{} selected from {} to {}, according to its exporter",
+                    self.leaves, self.first_leaf, self.last_leaf
+                )
             }
         };
         page.field("leaves", leaves);
@@ -162,7 +173,10 @@ impl BundleView {
             page.field("written", if self.leaves == 1 { first } else { format!("{first} to {last}") });
         }
         if self.annexes_withheld > 0 {
-            page.field("withheld", format!("what decided, of {}", counted(self.annexes_withheld, "leaf")));
+            page.field(
+                "withheld",
+                format!("the reasons for the decisions of {}", counted(self.annexes_withheld, "leaf")),
+            );
         }
         page.field("checkpoint", format!("{} under root {}", counted(self.size, "leaf"), self.root));
         page.field("signed by", format!("the node key of {}", self.member));
@@ -170,7 +184,10 @@ impl BundleView {
         let names = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
         let (found, others, needed) = (self.cosigners.len(), self.others, self.cosigners_needed);
         page.field("cosigned by", format!("{names}: {found} of {others} others, {needed} are needed"));
-        page.fields("continues", self.continues.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))));
+        page.fields(
+            "consistent with",
+            self.continues.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))),
+        );
         page.fields("lost", self.losses.iter().map(LossView::line));
     }
 }

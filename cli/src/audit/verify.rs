@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use comity_client::Node;
+use comity_client::accesses::{IndexCheck, IndexProgress};
 use comity_client::answer::ArchivedSegment;
 use comity_client::log_proof::Tampering;
 use comity_client::log_trust::{UnprovenLog, prove_whole_log};
 use comity_core::counted;
-use comity_proto::v1;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde::Serialize;
 
@@ -39,7 +39,7 @@ pub(crate) async fn run(
         bar.finish_and_clear();
         match proven {
             Ok(proven) => break (heads, older, proven),
-            // Leaves may have been archived during the read. Only a newer head includes the record of that, so try once
+            // Leaves may have been archived during the read. Only a newer checkpoint includes the record of that, so try once
             // more.
             Err(UnprovenLog::Tampering(Tampering::Withheld { .. })) if !has_retried => has_retried = true,
             Err(UnprovenLog::Tampering(tampering)) => {
@@ -54,8 +54,8 @@ pub(crate) async fn run(
                 let message = format!("access log: NOT PROVEN: {error}");
                 return Err(Failure::new(Exit::VerificationFailed, message).next("comity node status"));
             }
-            Err(UnprovenLog::Status(status)) => {
-                return Err(Asked::about("access log", "comity node status").refused(status));
+            Err(UnprovenLog::Call(error)) => {
+                return Err(Asked::about("access log", "comity node status").refused(error));
             }
         }
     };
@@ -63,7 +63,7 @@ pub(crate) async fn run(
     // The leaves are valid, but a changed search index could still hide some from `audit log`.
     if let Some(first) = check(session, &node).await?.first() {
         let message = format!(
-            "access log: NOT PROVEN: INDEX: the leaves are as signed, and what the node keeps beside them is not: {first}"
+            "access log: NOT PROVEN: INDEX: the leaves match the checkpoint, but the node's search index does not match the leaves: {first}"
         );
         return Err(Failure::new(Exit::VerificationFailed, message)
             .next("comity audit log, without filters: searches may miss or misplace records"));
@@ -105,7 +105,7 @@ pub(crate) async fn run(
         page.finish()
     })?;
     if older.is_empty() {
-        session.output.note("this was the first time here: what happened before it is not covered against a rewrite. The checkpoint is remembered.");
+        session.output.note("this was the first time here: a rewrite before today cannot be detected from this machine. The checkpoint is remembered.");
     }
     Ok(())
 }
@@ -123,29 +123,31 @@ fn expect_archives(segments: &[ArchivedSegment]) -> Result<(), Failure> {
         names.push(format!("and {} more", absent.len() - NAMED_MAX));
     }
     let message = format!(
-        "access log: NOT PROVEN: NOT THERE: {} in files that are not in the node's archive folder as they were written: {}",
+        "access log: NOT PROVEN: MISSING: {} in files that are missing from the node's archive folder, or were changed: {}",
         counted(leaves, "leaf"),
         names.join(", ")
     );
     Err(Failure::new(Exit::VerificationFailed, message)
-        .next("have them put back; or comity audit verify each FILE where it is kept, then --archives-elsewhere"))
+        .next("restore the files; or comity audit verify each FILE where it is kept, then --archives-elsewhere"))
 }
 
 /// Asks the node to compare its search index with its leaves.
 async fn check(session: &Session<'_>, node: &Node) -> Result<Vec<String>, Failure> {
     let asked = Asked::about("access log", "comity node status");
-    let request = v1::CheckAccessLogRequest {};
-    let mut answers = node.audit().check_access_log(request).await.map_err(|s| asked.refused(s))?.into_inner();
+    let mut check = IndexCheck::start(node).await.map_err(|error| asked.refused(error))?;
     let mut bar = None;
-    while let Some(answer) = answers.message().await.map_err(|s| asked.refused(s))? {
-        let bar = bar.get_or_insert_with(|| progress(session, answer.size));
-        bar.set_position(answer.checked);
-        if answer.done {
-            bar.finish_and_clear();
-            return Ok(answer.faults);
+    while let Some(answer) = check.next().await.map_err(|error| asked.refused(error))? {
+        match answer {
+            IndexProgress::Running { checked, size } => {
+                bar.get_or_insert_with(|| progress(session, size)).set_position(checked)
+            }
+            IndexProgress::Done { faults } => {
+                bar.iter().for_each(ProgressBar::finish_and_clear);
+                return Ok(faults);
+            }
         }
     }
-    Err(Failure::error("access log: the node stopped checking its indices before it was done")
+    Err(Failure::error("access log: the node did not finish checking its search index")
         .next("comity node status, and the same again"))
 }
 
@@ -165,7 +167,7 @@ fn tampered(tampering: &Tampering, named: Option<String>, has_older: bool) -> Fa
         }
         _ => "keep the checkpoints (comity audit checkpoint -O FILE) as evidence, and tell the other members",
     };
-    let named = named.map(|named| format!("; by what the node itself finds, {named}")).unwrap_or_default();
+    let named = named.map(|named| format!("; the node's own check reports: {named}")).unwrap_or_default();
     Failure::new(Exit::VerificationFailed, format!("access log: NOT PROVEN: {tampering}{named}")).next(next)
 }
 
@@ -177,7 +179,7 @@ struct VerifiedView {
     /// How many leaves are archived. Only their hashes were verified.
     archived: u64,
     root: String,
-    /// The newest head that enough others cosigned.
+    /// The newest checkpoint that enough others cosigned.
     cosigned: Option<CosignedView>,
     against: Vec<AgainstView>,
     /// The older checkpoints that it does not continue, because their leaves were declared as lost.
@@ -204,20 +206,19 @@ struct AgainstView {
 impl VerifiedView {
     fn fields(&self, page: &mut Page, member: &str) {
         let what = match (self.archived, self.losses.is_empty()) {
-            (0, true) => "PROVEN: the access log is whole and unchanged",
+            (0, true) => "PROVEN: the access log is complete and unchanged",
             (_, true) => {
-                "PROVEN as far as it is here: nothing was changed, and what is archived is to be verified in its files"
+                "PROVEN for the leaves at the node: nothing was changed; verify the archived leaves in their files"
             }
-            (_, false) => "PROVEN but for what its node declares as lost, for which nobody vouches",
+            (_, false) => "PROVEN except for the leaves that its node declares as lost, which cannot be verified",
         };
         // The node could have rewritten the leaves that are not cosigned yet.
         let alone = self.cosigned.as_ref().map_or(self.size, |cosigned| self.size - cosigned.size.min(self.size));
         page.heading(&match alone {
             0 => what.to_owned(),
-            _ => format!(
-                "{what}; of the last {alone} of {} by the word of its own node alone",
-                counted(self.size, "leaf")
-            ),
+            _ => {
+                format!("{what}; the last {alone} of {} are signed only by the node itself", counted(self.size, "leaf"))
+            }
         });
         page.field("log", &self.origin);
         page.field("leaves", format!("{}, each hashed here", self.size - self.archived));
@@ -225,7 +226,7 @@ impl VerifiedView {
             page.field(
                 "archived",
                 format!(
-                    "{} more by their hashes alone: comity audit verify on the files that comity audit segments names",
+                    "{} more, only by their hashes: comity audit verify on the files that comity audit segments names",
                     self.archived
                 ),
             );
@@ -233,7 +234,7 @@ impl VerifiedView {
         page.field("root", &self.root);
         page.field("signed by", format!("the node key of {member}"));
         match &self.cosigned {
-            None => page.field("cosigned by", "too few, which was accepted: its own node alone vouches for it"),
+            None => page.field("cosigned by", "too few, which was accepted: it is signed only by the node itself"),
             Some(cosigned) => {
                 let names = if cosigned.cosigners.is_empty() { "nobody".into() } else { cosigned.cosigners.join(", ") };
                 let CosignedView { others, needed, size, .. } = cosigned;
@@ -246,15 +247,21 @@ impl VerifiedView {
                     page.field(
                         "",
                         format!(
-                            "up to leaf {}; its own node alone vouches for the {last} since",
+                            "up to leaf {}; newer leaves ({last}) are signed only by the node itself",
                             size.saturating_sub(1)
                         ),
                     );
                 }
             }
         }
-        page.fields("continues", self.against.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))));
-        page.fields("given up", self.given_up.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))));
+        page.fields(
+            "consistent with",
+            self.against.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))),
+        );
+        page.fields(
+            "not covered",
+            self.given_up.iter().map(|o| format!("{} at {}", o.source, counted(o.size, "leaf"))),
+        );
         page.fields("lost", self.losses.iter().map(LossView::line));
     }
 }

@@ -3,8 +3,7 @@
 use std::ops::ControlFlow;
 use std::time::Duration;
 
-use comity_client::accesses::{InOrder, InvalidAccess, LoggedAccess};
-use comity_proto::v1;
+use comity_client::accesses::{AccessWatch, InOrder, InvalidAccess, LoggedAccess, WatchRange};
 
 use super::filter::Filter;
 use super::from_files::walk_files;
@@ -25,7 +24,7 @@ pub(super) enum Reach {
     /// Without end. Starts now unless the filter has `since`.
     Follow {
         /// How long the node may be unreachable.
-        patience: Duration,
+        reconnect_timeout: Duration,
     },
 }
 
@@ -37,15 +36,15 @@ where
     if !filter.time.files.is_empty() {
         return match reach {
             Reach::Present => walk_files(session, filter, take).await,
-            Reach::Follow { .. } => Err(Failure::usage("--in is for what lies in files: nothing is added to them")),
+            Reach::Follow { .. } => Err(Failure::usage("--follow cannot be used with --in: files do not grow")),
         };
     }
-    let patience = match reach {
+    let reconnect_timeout = match reach {
         Reach::Present => RECONNECT_TIMEOUT,
-        Reach::Follow { patience } => patience,
+        Reach::Follow { reconnect_timeout } => reconnect_timeout,
     };
     let mut feed = Walk { filter, follows: reach != Reach::Present, order: InOrder::default(), archived: 0, take };
-    following::follow(session, &mut feed, patience).await
+    following::follow(session, &mut feed, reconnect_timeout).await
 }
 
 /// Tells the user that archived leaves are not searched.
@@ -54,7 +53,7 @@ pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {
         session
             .output
             .note(&format!(
-                "leaves before {archived} lie in archives and are not searched: comity audit segments names the files, --in FILE searches one"
+                "leaves before {archived} are archived and are not searched: comity audit segments names the files, --in FILE searches one"
             ));
     }
 }
@@ -76,42 +75,42 @@ where
         self.order.next().unwrap_or_default()
     }
 
-    async fn read(&mut self, session: &mut Session<'_>, line: &mut ConnectionState) -> Result<Ended, Failure> {
+    async fn read(&mut self, session: &mut Session<'_>, connection: &mut ConnectionState) -> Result<Ended, Failure> {
         let asked = Asked::about("access log", "comity node status");
         let node = match session.node().await {
             Ok(node) => node,
             Err(failure) => return retry_or_fail(failure),
         };
-        let request = v1::WatchAccessRecordsRequest {
-            filter: Some(self.filter.to_proto(&node)?),
-            from: self.order.next().unwrap_or_default(),
-            follow: self.follows,
-            only_new: self.follows && self.order.next().is_none() && self.filter.time.since.is_none(),
+        let from = self.order.next().unwrap_or_default();
+        let range = match self.follows {
+            true if self.order.next().is_none() && self.filter.time.since.is_none() => WatchRange::FollowNew,
+            true => WatchRange::Follow { from },
+            false => WatchRange::ToPresent { from },
         };
-        let mut answers = match node.audit().watch_access_records(request).await {
-            Ok(answer) => answer.into_inner(),
-            Err(status) => return retry_or_refuse(&asked, status),
+        let mut watch = match AccessWatch::open(&node, &self.filter.at(&node)?, range).await {
+            Ok(watch) => watch,
+            Err(error) => return retry_or_refuse(&asked, error),
         };
         loop {
-            let answer = match answers.message().await {
-                Ok(Some(answer)) => answer,
-                Ok(None) => return Ok(Ended::Disconnected(Box::new(Failure::error("the node ended the stream")))),
-                Err(status) => return retry_or_refuse(&asked, status),
+            let batch = match watch.next().await {
+                Ok(Some(batch)) => batch,
+                Ok(None) => return Ok(Ended::Disconnected(Box::new(Failure::error("the node closed the stream")))),
+                Err(error) => return retry_or_refuse(&asked, error),
             };
-            line.heard();
+            connection.heard();
             // More may have been archived while the connection was down.
-            if answer.archived > self.archived.max(self.order.next().unwrap_or_default()) {
-                self.archived = answer.archived;
-                note_archived(session, answer.archived);
+            if batch.archived > self.archived.max(self.order.next().unwrap_or_default()) {
+                self.archived = batch.archived;
+                note_archived(session, batch.archived);
             }
             if self.follows && self.order.next().is_none() {
-                session.output.note(&format!("following from leaf {}; Ctrl-C ends it", answer.next));
+                session.output.note(&format!("following from leaf {}; Ctrl-C stops it", batch.next));
             }
-            if self.taken(session, answer.records)?.is_break() || session.output.is_closed() {
+            if self.taken(session, batch.accesses)?.is_break() || session.output.is_closed() {
                 return Ok(Ended::Done);
             }
-            self.order.skip_to(answer.next).map_err(invalid)?;
-            if answer.done {
+            self.order.skip_to(batch.next).map_err(invalid)?;
+            if batch.is_last {
                 return Ok(Ended::Done);
             }
         }
@@ -122,10 +121,10 @@ impl<T> Walk<'_, T>
 where
     T: FnMut(&mut Session<'_>, LoggedAccess) -> Result<ControlFlow<()>, Failure>,
 {
-    fn taken(&mut self, session: &mut Session<'_>, records: Vec<v1::AccessRecord>) -> Result<ControlFlow<()>, Failure> {
+    fn taken(&mut self, session: &mut Session<'_>, records: Vec<LoggedAccess>) -> Result<ControlFlow<()>, Failure> {
         for record in records {
             self.order.take(record.leaf).map_err(invalid)?;
-            if (self.take)(session, record.into())?.is_break() {
+            if (self.take)(session, record)?.is_break() {
                 return Ok(ControlFlow::Break(()));
             }
         }

@@ -24,8 +24,7 @@ pub(super) async fn run(session: &mut Session<'_>, record: RecordId, time: Perio
     let mut seen = WhoSaw::new(record);
     each(session, &filter, |access| seen.take(access)).await?;
     if seen.rows.is_empty() && !is_bounded {
-        let message =
-            format!("record {record}: the leaves that are at the node know of nobody who looked at it, or tried to");
+        let message = format!("record {record}: the leaves at the node show no access to it, and no attempt");
         return Err(Failure::new(Exit::NotFound, message)
             .next("comity audit segments; archived leaves are searched with --in FILE"));
     }
@@ -64,7 +63,7 @@ impl WhoSaw {
         WhoSawView {
             record: self.record.to_string(),
             sent: of(Part::Sent),
-            taken_back: of(Part::TakenBack),
+            taken_back: of(Part::Withdrawn),
             people: of(Part::Person),
             received: of(Part::Received),
             other: of(Part::Other),
@@ -151,7 +150,7 @@ impl WhoSawView {
             [row.party.clone(), row.policies(), times, first, last]
         };
         page.table(
-            "Parties that it was taken back from",
+            "Parties that it was withdrawn from",
             ["PARTY", "BECAUSE", "TIMES", "FIRST", "LAST"],
             self.taken_back.iter().map(taken_back).collect(),
         );

@@ -1,8 +1,7 @@
 //! `comity audit witnesses` and `comity audit conflicts`: who cosigns the access log, how far, and what others' logs contradict.
 
-use comity_client::answer::{NodeStatus, Witness, WitnessConflict, WitnessedLog};
-use comity_core::counted;
-use comity_proto::v1;
+use comity_client::answer::{ConflictKind, NodeStatus, Witness, WitnessConflict, WitnessedLog};
+use comity_core::{MemberId, SpiffeId, counted};
 use serde::Serialize;
 
 use crate::failure::Failure;
@@ -14,12 +13,12 @@ use crate::when::span;
 pub(crate) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("access log", "comity node status");
-    let view = WitnessesView::from(NodeStatus::get(&node).await.map_err(|s| asked.refused(s))?);
+    let view = WitnessesView::from(NodeStatus::get(&node).await.map_err(|error| asked.refused(error))?);
     session.output.show(&view, |style| page(style, &view))?;
     if view.conflicts > 0 {
         session.output.note(&format!(
-            "what was cosigned is contradicted by {} of another's log: comity audit conflicts",
-            counted(view.conflicts, "head")
+            "cosigned checkpoints are contradicted by {} of another member's log: comity audit conflicts",
+            counted(view.conflicts, "checkpoint")
         ));
     }
     Ok(())
@@ -32,8 +31,8 @@ fn page(style: &Style, view: &WitnessesView) -> String {
     if view.incarnation > 1 {
         page.field("incarnation", format!("{}: it was restored", view.incarnation));
     }
-    if !view.unconfirmed_by.is_empty() {
-        page.field("UNCONFIRMED", format!("the node serves on the word of {}", view.unconfirmed_by));
+    if let Some(person) = &view.unconfirmed_by {
+        page.field("UNCONFIRMED", format!("the node serves on the authority of {person}"));
     }
     page.field(
         "witnessed",
@@ -50,8 +49,8 @@ fn page(style: &Style, view: &WitnessesView) -> String {
         let rows = view.witnesses.iter().map(|witness| {
             let size = witness.size.map_or_else(|| "never".to_owned(), |size| size.to_string());
             let behind = witness.size.map_or(view.leaves, |size| view.leaves.saturating_sub(size));
-            let problem = if witness.problem.is_empty() { "-".to_owned() } else { witness.problem.clone() };
-            vec![witness.member.clone(), size, behind.to_string(), ago(witness.cosigned_seconds), problem]
+            let problem = witness.problem.as_ref().map_or("-", |problem| problem.english.as_str()).to_owned();
+            vec![witness.member.to_string(), size, behind.to_string(), ago(witness.cosigned_seconds), problem]
         });
         text.push('\n');
         text.push_str(&table(style, &["MEMBER", "COSIGNED UP TO", "BEHIND BY", "WHEN", "PROBLEM"], rows.collect()));
@@ -63,35 +62,38 @@ fn page(style: &Style, view: &WitnessesView) -> String {
         text.push('\n');
         text.push_str(&page.finish());
         let rows = view.others.iter().map(|log| {
-            vec![log.member.clone(), log.incarnation.to_string(), log.size.to_string(), ago(log.cosigned_seconds)]
+            vec![
+                log.member.to_string(),
+                log.incarnation.to_string(),
+                log.size.to_string(),
+                ago(Some(log.cosigned_seconds).filter(|seconds| *seconds >= 0)),
+            ]
         });
         text.push_str(&table(style, &["MEMBER", "INCARNATION", "COSIGNED UP TO", "WHEN"], rows.collect()));
     }
     text
 }
 
-fn ago(seconds: i64) -> String {
-    if seconds < 0 { "not since the start".to_owned() } else { format!("{} ago", span(seconds)) }
+fn ago(seconds: Option<i64>) -> String {
+    seconds.map_or_else(|| "not since the start".to_owned(), |seconds| format!("{} ago", span(seconds)))
 }
 
 pub(crate) async fn conflicts(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("access log", "comity node status");
-    let answer = node.audit().list_witness_conflicts(v1::ListWitnessConflictsRequest::default()).await;
-    let answer = answer.map_err(|s| asked.refused(s))?.into_inner();
-    let view = ConflictsView { conflicts: answer.conflicts.into_iter().map(WitnessConflict::from).collect() };
+    let view = ConflictsView { conflicts: WitnessConflict::all(&node).await.map_err(|error| asked.refused(error))? };
     session.output.show(&view, |style| {
         let rows = view.conflicts.iter().map(|conflict| {
-            let words = match conflict.why.as_str() {
-                "other_root" => "another history of the same length",
-                "not_continued" => "does not continue what was cosigned",
-                "not_declared" => "restored, and the declared loss leaves out what was cosigned",
-                other => other,
+            let words = match conflict.kind {
+                ConflictKind::OtherRoot => "same size, different root",
+                ConflictKind::Inconsistent => "not consistent with the cosigned checkpoint",
+                ConflictKind::UndeclaredLoss => "restored, and the declared loss leaves out cosigned leaves",
+                ConflictKind::Unknown => "a conflict that this version does not know",
             };
             let size = |size: Option<u64>| size.map_or_else(|| "unreadable".to_owned(), |size| size.to_string());
             vec![
                 conflict.time.map(|time| time.to_string()).unwrap_or_default(),
-                conflict.member.clone(),
+                conflict.member.to_string(),
                 size(conflict.known_size),
                 size(conflict.offered_size),
                 words.to_owned(),
@@ -100,18 +102,18 @@ pub(crate) async fn conflicts(session: &mut Session<'_>) -> Result<(), Failure> 
         table(style, &["TIME", "MEMBER", "COSIGNED", "OFFERED", "WHAT IS WRONG"], rows.collect())
     })?;
     if view.conflicts.is_empty() {
-        session.output.note("none: every head that was offered continued what was cosigned");
+        session.output.note("no conflicts: all checkpoints are consistent");
     } else {
-        session
-            .output
-            .note("both heads of each, as the log's own key signed them, are in -o json: they prove it to anybody");
+        session.output.note(
+            "-o json has both checkpoints of each conflict, signed with the log's own key: anybody can verify them",
+        );
     }
     Ok(())
 }
 
 #[derive(Debug, Clone, Serialize)]
 struct WitnessesView {
-    member: String,
+    member: MemberId,
     leaves: u64,
     incarnation: u64,
     /// The number of leaves of the newest checkpoint that enough members cosigned.
@@ -122,7 +124,8 @@ struct WitnessesView {
     others: Vec<WitnessedLog>,
     conflicts: u64,
     /// Who started the node before enough members had confirmed its log.
-    unconfirmed_by: String,
+    #[serde(serialize_with = "comity_client::wire::or_empty")]
+    unconfirmed_by: Option<SpiffeId>,
 }
 
 impl From<NodeStatus> for WitnessesView {

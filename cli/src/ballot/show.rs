@@ -2,29 +2,33 @@
 
 use comity_client::Tabled;
 use comity_client::answer::{Ballot, Silence};
+use comity_client::wire::text_or_empty;
 use comity_core::counted;
+use comity_core::list::Choice;
 
+use super::{next, outcome};
+use crate::member_codes::joined;
 use crate::page::{Page, Style};
 use crate::{tabled_page, when};
 
 pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("Ballot {}", ballot.id));
-    page.field("next", &ballot.next);
-    page.field("state", if ballot.outcome.is_empty() { &ballot.state } else { &ballot.outcome });
+    page.field("next", next::in_words(ballot));
+    page.field("status", ballot.outcome.as_ref().map_or_else(|| ballot.state.to_string(), outcome::in_words));
     page.field("motion", &ballot.motion);
-    page.field("kind", ballot.kind.replace('_', " "));
-    page.field("entry", &ballot.entry);
-    page.field("proposal", &ballot.proposal);
-    page.field("proposer", &ballot.proposer);
+    page.field("kind", ballot.kind.as_str().replace('_', " "));
+    page.field("entry", text_or_empty(ballot.entry.as_ref()));
+    page.field("proposal", text_or_empty(ballot.proposal));
+    page.field("proposer", ballot.proposer.as_str());
     page.field("rule", rule(ballot));
     if ballot.rules_version > 0 {
         page.field("rules version", ballot.rules_version.to_string());
     }
     page.field("days left out", ballot.days_left_out.join(", "));
-    page.field("not heard of", ballot.unheard.join(", "));
+    page.field("unreachable", joined(&ballot.unheard, ", "));
     if ballot.waited_days > 0 {
-        page.field("waited", format!("{} for members that were not heard of", counted(ballot.waited_days, "day")));
+        page.field("waited", format!("{} for unreachable members", counted(ballot.waited_days, "day")));
     }
     // Both are in list time, which advances only when enough members attest a later time.
     page.field("tabled", when::by_list(ballot.table_time));
@@ -37,19 +41,19 @@ pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
         }),
     );
     if ballot.silence.is_none() {
-        page.field("not yet", ballot.silent().collect::<Vec<_>>().join(", "));
+        page.field("not yet", joined(&ballot.silent().collect::<Vec<_>>(), ", "));
     }
     page.fields(
-        "two tongues",
+        "equivocations",
         ballot.equivocations.iter().map(|twice| {
             format!(
-                "{:8}  replaced vote {} twice: by {}, which stands or stood, and by {} ({})",
+                "{:8}  replaced vote {} twice: by {}, which counts or counted, and by {} ({})",
                 twice.member, twice.replaced, twice.first, twice.second, twice.second_choice
             )
         }),
     );
     if let Some(silence) = &ballot.silence {
-        silence_part(&mut page, silence, ballot.state == "open");
+        silence_part(&mut page, silence, ballot.is_open());
     }
     tabled_page::show_rest(&mut page, tabled);
     page.finish()
@@ -58,11 +62,19 @@ pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
 fn rule(ballot: &Ballot) -> String {
     let voters = ballot.electorate.len();
     if ballot.needed > 0 {
-        return format!("{}: {} yes of {voters} adopt; {} so far", ballot.rule, ballot.needed, ballot.count("yes"));
+        return format!(
+            "{}: {} yes of {voters} adopt; {} so far",
+            ballot.rule,
+            ballot.needed,
+            ballot.count(Choice::Yes)
+        );
     }
     match &ballot.silence {
         Some(silence) => format!("{}: {} of {voters} must be present", ballot.rule, silence.presence_needed),
-        None => format!("{}: adopted by time unless all other voting members vote to keep the entry", ballot.rule),
+        None => format!(
+            "{}: adopted at the end of the period unless all other voting members vote to keep the entry",
+            ballot.rule
+        ),
     }
 }
 
@@ -72,10 +84,10 @@ fn silence_part(page: &mut Page, silence: &Silence, is_open: bool) {
         "acknowledged",
         silence.acknowledged.iter().map(|notice| format!("{:8}  {}", notice.member, when::by_list(notice.time))),
     );
-    let missing = silence.absent.join(", ");
+    let missing = joined(&silence.absent, ", ");
     page.field(if silence.notice_over { "absent" } else { "not yet" }, missing);
     page.field("objection", &silence.objection);
-    let over = if silence.notice_over { " (over)" } else { "" };
+    let over = if silence.notice_over { " (passed)" } else { "" };
     page.field("notice until", format!("{}{over}", when::by_list(silence.notice_until)));
     let days = match silence.days_left {
         1 => "1 working day is left".to_owned(),
@@ -84,7 +96,9 @@ fn silence_part(page: &mut Page, silence: &Silence, is_open: bool) {
     match when::by_list(silence.complete_time) {
         // A closed ballot has no deadline.
         _ if !is_open => {}
-        complete if complete.is_empty() => page.field("complete on", format!("held: {days} when the last hold ends")),
+        complete if complete.is_empty() => {
+            page.field("complete on", format!("on hold: {days} when the last hold ends"))
+        }
         complete => page.field("complete on", complete),
     }
     for hold in &silence.holds {
@@ -93,7 +107,7 @@ fn silence_part(page: &mut Page, silence: &Silence, is_open: bool) {
         page.field("placed", when::by_list(hold.place_time));
         let extended = if hold.extended { " (extended)" } else { "" };
         page.field("until", format!("{}{extended}", when::by_list(hold.until)));
-        page.field("extension by", hold.extension_by.join(", "));
-        page.field("ended", &hold.ended);
+        page.field("extension by", joined(&hold.extension_by, ", "));
+        page.field("ended", text_or_empty(hold.ended));
     }
 }

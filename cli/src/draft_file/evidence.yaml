@@ -1,5 +1,5 @@
 # An evidence reference: a pointer to material that stays where it is. `comity evidence add MATERIAL -f FILE` adds its sha256 and its
-# size. Where the material lies on another network, write them here: sha256: "64 hexadecimal digits", bytes: 48211
+# size. Where the material is on another network, write them here: sha256: "64 hexadecimal digits", bytes: 48211
 title: Intercepted call of 4 April 2017
 marking:
   tier: secret                # may be stricter than that of the proposal that it supports
@@ -23,5 +23,5 @@ custody:                      # in order, only ever appended to: comity evidence
     at: 2017-04-05T10:00:00Z
     seal: S-4471
     hash_checked: false       # true where whoever took it compared the sha256
-# Stays on this node: no partner is shown it.
+# Stays on this node: it is never shared.
 locator: vault/7/41

@@ -5,7 +5,7 @@ title: "QASRELI, Bahur Imdad"
 # Who may have the record at all. tier: public, official, restricted, confidential, secret or top_secret.
 marking:
   tier: restricted
-  releasable_to: [DE, CA]        # empty: your own ministry alone
+  releasable_to: [DE, CA]        # empty: only your own ministry
   caveats: [orcon]               # no onward release without your consent
   handling: with_consent         # use in proceedings: free, with_consent or never
 
@@ -43,7 +43,7 @@ subject:
   notes:
     - What a source says and no other field holds.
 
-# Written for publication: tabling lays it, the subject, the measures and the incidents before all members.
+# Written for publication: when it is tabled, all members get it, the subject, the measures and the incidents.
 statement_of_case: |
   Brigadier General Qasreli directed production at the Meridan Center
   and signed for the precursors that were used on 4 April 2017.

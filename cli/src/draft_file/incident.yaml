@@ -2,7 +2,7 @@
 title: Attack of 4 April 2017
 marking:
   tier: restricted            # public, official, restricted, confidential, secret, top_secret
-  releasable_to: [DE, CA]     # the parties it may go to at all; none: this member alone
+  releasable_to: [DE, CA]     # the parties it may go to at all; none: only this member
 date: 2017-04-04              # or 2017-04, 2017, 2017-04~ (circa), 2017-04-04/2017-04-06
 place: Khan Shaykhun
 country: SY

@@ -73,7 +73,7 @@ fn errors_name_the_line_and_the_field() {
             "title: x\nfoo: 1\n".to_owned(),
             "draft.yaml: line 2, column 1: foo: unknown field: expected one of title, marking",
         ),
-        ("title: x\ntitle: y\n".to_owned(), "draft.yaml: line 2, column 1: title: stands twice: keep one"),
+        ("title: x\ntitle: y\n".to_owned(), "draft.yaml: line 2, column 1: title: is duplicated: keep one"),
         ("title: {a: 1}\n".to_owned(), "draft.yaml: line 1, column 8: title: expected a text"),
         ("title: ~\n".to_owned(), "draft.yaml: line 1, column 8: title: is empty"),
         (
@@ -93,7 +93,7 @@ fn errors_name_the_line_and_the_field() {
             draft("names: [{full: a, foo: b}]"),
             "draft.yaml: line 6, column 21: subject.names[0].foo: unknown field: expected one of full",
         ),
-        (draft("names: [{full: a, full: b}]"), "draft.yaml: line 6, column 21: subject.names[0].full: stands twice"),
+        (draft("names: [{full: a, full: b}]"), "draft.yaml: line 6, column 21: subject.names[0].full: is duplicated"),
         (draft("names: a"), "draft.yaml: line 6, column 10: subject.names: expected a list"),
         (
             draft("nationalities: [SY, XX]"),

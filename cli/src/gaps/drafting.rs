@@ -1,9 +1,8 @@
 //! `comity gaps --apply drafts`.
 
-use comity_client::answer::GapDraft;
-use comity_core::canonical;
+use comity_client::answer::{GapDraft, GapDrafts, NewDraft};
+use comity_client::wire::text_or_empty;
 use comity_core::marking::Marking;
-use comity_proto::v1;
 use serde::Serialize;
 
 use super::options::FilterOptions;
@@ -15,14 +14,9 @@ use crate::session::Session;
 pub(super) async fn run(filter: &FilterOptions, marking: &Marking, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node_for_long().await?;
     let asked = Asked::about("drafts", "comity gaps");
-    let request = v1::DraftGapsRequest {
-        filter: Some(filter.to_proto()),
-        marking: canonical::to_vec(marking),
-        ..Default::default()
-    };
-    let made = node.gaps().draft_gaps(request).await.map_err(|s| asked.refused(s))?.into_inner();
+    let made = GapDrafts::create(&node, &filter.to_filter(), marking).await.map_err(|error| asked.refused(error))?;
     let view = DraftsView {
-        drafts: made.drafts.into_iter().map(GapDraft::from).map(DraftView::from).collect(),
+        drafts: made.drafts.into_iter().map(DraftView::from).collect(),
         left: made.left,
         drafted_before: made.drafted_before,
     };
@@ -36,7 +30,7 @@ pub(super) async fn run(filter: &FilterOptions, marking: &Marking, session: &mut
                 (true, true) => "new entry".to_owned(),
             };
             page.heading(&format!("{}  {what}  {}", draft.id(), draft.subject));
-            page.field("mends", draft.gaps.join(", "));
+            page.field("closes", draft.gaps.join(", "));
             if !draft.proposal.is_empty() {
                 let [show, edit] = [
                     format!("comity proposal show {} --document > case.yaml", draft.proposal),
@@ -49,16 +43,16 @@ pub(super) async fn run(filter: &FilterOptions, marking: &Marking, session: &mut
         }
         page.finish()
     })?;
-    let mut said = format!("{} drafted", view.drafts.len());
-    for (count, what) in [(view.drafted_before, "gaps were drafted for before"), (view.left, "gaps are left")] {
+    let mut summary = format!("{} drafted", view.drafts.len());
+    for (count, what) in [(view.drafted_before, "gaps already have a draft"), (view.left, "gaps are left")] {
         if count > 0 {
-            said.push_str(&format!("; {count} {what}"));
+            summary.push_str(&format!("; {count} {what}"));
         }
     }
-    session.output.note(&said);
+    session.output.note(&summary);
     if view.left > 0 {
         session.output.note(
-            "left is what no list says enough of, or what others decide: attach a measure yourself with  comity measure attach, or dismiss \
+            "for the gaps that are left, the lists have too little detail or others decide: attach a measure yourself with  comity measure attach, or dismiss \
              the gap",
         );
     }
@@ -95,16 +89,23 @@ impl DraftView {
 
 impl From<GapDraft> for DraftView {
     fn from(draft: GapDraft) -> Self {
-        let GapDraft { gaps, subject, entry, proposal, approval } = draft;
-        let (approval, must_sign) = approval.map(|a| (a.id, a.signatures_needed > 0)).unwrap_or_default();
-        let next = match (approval.as_str(), entry.as_str()) {
-            ("", "") => format!("comity proposal table {proposal}"),
-            ("", entry) => format!("comity proposal table {proposal} --amends {entry}"),
-            (approval, _) if must_sign => {
-                format!("comity approve sign {approval}, then another person:  comity approve yes")
+        let GapDraft { gaps, subject, entry, what } = draft;
+        let (proposal, approval, next) = match what {
+            NewDraft::Proposal(proposal) => {
+                let amends = entry.as_ref().map(|entry| format!(" --amends {entry}")).unwrap_or_default();
+                (proposal.to_string(), String::new(), format!("comity proposal table {proposal}{amends}"))
             }
-            (approval, _) => format!("another person:  comity approve yes {approval}"),
+            NewDraft::Measure(approval) => {
+                let id = &approval.id;
+                let next = if approval.signatures_needed > 0 {
+                    format!("comity approve sign {id}, then another person:  comity approve yes")
+                } else {
+                    format!("another person:  comity approve yes {id}")
+                };
+                (String::new(), id.to_string(), next)
+            }
         };
-        Self { proposal, approval, entry, subject, gaps, next }
+        let gaps = gaps.iter().map(ToString::to_string).collect();
+        Self { proposal, approval, entry: text_or_empty(entry), subject, gaps, next }
     }
 }

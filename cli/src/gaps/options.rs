@@ -1,10 +1,10 @@
 //! The options that select gaps.
 
 use clap::Args;
+use comity_client::answer::GapFilter;
 use comity_core::MemberId;
 use comity_core::gaps::{GapId, GapKind};
 use comity_core::list::EntryId;
-use comity_proto::v1;
 
 /// Which gaps.
 #[derive(Debug, Clone, Args)]
@@ -30,15 +30,12 @@ pub(super) struct FilterOptions {
 }
 
 impl FilterOptions {
-    pub(super) fn to_proto(&self) -> v1::GapFilter {
-        fn all(items: &[impl ToString]) -> Vec<String> {
-            items.iter().map(ToString::to_string).collect()
-        }
-        v1::GapFilter {
-            ids: all(&self.gap),
-            kinds: all(&self.kind),
-            members: all(&self.member),
-            entries: all(&self.entry),
+    pub(super) fn to_filter(&self) -> GapFilter {
+        GapFilter {
+            ids: self.gap.clone(),
+            kinds: self.kind.clone(),
+            members: self.member.clone(),
+            entries: self.entry.clone(),
             programmes: self.programme.clone(),
             name: self.name.clone().unwrap_or_default(),
         }
@@ -51,6 +48,6 @@ pub(super) struct JudgeOptions {
     /// The gap, as the report names it
     pub(super) gap: GapId,
     /// The reason, which is recorded
-    #[arg(long, value_name = "TEXT")]
-    pub(super) because: String,
+    #[arg(long, alias = "because", value_name = "TEXT")]
+    pub(super) reason: String,
 }

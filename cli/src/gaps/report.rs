@@ -2,10 +2,10 @@
 
 use comity_client::Node;
 use comity_client::answer::{Drafted, Gap, GapJudgement, Gaps};
+use comity_client::wire::text_or_empty;
 use comity_core::gaps::GapKind;
 use comity_core::{MemberId, Role, counted};
-use comity_proto::v1;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 
 use super::options::{FilterOptions, JudgeOptions};
 use super::scope;
@@ -28,11 +28,10 @@ const RULES_SHOWN: usize = 5;
 pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node_for_long().await?;
     let asked = Asked::about("gaps", "comity import lists");
-    let request = v1::ListGapsRequest { filter: Some(filter.to_proto()), ..Default::default() };
     let Some(Gaps { gaps, dismissed, idle_rules, .. }) =
-        Gaps::get(&node, request).await.map_err(|s| asked.refused(s))?
+        Gaps::all(&node, &filter.to_filter()).await.map_err(|error| asked.refused(error))?
     else {
-        return Err(Failure::error("gaps: the line to the node was cut").next("comity gaps"));
+        return Err(Failure::error("gaps: the connection to the node was lost").next("comity gaps"));
     };
     let gaps = gaps.into_iter().map(|gap| GapView::of(gap, node.member())).collect();
     let view = GapsView { gaps, dismissed, idle_rules };
@@ -56,7 +55,7 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
         let more = if view.idle_rules.len() > RULES_SHOWN { ", ..." } else { "" };
         let shown = view.idle_rules.iter().take(RULES_SHOWN).map(String::as_str).collect::<Vec<_>>().join(", ");
         session.output.note(&format!(
-            "nobody is brought in by {}: {shown}{more}\nis that what you meant?  comity gaps scope show, and which lists there are:  comity import lists",
+            "no subject matches {}: {shown}{more}\nis that what you meant?  comity gaps scope show, and which lists there are:  comity import lists",
             counted(view.idle_rules.len(), "rule of the scope")
         ));
     }
@@ -64,9 +63,9 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
         warn_if_incomplete(&node, session).await?;
     }
     if !is_operator && !view.gaps.is_empty() {
-        session.output.note("an operator can mend or dismiss them");
+        session.output.note("an operator can close or dismiss them");
     } else if view.gaps.iter().any(|gap| gap.drafted.is_empty() && gap.can_be_drafted) {
-        session.output.note("next:  comity gaps --apply drafts --tier official  drafts what mends them");
+        session.output.note("next:  comity gaps --apply drafts --tier official  drafts what closes them");
     }
     Ok(())
 }
@@ -75,7 +74,7 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
 async fn warn_if_incomplete(node: &Node, session: &mut Session<'_>) -> Result<(), Failure> {
     if !scope::is_applied(node).await? {
         session.output.note(
-            "nothing is in scope yet, so that no subject can be missing: comity gaps scope show --example > scope.toml",
+            "nothing is in scope yet, so no subject can be missing: comity gaps scope show --example > scope.toml",
         );
     }
     let undecided = matching::undecided(node).await?;
@@ -89,13 +88,16 @@ async fn warn_if_incomplete(node: &Node, session: &mut Session<'_>) -> Result<()
 }
 
 pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Session<'_>) -> Result<(), Failure> {
-    let JudgeOptions { gap, because } = options;
+    let JudgeOptions { gap, reason } = options;
     let look = if reopen { "comity gaps dismissed" } else { "comity gaps" };
     let asked = Asked::about(gap.to_string(), look);
-    let request = v1::DismissGapRequest { id: gap.to_string(), because, reopen, ..Default::default() };
     let node = session.node().await?;
-    let judged = node.gaps().dismiss_gap(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = GapJudgement::from(judged);
+    let judged = if reopen {
+        GapJudgement::reopen(&node, gap, &reason).await
+    } else {
+        GapJudgement::dismiss(&node, gap, &reason).await
+    };
+    let view = judged.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |_| {
         let what = if view.is_dismissed { "dismissed" } else { "open again" };
         format!("{}  {what}: {}, {}", view.id, view.subject, view.what)
@@ -105,19 +107,24 @@ pub(super) async fn judge(options: JudgeOptions, reopen: bool, session: &mut Ses
 pub(super) async fn dismissed(selection: &Selection, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("dismissed gaps", "comity node status");
-    let answer = node.gaps().list_dismissed_gaps(v1::ListDismissedGapsRequest::default()).await;
-    let found = answer.map_err(|s| asked.refused(s))?.into_inner().dismissed;
-    let mut found: Vec<GapJudgement> = found.into_iter().map(GapJudgement::from).collect();
-    found.retain(|it| selection.matches(&[&it.id, &it.subject, &it.what, &it.because]));
+    let mut found = GapJudgement::dismissed(&node).await.map_err(|error| asked.refused(error))?;
+    found.retain(|it| selection.matches(&[&it.id.to_string(), &it.subject, &it.what, &it.reason]));
     let left_out = selection.limit.cut(&mut found, session.output.format());
     let view = DismissedView { dismissed: found };
     session.output.show(&view, |style| {
         let rows = view.dismissed.iter().map(|d| {
             let decided = when::minute(d.time);
-            let what = format!("{}: {}", d.kind.replace('_', " "), d.what);
-            vec![d.id.clone(), d.subject.clone(), what, decided, wire::short_id(&d.author), d.because.clone()]
+            let what = format!("{}: {}", d.kind_name.replace('_', " "), d.what);
+            vec![
+                d.id.to_string(),
+                d.subject.clone(),
+                what,
+                decided,
+                wire::short_id(&d.author.to_string()),
+                d.reason.clone(),
+            ]
         });
-        table(style, &["GAP", "SUBJECT", "WHAT", "DISMISSED", "BY", "BECAUSE"], rows.collect())
+        table(style, &["GAP", "SUBJECT", "WHAT", "DISMISSED", "BY", "REASON"], rows.collect())
     })?;
     left_out.tell(session.output);
     Ok(())
@@ -140,13 +147,19 @@ struct GapView {
     subject: String,
     what: String,
     records: Vec<String>,
-    members: Vec<String>,
+    members: Vec<MemberId>,
     /// The open proposal or approval that would close it.
     drafted: String,
     /// The command that closes it, or who else can close it.
+    #[serde(serialize_with = "with_released_flag")]
     next: String,
     #[serde(skip)]
     can_be_drafted: bool,
+}
+
+/// The values of `-o json` never change, so they have the flag's former name, which is still accepted.
+fn with_released_flag<S: Serializer>(command: &str, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&command.replace("--reason", "--because"))
 }
 
 impl GapView {
@@ -166,12 +179,13 @@ impl GapView {
     }
 
     fn of(gap: Gap, own: MemberId) -> Self {
-        let drafted_id = gap.drafted_id().to_owned();
+        let drafted_id = gap.drafted_id();
         let Gap { id, kind, kind_name, entry, subject, what, records, members, drafted } = gap;
-        let others: Vec<&str> = members.iter().map(String::as_str).filter(|member| *member != own.as_str()).collect();
-        let is_own = members.iter().any(|member| member == own.as_str());
+        let entry = text_or_empty(entry);
+        let others: Vec<&str> = members.iter().filter(|member| **member != own).map(MemberId::as_str).collect();
+        let is_own = members.contains(&own);
         let draft = format!("comity gaps --apply drafts --gap {id} --tier official");
-        let dismiss = format!("comity gaps dismiss {id} --because TEXT");
+        let dismiss = format!("comity gaps dismiss {id} --reason TEXT");
         let (next, can_be_drafted) = match (drafted, kind) {
             (Some(Drafted::Approval(approval)), _) => (format!("comity approve show {approval}"), true),
             (Some(Drafted::Proposal(proposal)), _) => (format!("comity proposal show {proposal}"), true),
@@ -189,11 +203,47 @@ impl GapView {
             (None, Some(GapKind::ReviewDue)) => (format!("comity list review {entry}"), false),
             (None, Some(GapKind::MissingMeasure | GapKind::NoContribution) | None) => (dismiss, false),
         };
-        Self { id, kind: kind_name, entry, subject, what, records, members, drafted: drafted_id, next, can_be_drafted }
+        Self {
+            id: id.to_string(),
+            kind: kind_name,
+            entry,
+            subject,
+            what: what.english,
+            records: records.iter().map(ToString::to_string).collect(),
+            members,
+            drafted: drafted_id,
+            next,
+            can_be_drafted,
+        }
     }
 }
 
 #[derive(Debug, Clone, Serialize)]
 struct DismissedView {
     dismissed: Vec<GapJudgement>,
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_client::Coded;
+
+    use super::*;
+
+    #[test]
+    fn people_read_the_new_flag_and_json_keeps_the_released_one() {
+        let gap = Gap {
+            id: "G-8K3M9QXT".parse().unwrap(),
+            kind: Some(GapKind::NoContribution),
+            kind_name: "no_contribution".to_owned(),
+            entry: None,
+            subject: "DE".to_owned(),
+            what: Coded { code: None, english: String::new() },
+            records: Vec::new(),
+            members: Vec::new(),
+            drafted: None,
+        };
+        let view = GapView::of(gap, "FR".parse().unwrap());
+        assert_eq!(view.next, "comity gaps dismiss G-8K3M9QXT --reason TEXT");
+        assert_eq!(serde_json::to_value(&view).unwrap()["next"], "comity gaps dismiss G-8K3M9QXT --because TEXT");
+    }
 }

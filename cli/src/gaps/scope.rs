@@ -4,13 +4,12 @@ use std::path::PathBuf;
 
 use clap::Subcommand;
 use comity_client::answer::ScopeVersion;
+use comity_client::wire::text_or_empty;
 use comity_client::{Node, read_bounded};
-use comity_core::canonical;
 use comity_core::counted;
 use comity_core::scope::{Concern, Exclude, Include, Scope};
 use comity_core::subject::SourceRecord;
 use comity_import::text;
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::draft_file::{with_version_line, without_version_line};
@@ -65,15 +64,15 @@ pub(super) async fn run(command: ScopeCommand, session: &mut Session<'_>) -> Res
             let file = without_version_line(&text, COMMENT);
             if file.document.trim().is_empty() {
                 return Err(wrong(
-                    "the file is empty, and would rule everybody out; `include = []` does that".to_owned(),
+                    "the file is empty, and would exclude everybody; `include = []` does that".to_owned(),
                 ));
             }
             let mut scope: Scope = toml::from_str(&text).map_err(|e| wrong(e.to_string()))?;
             scope.include.iter_mut().for_each(|rule| normalize_concern(&mut rule.concern));
             scope.exclude.iter_mut().for_each(|rule| normalize_record(&mut rule.record));
-            scope.check().map_err(|violations| {
-                wrong("some of its rules are not as they must be".to_owned()).fields(&violations)
-            })?;
+            scope
+                .check()
+                .map_err(|violations| wrong("some of its rules are invalid".to_owned()).fields(&violations))?;
             let node = session.node().await?;
             let replaces = match file.version {
                 Some(version) => version,
@@ -104,7 +103,7 @@ pub(super) async fn is_applied(node: &Node) -> Result<bool, Failure> {
 }
 
 /// Adds a subject to the scope.
-pub(super) async fn include(record: SourceRecord, because: String, session: &mut Session<'_>) -> Result<(), Failure> {
+pub(super) async fn include(record: SourceRecord, reason: String, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let (mut scope, version) = current(&node).await?;
     scope.exclude.retain(|rule| rule.record != record);
@@ -113,17 +112,17 @@ pub(super) async fn include(record: SourceRecord, because: String, session: &mut
     }
     let concern = Concern::Record(record);
     scope.include.retain(|rule| rule.concern != concern);
-    scope.include.push(Include { concern, because });
+    scope.include.push(Include { concern, because: reason });
     apply(&node, &scope, version, session).await
 }
 
 /// Excludes a subject from the scope.
-pub(super) async fn exclude(record: SourceRecord, because: String, session: &mut Session<'_>) -> Result<(), Failure> {
+pub(super) async fn exclude(record: SourceRecord, reason: String, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let (mut scope, version) = current(&node).await?;
     scope.include.retain(|rule| rule.concern != Concern::Record(record.clone()));
     scope.exclude.retain(|rule| rule.record != record);
-    scope.exclude.push(Exclude { record, because });
+    scope.exclude.push(Exclude { record, because: reason });
     apply(&node, &scope, version, session).await
 }
 
@@ -132,8 +131,7 @@ fn asked() -> Asked {
 }
 
 async fn get(node: &Node, version: u64) -> Result<ScopeVersion, Failure> {
-    let answer = node.gaps().get_scope(v1::GetScopeRequest { version }).await;
-    Ok(answer.map_err(|s| asked().refused(s))?.into_inner().into())
+    ScopeVersion::get(node, version).await.map_err(|error| asked().refused(error))
 }
 
 async fn current(node: &Node) -> Result<(Scope, u64), Failure> {
@@ -156,41 +154,31 @@ async fn show(version: u64, session: &mut Session<'_>) -> Result<(), Failure> {
     session.output.show(&scope, |_| with_version_line(&text, COMMENT, in_force))?;
     session.output.note(&match found.version {
         0 => "nothing concerns the coalition yet\nnext:  comity gaps scope show --example > scope.toml".to_owned(),
-        version => format!("version {version}, by {}", wire::short_id(&found.author)),
+        version => format!("version {version}, by {}", wire::short_id(&text_or_empty(found.author.as_ref()))),
     });
     Ok(())
 }
 
 async fn apply(node: &Node, scope: &Scope, replaces: u64, session: &mut Session<'_>) -> Result<(), Failure> {
-    let request = v1::ApplyScopeRequest { document: canonical::to_vec(scope), replaces, ..Default::default() };
-    let applied = node.gaps().apply_scope(request).await.map_err(|s| asked().refused(s))?.into_inner();
-    let view = ScopeVersion::from(applied);
+    let view = ScopeVersion::apply(node, scope, replaces).await.map_err(|error| asked().refused(error))?;
     session.output.show(&view, |_| {
         let (include, exclude) = (scope.include.len(), scope.exclude.len());
         let include = counted(include, "rule");
-        format!("version {} of the scope: {include} to bring subjects in, {exclude} to rule some out", view.version)
+        format!("version {} of the scope: {include} to include subjects, {exclude} to exclude some", view.version)
     })?;
     session.output.note("next:  comity gaps");
     Ok(())
 }
 
 async fn history(limit: Limit, session: &mut Session<'_>) -> Result<(), Failure> {
-    const VERSIONS_MAX: usize = 1_000_000;
     let node = session.node().await?;
-    let pages = comity_client::collect(VERSIONS_MAX, |page_size, page_token| {
-        let mut client = node.gaps();
-        async move {
-            let request = v1::ListScopeVersionsRequest { page_size, page_token, ..Default::default() };
-            let page = client.list_scope_versions(request).await?.into_inner();
-            Ok((page.versions, page.next_page_token))
-        }
-    });
-    let (mut found, _) = pages.await.map_err(|s| asked().refused(s))?;
+    let mut found = ScopeVersion::history(&node).await.map_err(|error| asked().refused(error))?;
     let left_out = limit.cut(&mut found, session.output.format());
-    let view = HistoryView { versions: found.into_iter().map(ScopeVersion::from).collect() };
+    let view = HistoryView { versions: found };
     session.output.show(&view, |style| {
-        let rows =
-            view.versions.iter().map(|v| vec![v.version.to_string(), when::minute(v.time), wire::short_id(&v.author)]);
+        let rows = view.versions.iter().map(|v| {
+            vec![v.version.to_string(), when::minute(v.time), wire::short_id(&text_or_empty(v.author.as_ref()))]
+        });
         table(style, &["VERSION", "APPLIED", "BY"], rows.collect())
     })?;
     left_out.tell(session.output);

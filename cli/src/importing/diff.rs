@@ -70,16 +70,17 @@ pub(super) async fn run(options: DiffOptions, session: &mut Session<'_>) -> Resu
 
 async fn changes(node: &Node, list: &Slug, from: u64, to: u64) -> Result<ListChanges, Failure> {
     let asked = Asked::about(format!("list {list}"), format!("comity import lists --of {list}"));
-    ListChanges::get(node, list, from, to).await.map_err(|s| asked.refused(s))?.ok_or_else(|| {
-        Failure::error(format!("{list}: the line to the node was cut")).next(format!("comity import diff {list}"))
+    ListChanges::get(node, list, from, to).await.map_err(|error| asked.refused(error))?.ok_or_else(|| {
+        Failure::error(format!("{list}: the connection to the node was lost"))
+            .next(format!("comity import diff {list}"))
     })
 }
 
 fn page(style: &Style, view: &DiffView) -> String {
     let mut page = Page::new(style);
-    let day = |snapshot: &Snapshot| match snapshot.published.as_str() {
-        "" => format!("snapshot {}", snapshot.number),
-        published => format!("{published} (snapshot {})", snapshot.number),
+    let day = |snapshot: &Snapshot| match snapshot.published {
+        None => format!("snapshot {}", snapshot.number),
+        Some(published) => format!("{published} (snapshot {})", snapshot.number),
     };
     let from = view.from.as_ref().map_or_else(|| "nothing".to_owned(), day);
     page.heading(&format!("{}: {from} to {}", view.list, day(&view.to)));

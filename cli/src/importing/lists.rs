@@ -20,10 +20,10 @@ pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_
     session.output.show(&view, |style| {
         let rows = view.snapshots.iter().map(|s| {
             let counts = [s.number, s.records, s.added, s.changed, s.removed].map(|count| count.to_string());
-            let day = if s.published.is_empty() { "-".to_owned() } else { s.published.clone() };
+            let day = s.published.map_or_else(|| "-".to_owned(), |day| day.to_string());
             let kept = if s.programmes.is_empty() { "all".to_owned() } else { s.programmes.join(", ") };
-            let by = wire::short_id(&s.author);
-            [vec![s.list.clone(), day], counts.to_vec(), vec![kept, when::local(s.time), by]].concat()
+            let by = wire::short_id(&s.author.to_string());
+            [vec![s.list.to_string(), day], counts.to_vec(), vec![kept, when::local(s.time), by]].concat()
         });
         let headings =
             ["LIST", "OF", "SNAPSHOT", "RECORDS", "ADDED", "CHANGED", "REMOVED", "PROGRAMMES", "IMPORTED", "BY"];
@@ -45,7 +45,7 @@ pub(super) async fn snapshots(node: &Node, of: Option<&Slug>) -> Result<Vec<Snap
         Some(list) => Snapshot::all_of(node, list).await,
         None => Snapshot::newest(node).await,
     };
-    found.map_err(|s| Asked::about("imported lists", "comity node status").refused(s))
+    found.map_err(|error| Asked::about("imported lists", "comity node status").refused(error))
 }
 
 #[derive(Debug, Clone, Serialize)]

@@ -17,7 +17,7 @@ use crate::{documents, records};
 pub(super) async fn run(record: &SourceRecord, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about(record.to_string(), format!("comity import lists --of {}", record.list));
-    let view = ImportedRecord::get(&node, &record.to_string()).await.map_err(|s| asked.refused(s))?;
+    let view = ImportedRecord::get(&node, record).await.map_err(|error| asked.refused(error))?;
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         match &view.unchecked() {
@@ -36,8 +36,7 @@ pub(super) async fn run(record: &SourceRecord, session: &mut Session<'_>) -> Res
                 } else {
                     "changed"
                 };
-                let day =
-                    if snapshot.published.is_empty() { String::new() } else { format!(" of {}", snapshot.published) };
+                let day = snapshot.published.map(|day| format!(" of {day}")).unwrap_or_default();
                 Some(format!("{what} from snapshot {}{day} on", snapshot.number))
             }),
         );

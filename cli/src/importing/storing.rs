@@ -3,19 +3,16 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use comity_client::answer::Snapshot;
+use comity_client::answer::{ImportOptions, Imported, ListImport, Snapshot};
+use comity_core::MemberId;
 use comity_core::counted;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::subject::Slug;
-use comity_core::{MemberId, canonical};
 use comity_import::text::CodePage;
 use comity_import::{DayOrder, Format, Hints, Tally};
-use comity_proto::v1;
-use futures::stream::poll_fn;
 use jiff::civil::Date;
 use serde::Serialize;
-use tokio::sync::mpsc;
 
 use super::reading::Reading;
 use super::show;
@@ -29,7 +26,7 @@ use crate::session::Session;
 
 pub(super) const LONG_ABOUT: &str = "The list is stored on the node as a snapshot, completely or not at all. A list that is the same as the newest \
     snapshot changes nothing. With --record, one subject is shown and nothing is stored. If you add --tier, the subject is printed as a draft, \
-    which you can edit and store with `comity proposal draft -f -`. If you also add --draft, the draft is stored at once.";
+    which you can edit and store with `comity proposal draft -f -`. If you also add --draft, the draft is stored immediately.";
 
 /// The options of `comity import FORMAT`.
 #[derive(Debug, Clone, Args)]
@@ -62,8 +59,8 @@ pub(crate) struct ListOptions {
     encoding: Option<CodePage>,
     /// Import the list even if it is older than the newest snapshot, lacks more than half of its records or one of
     /// its sources, or is limited to other programmes
-    #[arg(long, conflicts_with = "record")]
-    anyway: bool,
+    #[arg(long, alias = "anyway", conflicts_with = "record")]
+    force: bool,
     /// Read and count; store nothing
     #[arg(long, conflicts_with = "record")]
     dry_run: bool,
@@ -77,17 +74,11 @@ pub(crate) struct ListOptions {
     marking: MarkingOptions,
 }
 
-/// The limits of one message. Its last designation may exceed the bytes.
-const MESSAGE_MAX_ITEMS: usize = 500;
-const MESSAGE_BYTES: usize = 1024 * 1024;
-/// The most messages that wait to be sent.
-const MESSAGES: usize = 4;
-
 pub(super) async fn run(format: Format, options: ListOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     let list = match options.list.clone() {
         Some(list) => list,
         None => format.list_in(&options.files).parse().map_err(|_| {
-            Failure::usage(format!("{format}: lists of many authorities come in it: say with --list NAME which it is"))
+            Failure::usage(format!("{format}: several authorities use this format: name the list with --list NAME"))
         })?,
     };
     let as_of = options.published.and_then(|day| Date::new(day.year(), day.month()?, day.day()?).ok());
@@ -101,7 +92,7 @@ pub(super) async fn run(format: Format, options: ListOptions, session: &mut Sess
         format,
         member: options.member.or_else(|| format.member()),
         published: options.published,
-        anyway: options.anyway,
+        force: options.force,
         programmes: options.programme.iter().map(|code| comity_import::text::title(code)).collect(),
         imposes: options.imposes.into_iter().map(crate::typed::measure_kind).collect(),
         list,
@@ -122,7 +113,7 @@ struct ImportSettings {
     published: Option<PartialDate>,
     programmes: Vec<String>,
     imposes: Vec<Slug>,
-    anyway: bool,
+    force: bool,
 }
 
 impl ImportSettings {
@@ -169,7 +160,7 @@ async fn find(
         (Some(only), [_]) => return Ok(only),
         (_, [_, ..]) => {
             let shown: Vec<&str> = ids.iter().take(5).map(String::as_str).collect();
-            format!("{id}: so begins more than one record of {name}, {}: give the whole id", shown.join(", "))
+            format!("{id}: more than one record of {name} begins with this, {}: give the whole id", shown.join(", "))
         }
         _ => {
             let records = counted(tally.records, "record");
@@ -193,19 +184,15 @@ async fn store(
     session: &Session<'_>,
     mut reading: Reading,
     what: &ImportSettings,
-) -> Result<(Tally, u64, v1::ImportListResponse), Failure> {
+) -> Result<(Tally, u64, Imported), Failure> {
     let node = session.node_for_long().await?;
-    let (sender, mut messages) = mpsc::channel(MESSAGES);
-    let mut client = node.imports();
-    let call = tokio::spawn(async move { client.import_list(poll_fn(move |cx| messages.poll_recv(cx))).await });
-    let mut message = v1::ImportListRequest {
-        list: what.list.to_string(),
-        member: what.member.map(|member| member.to_string()).unwrap_or_default(),
+    let options = ImportOptions {
+        list: what.list.clone(),
+        member: what.member,
         programmes: what.programmes.clone(),
-        anyway: what.anyway,
-        ..Default::default()
+        force: what.force,
     };
-    let (mut sent, mut bytes) = (0, 0);
+    let mut import = ListImport::start(&node, options);
     let mut is_node_reading = true;
     while is_node_reading && let Some(mut designation) = reading.next().await {
         if !what.is_wanted(&designation) {
@@ -214,30 +201,18 @@ async fn store(
         if designation.imposes.is_empty() {
             designation.imposes.clone_from(&what.imposes);
         }
-        let document = canonical::to_vec(&designation);
-        (sent, bytes) = (sent + 1, bytes + document.len());
-        message.designations.push(document);
-        if bytes >= MESSAGE_BYTES || message.designations.len() >= MESSAGE_MAX_ITEMS {
-            // If the node stops reading, its answer has the reason.
-            is_node_reading = sender.send(std::mem::take(&mut message)).await.is_ok();
-            bytes = 0;
-        }
+        is_node_reading = import.add(&designation).await;
     }
-    let files = reading.files();
+    let (files, sent) = (reading.files(), import.count());
     let tally = if is_node_reading { reading.finish().await? } else { Tally::default() };
     if is_node_reading && sent == 0 {
         return Err(Failure::error(format!("{}: nothing to be stored: the list has no such designation", what.list))
             .next(format!("comity import {} {files} --dry-run", what.format)));
     }
-    message.sent = sent;
-    message.published = what.published.or(tally.published).map(|published| published.to_string()).unwrap_or_default();
-    message.sources =
-        tally.sources.iter().map(|(name, rows)| v1::ListSource { name: name.clone(), rows: *rows }).collect();
-    let _ = sender.send(message).await;
-    drop(sender);
+    let sources = tally.sources.iter().map(|(name, rows)| (name.clone(), *rows)).collect();
     let asked = Asked::about(format!("list {}", what.list), "comity import lists");
-    let answer = call.await.map_err(|error| Failure::error(format!("the call to the node was stopped: {error}")))?;
-    Ok((tally, sent, answer.map_err(|status| asked.refused(status))?.into_inner()))
+    let imported = import.finish(what.published.or(tally.published), sources).await;
+    Ok((tally, sent, imported.map_err(|error| asked.refused(error))?))
 }
 
 fn report(
@@ -245,17 +220,11 @@ fn report(
     what: &ImportSettings,
     tally: Tally,
     kept: u64,
-    answer: Option<v1::ImportListResponse>,
+    answer: Option<Imported>,
 ) -> Result<(), Failure> {
-    let (snapshot, unchanged) = answer.map(|answer| (answer.snapshot, answer.unchanged)).unwrap_or_default();
-    let view = ImportView {
-        list: what.list.to_string(),
-        format: what.format.to_string(),
-        tally,
-        kept,
-        snapshot: snapshot.map(Snapshot::from),
-        unchanged,
-    };
+    let (snapshot, unchanged) = answer.map(|answer| (Some(answer.snapshot), answer.unchanged)).unwrap_or_default();
+    let view =
+        ImportView { list: what.list.to_string(), format: what.format.to_string(), tally, kept, snapshot, unchanged };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
         let of = what.published.or(view.tally.published).map(|date| format!(" of {date}")).unwrap_or_default();

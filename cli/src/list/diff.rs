@@ -91,7 +91,7 @@ impl Positions {
             "agreed" => status.agreed_publications,
             digits => digits.parse().map_err(|_| {
                 Failure::usage(format!(
-                    "`@{at}` is no position: expected @agreed, or a size of the public log such as @12"
+                    "`@{at}` is not a position: expected @agreed, or a size of the public log such as @12"
                 ))
             })?,
         };
@@ -100,7 +100,7 @@ impl Positions {
             return Err(Failure::new(Exit::NotFound, message).next("comity list status"));
         }
         let mut list = PublicList::new(node.genesis());
-        for leaf in leaves(node, "", size).await? {
+        for leaf in leaves(node, None, size).await? {
             list.follow(leaf.number, &leaf.publication, leaf.exported_text().as_ref()).map_err(|problem| {
                 let message = format!("@{at}: publication {}: {problem}", leaf.number);
                 Failure::new(Exit::VerificationFailed, message)
@@ -197,9 +197,9 @@ fn page(style: &Style, view: &DiffView) -> String {
     page.fields("measures ended", view.measures_ended.iter().map(measure));
     page.fields(
         "not annulled",
-        view.not_annulled.iter().map(|id| format!("{id}  is annulled in {} alone: is it the newer one?", view.a)),
+        view.not_annulled.iter().map(|id| format!("{id}  is annulled only in {}: is it the newer one?", view.a)),
     );
-    page.fields("missing", view.missing.iter().map(|id| format!("{id}  is in {} alone: is it the newer one?", view.a)));
+    page.fields("missing", view.missing.iter().map(|id| format!("{id}  is only in {}: is it the newer one?", view.a)));
     page.finish()
 }
 

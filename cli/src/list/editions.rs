@@ -27,7 +27,7 @@ pub(super) fn check_and_remember(session: &mut Session<'_>, dir: &Path, index: &
         Ok(None) => Ok(()),
         Ok(Some(newer)) => {
             let message = format!(
-                "{}: NOT PROVEN: it is of edition {} at position {}, and this machine has verified edition {} of this list at position {}. Fetch the folder from a member that publishes the newer edition, or prove the entries alone",
+                "{}: NOT PROVEN: it is of edition {} at position {}, and this machine has verified edition {} of this list at position {}. Fetch the folder from a member that publishes the newer edition, or verify only the entries",
                 dir.display(),
                 found.edition,
                 found.position,

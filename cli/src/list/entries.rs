@@ -1,35 +1,40 @@
 //! `comity list show` and `comity list list`: entries as this node has them.
 
-use comity_client::answer::Entry;
-use comity_client::{Node, collect};
+use comity_client::Node;
+use comity_client::answer::{Entry, EntryFilter, EntryStatus};
+use comity_client::wire::text_or_empty;
 use comity_core::counted;
 use comity_core::list::EntryId;
-use comity_proto::v1;
+use comity_core::subject::SubjectKind;
 use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::measure::lines::measure_lines;
+use crate::member_codes::joined;
 use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{documents, when};
 
+/// For a status or a ground of a newer node.
+const UNKNOWN: &str = "unknown to this version";
+
 /// An entry, with its text.
 pub(crate) async fn get(node: &Node, id: &EntryId) -> Result<Entry, Failure> {
     let asked = Asked::about(format!("entry {id}"), "comity list list --all");
-    Entry::get(node, &id.to_string()).await.map_err(|s| asked.refused(s))
+    Entry::get(node, id).await.map_err(|s| asked.refused(s))
 }
 
 pub(super) async fn show(session: &mut Session<'_>, id: &EntryId) -> Result<(), Failure> {
     let view = get(&session.node().await?, id).await?;
     session.output.show(&view, |style| page(style, &view))?;
     if !view.agreed {
-        session
-            .output
-            .note("this entry is adopted and not yet agreed: too few members have cosigned a position that holds it");
+        session.output.note(
+            "this entry is adopted and not yet agreed: too few members have cosigned a position that includes it",
+        );
     }
-    if !view.merged_into.is_empty() {
-        session.output.note(&format!("next:  comity list show {}", view.merged_into));
+    if let Some(into) = &view.merged_into {
+        session.output.note(&format!("next:  comity list show {into}"));
     }
     Ok(())
 }
@@ -37,24 +42,24 @@ pub(super) async fn show(session: &mut Session<'_>, id: &EntryId) -> Result<(), 
 fn page(style: &Style, view: &Entry) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("{}  {}", view.id, view.subject));
-    page.field("status", standing(view, &when::by_list(view.end_time)));
+    page.field("status", status(view, &when::by_list(view.end_time)));
     page.field("agreed", if view.agreed { "yes" } else { "not yet" });
-    page.field("proposed by", &view.proposer);
+    page.field("proposed by", view.proposer.as_str());
     page.field("consents", consents(view, ", "));
-    page.field("silent", super::publication::silent(&view.silent.join(", ")));
-    page.field("absent", view.absent.join(", "));
+    page.field("silent", super::publication::silent(&joined(&view.silent, ", ")));
+    page.field("absent", joined(&view.absent, ", "));
     page.field("listed", when::by_list(view.list_time));
-    if view.status == "listed" {
+    if view.is_listed() {
         page.field("review due", review(view));
     }
-    page.field("proposal", &view.proposal);
-    page.field("ballot", &view.ballot);
+    page.field("proposal", view.proposal.to_string());
+    page.field("ballot", view.ballot.to_string());
     page.field("public leaf", view.public_leaf.to_string());
     page.field("history", view.history.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "));
-    if view.status == "listed" || !view.measures.is_empty() {
+    if view.is_listed() || !view.measures.is_empty() {
         page.heading("Measures");
     }
-    if view.status == "listed" && view.measures_in_force == 0 {
+    if view.is_listed() && view.measures_in_force == 0 {
         page.prose("No measure is in force.");
     }
     for line in view.measures.iter().flat_map(measure_lines) {
@@ -62,7 +67,7 @@ fn page(style: &Style, view: &Entry) -> String {
     }
     if view.public_part.is_none() {
         page.heading("Text");
-        page.prose("There is none: it was annulled and erased.");
+        page.prose("The text was erased, because the listing was annulled.");
         return page.finish();
     }
     match view.unchecked_text() {
@@ -74,17 +79,22 @@ fn page(style: &Style, view: &Entry) -> String {
 
 /// The members that voted for it, or "by silence".
 fn consents(view: &Entry, between: &str) -> String {
-    if view.consents.is_empty() { "by silence".into() } else { view.consents.join(between) }
+    if view.consents.is_empty() { "by silence".into() } else { joined(&view.consents, between) }
 }
 
 /// An entry's status in words.
-fn standing(view: &Entry, ended: &str) -> String {
-    match view.status.as_str() {
-        "delisted" => format!("delisted on {ended}: {}", view.ground.replace('_', " ")),
-        "merged" => format!("merged on {ended}: {} stands for it", view.merged_into),
-        _ if view.measures_in_force == 0 => "listed; no measure is in force".into(),
-        _ => format!("listed; {} in force", counted(view.measures_in_force, "measure")),
+fn status(view: &Entry, ended: &str) -> String {
+    match view.status {
+        EntryStatus::Listed if view.measures_in_force == 0 => "listed; no measure is in force".into(),
+        EntryStatus::Listed => format!("listed; {} in force", counted(view.measures_in_force, "measure")),
+        EntryStatus::Delisted => format!("delisted on {ended}: {}", ground(view)),
+        EntryStatus::Merged => format!("merged on {ended} into {}", text_or_empty(view.merged_into.as_ref())),
+        EntryStatus::Unknown => UNKNOWN.into(),
     }
+}
+
+fn ground(entry: &Entry) -> String {
+    entry.ground.map_or_else(|| UNKNOWN.to_owned(), |ground| ground.as_str().replace('_', " "))
 }
 
 /// When the next review is due, with a note if it is overdue.
@@ -94,65 +104,47 @@ fn review(entry: &Entry) -> String {
     if is_over { format!("{text} (overdue: comity list review {})", entry.id) } else { text }
 }
 
-/// Which entries are listed.
-#[derive(Debug, Clone)]
-pub(super) struct Wanted {
-    pub(super) all: bool,
-    pub(super) name: Option<String>,
-    pub(super) stands: Option<StatusFilter>,
-}
-
 /// The status of an entry.
 #[derive(Debug, Clone, Copy, clap::ValueEnum)]
 pub(crate) enum StatusFilter {
     /// On the list
     Listed,
-    /// Removed from the list
+    /// Delisted by a ballot
     Delisted,
     /// Merged into another entry for the same subject
     Merged,
 }
 
 impl StatusFilter {
-    fn as_str(self) -> &'static str {
+    pub(super) fn status(self) -> EntryStatus {
         match self {
-            Self::Listed => "listed",
-            Self::Delisted => "delisted",
-            Self::Merged => "merged",
+            Self::Listed => EntryStatus::Listed,
+            Self::Delisted => EntryStatus::Delisted,
+            Self::Merged => EntryStatus::Merged,
         }
     }
 }
 
-pub(super) async fn list(session: &mut Session<'_>, wanted: &Wanted, limit: usize) -> Result<(), Failure> {
-    let client = session.node().await?.list();
+pub(super) async fn list(session: &mut Session<'_>, filter: &EntryFilter, limit: usize) -> Result<(), Failure> {
+    let node = session.node().await?;
     let asked = Asked::about("entries", "comity list status");
-    let (entries, more) = collect(limit, |page_size, page_token| {
-        let mut client = client.clone();
-        async move {
-            let Wanted { all, name, stands } = wanted.clone();
-            let status = stands.map(|stands| stands.as_str().to_owned()).unwrap_or_default();
-            let request = v1::ListEntriesRequest { page_size, page_token, all, name: name.unwrap_or_default(), status };
-            let page = client.list_entries(request).await?.into_inner();
-            Ok((page.entries, page.next_page_token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
-    let view = EntriesView { entries: entries.into_iter().map(Entry::from).collect() };
+    let (entries, more) = Entry::list(&node, filter, limit).await.map_err(|error| asked.refused(error))?;
+    let view = EntriesView { entries };
     session.output.show(&view, |style| {
         let rows = view.entries.iter().map(|e| {
             let agreed = if e.agreed { "yes" } else { "not yet" }.to_owned();
-            let status = match e.status.as_str() {
-                "merged" => format!("merged into {}", e.merged_into),
-                "delisted" => format!("delisted: {}", e.ground.replace('_', " ")),
-                other => other.to_owned(),
+            let status = match e.status {
+                EntryStatus::Listed => "listed".to_owned(),
+                EntryStatus::Delisted => format!("delisted: {}", ground(e)),
+                EntryStatus::Merged => format!("merged into {}", text_or_empty(e.merged_into.as_ref())),
+                EntryStatus::Unknown => UNKNOWN.to_owned(),
             };
             vec![
-                e.id.clone(),
+                e.id.to_string(),
                 status,
                 agreed,
-                e.subject_kind.clone(),
-                e.proposer.clone(),
+                e.subject_kind.map_or("", SubjectKind::as_str).to_owned(),
+                e.proposer.to_string(),
                 consents(e, ","),
                 e.measures_in_force.to_string(),
                 when::minute(e.list_time),

@@ -2,9 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use comity_client::list_export::{LIST_MAX_BYTES, NoList, exported_list};
-use comity_proto::v1;
-use tonic::Streaming;
+use comity_client::list_export::{ExportStream, LIST_MAX_BYTES, NoList, exported_list};
 
 use super::proven::FILE_MAX_BYTES;
 use crate::failure::Failure;
@@ -25,15 +23,14 @@ pub(crate) async fn run(
                 .next("comity list export -O list.json"));
         }
         Some(path) if !force && path.exists() => {
-            return Err(Failure::error(format!("{}: exists already and is left as it is", path.display()))
+            return Err(Failure::error(format!("{}: already exists", path.display()))
                 .next(format!("comity list export -O {} --force", path.display())));
         }
         _ => {}
     }
     let node = session.node().await?;
     let asked = Asked::about("export", "comity list status");
-    let request = v1::ExportListRequest { include_commands };
-    let chunks = node.list().export_list(request).await.map_err(|s| asked.refused(s))?.into_inner();
+    let chunks = ExportStream::open(&node, include_commands).await.map_err(|error| asked.refused(error))?;
     match out {
         None => to_stdout(session, chunks, &asked).await,
         Some(path) => {
@@ -58,7 +55,7 @@ pub(super) async fn collect(session: &Session<'_>) -> Result<Result<Vec<u8>, Box
     };
     match exported_list(&node).await {
         Ok(bytes) => Ok(Ok(bytes)),
-        Err(NoList::Status(status)) => later(retry_or_refuse(&asked, status)?),
+        Err(NoList::Call(error)) => later(retry_or_refuse(&asked, error)?),
         Err(error @ NoList::TimedOut) => {
             Ok(Err(Box::new(Failure::error(format!("export: {error}")).next("comity node status"))))
         }
@@ -66,13 +63,9 @@ pub(super) async fn collect(session: &Session<'_>) -> Result<Result<Vec<u8>, Box
     }
 }
 
-async fn to_stdout(
-    session: &mut Session<'_>,
-    mut chunks: Streaming<v1::ExportListResponse>,
-    asked: &Asked,
-) -> Result<(), Failure> {
-    while let Some(part) = chunks.message().await.map_err(|s| asked.refused(s))? {
-        session.output.bytes(&part.chunk)?;
+async fn to_stdout(session: &mut Session<'_>, mut chunks: ExportStream, asked: &Asked) -> Result<(), Failure> {
+    while let Some(chunk) = chunks.next().await.map_err(|error| asked.refused(error))? {
+        session.output.bytes(&chunk)?;
         if session.output.is_closed() {
             break;
         }
@@ -80,17 +73,17 @@ async fn to_stdout(
     Ok(())
 }
 
-async fn to_file(path: &Path, mut chunks: Streaming<v1::ExportListResponse>, asked: &Asked) -> Result<u64, Failure> {
+async fn to_file(path: &Path, mut chunks: ExportStream, asked: &Asked) -> Result<u64, Failure> {
     let mut file = PartFile::create(path)?;
     let mut bytes = 0;
-    while let Some(part) = chunks.message().await.map_err(|s| asked.refused(s))? {
-        bytes += part.chunk.len() as u64;
+    while let Some(chunk) = chunks.next().await.map_err(|error| asked.refused(error))? {
+        bytes += chunk.len() as u64;
         if bytes > FILE_MAX_BYTES {
             return Err(Failure::error(format!(
                 "the export is larger than {FILE_MAX_BYTES} bytes: nothing was written"
             )));
         }
-        file.write(&part.chunk)?;
+        file.write(&chunk)?;
     }
     file.finish()?;
     Ok(bytes)

@@ -16,7 +16,7 @@ use crate::{when, wire};
 const LEAVES_MAX: u64 = 10_000;
 
 pub(super) async fn run(session: &mut Session<'_>, entry: &EntryId) -> Result<(), Failure> {
-    let leaves = leaves(&session.node().await?, &entry.to_string(), LEAVES_MAX).await?;
+    let leaves = leaves(&session.node().await?, Some(entry), LEAVES_MAX).await?;
     let changes = text_changes(&leaves);
     let publications = leaves.iter().zip(&changes);
     let view = HistoryView {

@@ -37,7 +37,7 @@ fn genesis_saved_again(list: &Path, genesis: &Genesis, unproven: &UnprovenExport
             list.display()
         );
         Failure::new(Exit::VerificationFailed, message)
-            .next("copy the genesis anew from whoever gave it to you, without opening it in an editor")
+            .next("copy the genesis again from whoever gave it to you, without opening it in an editor")
     })
 }
 
@@ -62,7 +62,7 @@ pub(super) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>) -> Result<Verifi
         };
         let next = match &unproven {
             UnprovenFolder::Edition(_) => verify_proof_alone(dir),
-            _ => "fetch the folder again from a member, or publish it anew: comity list publish DIR".to_owned(),
+            _ => "fetch the folder again from a member, or publish it again: comity list publish DIR".to_owned(),
         };
         Failure::new(exit, format!("{}: NOT PROVEN: {unproven}", dir.display())).next(next)
     })

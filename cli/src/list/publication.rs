@@ -1,37 +1,26 @@
 //! Fetches and describes leaves of the public log.
 
-use comity_client::answer::Publication;
-use comity_client::{Node, collect};
+use comity_client::Node;
+use comity_client::answer::{PublicLeaf, Publication};
 use comity_core::MemberId;
-use comity_core::list::{Authority, PublishedEvent, PublishedProcedure};
-use comity_proto::v1;
+use comity_core::list::{Authority, EntryId, PublishedEvent, PublishedProcedure};
 
 use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::wire;
 
 /// Up to `limit` leaves of the public log in order, all of them or those about one entry.
-pub(super) async fn leaves(node: &Node, entry: &str, limit: u64) -> Result<Vec<Publication>, Failure> {
+pub(super) async fn leaves(node: &Node, entry: Option<&EntryId>, limit: u64) -> Result<Vec<Publication>, Failure> {
     let asked = match entry {
-        "" => Asked::about("public log", "comity list status"),
-        entry => Asked::about(format!("entry {entry}"), "comity list list --all"),
+        None => Asked::about("public log", "comity list status"),
+        Some(entry) => Asked::about(format!("entry {entry}"), "comity list list --all"),
     };
     let limit = usize::try_from(limit).unwrap_or(usize::MAX);
     if limit == 0 {
         return Ok(Vec::new());
     }
-    let client = node.list();
-    let (found, _) = collect(limit, |page_size, page_token| {
-        let (mut client, entry) = (client.clone(), entry.to_owned());
-        async move {
-            let request = v1::ListPublicationsRequest { page_size, page_token, entry };
-            let page = client.list_publications(request).await?.into_inner();
-            Ok((page.publications, page.next_page_token))
-        }
-    })
-    .await
-    .map_err(|s| asked.refused(s))?;
-    Ok(found.into_iter().map(Publication::read).collect::<Result<_, _>>()?)
+    let found = PublicLeaf::list(node, entry, limit).await.map_err(|error| asked.refused(error))?;
+    Ok(found.into_iter().map(PublicLeaf::parse).collect::<Result<_, _>>()?)
 }
 
 /// What happened, in words.
@@ -45,9 +34,9 @@ pub(super) fn in_words(publication: &comity_core::list::Publication) -> String {
         PublishedEvent::Merged { entry, into } => format!("{entry} merged into {into}"),
         PublishedEvent::MeasureAttached { entry, measure } => {
             let imposes = measure.imposes.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
-            let standing = measure.standing(None, publication.list_time);
-            let standing = if standing.is_in_force() { String::new() } else { format!("; {standing}") };
-            format!("{entry} measure {} attached: {}{standing}", measure.id, imposes.replace('_', " "))
+            let status = measure.standing(None, publication.list_time);
+            let status = if status.is_in_force() { String::new() } else { format!("; {status}") };
+            format!("{entry} measure {} attached: {}{status}", measure.id, imposes.replace('_', " "))
         }
         PublishedEvent::MeasureEnded { entry, measure, ended } => {
             let verb = if ended.is_after(publication.list_time) { "ends" } else { "ended" };
@@ -62,7 +51,9 @@ pub(super) fn in_words(publication: &comity_core::list::Publication) -> String {
         PublishedEvent::KeysReplaced { member } => format!("keys of {} replaced", member.member),
         PublishedEvent::KeysRotated { member } => format!("keys of {} rotated", member.member),
         PublishedEvent::NodeReplaced { member } => format!("lost node of {} replaced", member.member),
-        PublishedEvent::ContactChanged { member, contact } => format!("{member} is written to at {contact}"),
+        PublishedEvent::ContactChanged { member, contact } => {
+            format!("public contact of {member} changed to {contact}")
+        }
         PublishedEvent::KeysRevoked { member, decision, node } => match (decision, node) {
             (true, true) => format!("decision and node key of {member} revoked"),
             (true, false) => format!("decision key of {member} revoked"),
@@ -82,7 +73,7 @@ pub(super) fn authority(by: &Authority) -> String {
     let procedure = match decided.procedure {
         PublishedProcedure::Rule(rule) => rule.to_string(),
         PublishedProcedure::ReverseSilence { days } => format!("reverse silence of {days} days"),
-        PublishedProcedure::EarlyDelisting => "votes, before its time was over".to_owned(),
+        PublishedProcedure::EarlyDelisting => "votes, before the period ended".to_owned(),
     };
     format!("ballot {} of {}, by {procedure}", wire::digits(&decided.ballot.to_string()), decided.proposer)
 }
@@ -125,7 +116,7 @@ mod tests {
         history.vote(de, ballot, Choice::Yes);
         history.say(ca, Say::Acknowledge(ballot));
         history.vote(ca, ballot, Choice::Abstain);
-        // AU votes after the time to take notice, so it is absent.
+        // AU votes after the deadline for acknowledging, so it is absent.
         history.until("2026-11-26T00:00:00Z");
         history.vote(au, ballot, Choice::Yes);
         history.until("2026-12-08T00:00:00Z");

@@ -38,7 +38,7 @@ pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAdd
         let has_files = dir.join("index.json").is_file();
         let (what, next) = match has_files {
             true => ("it was published without pages", format!("{publish} --site")),
-            false => ("it is no published list", publish),
+            false => ("it is not a published list", publish),
         };
         return Err(Failure::error(format!("{}: {what}", dir.display())).next(next));
     }
@@ -48,7 +48,7 @@ pub(super) async fn run(session: &mut Session<'_>, dir: &Path, listen: SocketAdd
     };
     let listener = TcpListener::bind(listen).await.map_err(failed)?;
     let view = ServedView { address: format!("http://{}/", listener.local_addr().map_err(failed)?) };
-    session.output.show(&view, |_| format!("Open {} in a browser. Ctrl-C ends it.", view.address))?;
+    session.output.show(&view, |_| format!("Open {} in a browser. Ctrl-C stops it.", view.address))?;
     session.output.flush()?;
 
     let files = Router::new().fallback_service(ServeDir::new(dir));

@@ -90,7 +90,7 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
         i64::try_from(verified.latest_cosignature_seconds).ok().and_then(|s| jiff::Timestamp::from_second(s).ok());
     page.field("last cosigned", latest.map(when::local_instant).unwrap_or_default());
     page.field("voters", view.voters.join(", "));
-    page.field("consents", "each publication stands on signed commands, all checked");
+    page.field("consents", "each publication is based on signed commands, all checked");
     page.fields("annulled", view.withheld.iter().map(|id| format!("{id}: withheld, not yet agreed")));
     page.field(
         "commands",
@@ -119,7 +119,7 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
     let rows = entries().map(|(entry, proved)| {
         vec![
             entry.id.clone(),
-            entry.standing(),
+            entry.status_in_words(),
             entry.subject_kind.to_owned(),
             entry.proposer.clone(),
             entry.consented(),
@@ -134,7 +134,7 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
     text.push_str(&table(style, &headings, rows.collect()));
     if view.entries.len() > shown {
         text.push_str(&format!(
-            "\n\nand {} more, proved like these: --all shows every one",
+            "\n\nand {} more, verified like these: --all shows every one",
             view.entries.len() - shown
         ));
         return text;
@@ -142,7 +142,7 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
     for (entry, proved) in entries() {
         let mut page = Page::new(style);
         page.heading(&entry.id);
-        if entry.status == "listed" && !entry.measures.iter().any(Measure::is_in_force) {
+        if proved.status == PublishedStatus::Listed && !entry.measures.iter().any(Measure::is_in_force) {
             page.field("measures", "none is in force");
         }
         page.fields("measures", entry.measures.iter().map(in_one_line));
@@ -229,7 +229,7 @@ impl EntryView {
         }
     }
 
-    fn standing(&self) -> String {
+    fn status_in_words(&self) -> String {
         match (self.ground, &self.merged_into) {
             (Some(ground), _) => format!("delisted: {}", ground.replace('_', " ")),
             (None, Some(into)) => format!("merged into {into}"),

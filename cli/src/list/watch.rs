@@ -2,8 +2,7 @@
 
 use std::time::Duration;
 
-use comity_client::answer::Publication;
-use comity_proto::v1;
+use comity_client::answer::{ListWatch, ListWatchEvent, PublicLeaf, Publication};
 
 use crate::exit::Exit;
 use crate::failure::Failure;
@@ -25,12 +24,12 @@ pub(super) struct Wanted {
     /// The most leaves to show.
     pub(super) limit: Option<u64>,
     /// How long the node may be unreachable.
-    pub(super) patience_s: u64,
+    pub(super) reconnect_timeout_s: u64,
 }
 
 pub(super) async fn run(session: &mut Session<'_>, wanted: Wanted) -> Result<(), Failure> {
     let mut feed = Feed { next: wanted.from, wanted };
-    following::follow(session, &mut feed, Duration::from_secs(wanted.patience_s)).await
+    following::follow(session, &mut feed, Duration::from_secs(wanted.reconnect_timeout_s)).await
 }
 
 /// The position in the public log.
@@ -50,24 +49,20 @@ impl following::Feed for Feed {
             Ok(node) => node,
             Err(failure) => return retry_or_fail(failure),
         };
-        let request = v1::WatchListRequest { from: self.next, agreed_only: self.wanted.agreed_only };
-        let mut leaves = match node.list().watch_list(request).await {
-            Ok(answer) => answer.into_inner(),
-            Err(status) => return retry_or_refuse(&asked, status),
+        let mut leaves = match ListWatch::open(&node, self.next, self.wanted.agreed_only).await {
+            Ok(leaves) => leaves,
+            Err(error) => return retry_or_refuse(&asked, error),
         };
         loop {
             connection.heard();
             if self.is_done(session) {
                 return Ok(Ended::Done);
             }
-            let answer = match leaves.message().await {
-                Ok(Some(answer)) => answer,
+            match leaves.next().await {
+                Ok(Some(ListWatchEvent::Leaf(leaf))) => self.show(session, leaf)?,
+                Ok(Some(ListWatchEvent::Heartbeat)) => {}
                 Ok(None) => return Ok(Ended::Disconnected(Box::new(Failure::error("the node ended the stream")))),
-                Err(status) => return retry_or_refuse(&asked, status),
-            };
-            // An answer without a leaf is a heartbeat.
-            if let Some(publication) = answer.publication {
-                self.take(session, publication)?;
+                Err(error) => return retry_or_refuse(&asked, error),
             }
         }
     }
@@ -75,18 +70,17 @@ impl following::Feed for Feed {
 
 impl Feed {
     fn is_done(&self, session: &Session<'_>) -> bool {
-        let told = self.next.saturating_sub(self.wanted.from);
-        session.output.is_closed() || self.wanted.limit.is_some_and(|limit| told >= limit)
+        let shown = self.next.saturating_sub(self.wanted.from);
+        session.output.is_closed() || self.wanted.limit.is_some_and(|limit| shown >= limit)
     }
 
     /// INVARIANT: leaves are shown in order, each once. If the node skips one, the command fails.
-    fn take(&mut self, session: &mut Session<'_>, publication: v1::Publication) -> Result<(), Failure> {
-        if publication.leaf != self.next {
-            let message =
-                format!("public log: the node sent leaf {} in the place of leaf {}", publication.leaf, self.next);
+    fn show(&mut self, session: &mut Session<'_>, leaf: PublicLeaf) -> Result<(), Failure> {
+        if leaf.number() != self.next {
+            let message = format!("public log: the node sent leaf {} instead of leaf {}", leaf.number(), self.next);
             return Err(Failure::new(Exit::VerificationFailed, message).next("comity list status"));
         }
-        let leaf = Publication::read(publication)?;
+        let leaf = leaf.parse()?;
         let text = match session.output.format() {
             Format::Table => line(&leaf),
             Format::Json => serde_json::to_string(&leaf.to_json())

@@ -3,11 +3,11 @@
 use std::io;
 
 use comity_client::Node;
-use comity_client::answer::{Candidate, Entry, ImportedRecord, MatchedSubject};
+use comity_client::answer::{Candidate, Entry, ImportedRecord, MatchDecision, MatchedSubject, NewMatchDecision};
+use comity_core::reason::Reason;
 use comity_core::subject::{SourceRecord, Subject};
-use comity_proto::v1;
 
-use super::candidates::{CONTRADICTS, CandidateOptions, candidates, decide, decided};
+use super::candidates::{CandidateOptions, candidates, decided, refused};
 use crate::documents::side_by_side;
 use crate::failure::Failure;
 use crate::refusal::Asked;
@@ -16,7 +16,7 @@ use crate::session::Session;
 pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(), Failure> {
     if !session.output.can_ask() {
         return Err(Failure::usage("nobody can be asked here: a terminal is needed")
-            .next("comity match list, then  comity match same A B --because TEXT"));
+            .next("comity match list, then  comity match same A B --reason TEXT"));
     }
     let node = session.node().await?;
     let found = candidates(&node, options).await?;
@@ -31,10 +31,10 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
         }
         let (one, other) = (subject(&node, &candidate.a).await?, subject(&node, &candidate.b).await?);
         let style = session.output.style();
-        let headings = [candidate.a.as_str(), candidate.b.as_str()];
-        session.output.line(&side_by_side(&style, headings, [&one, &other]))?;
+        let (a, b) = (candidate.a.to_string(), candidate.b.to_string());
+        session.output.line(&side_by_side(&style, [a.as_str(), b.as_str()], [&one, &other]))?;
         session.output.note(&format!("{} of {total}, likely by {} of 100:", i + 1, candidate.score));
-        candidate.because.iter().for_each(|reason| session.output.note(&format!("  {reason}")));
+        candidate.reasons.iter().for_each(|reason| session.output.note(&format!("  {reason}")));
         let question = "(s)ame, (d)ifferent, (l)ater, (q)uit? ";
         let is_same = match answer(session, question, &["s", "d", "l", "q"])?.as_deref() {
             Some("s") => true,
@@ -43,14 +43,14 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
             _ => break,
         };
         let Some(why) = answer(session, "why? [for these reasons] ", &[])? else { break };
-        let because = if why.is_empty() { candidate.because.join("; ") } else { why };
-        let request = v1::DecideMatchRequest { a: candidate.a, b: candidate.b, is_same, because, ..Default::default() };
-        match decide(&node, request).await {
+        let reason = if why.is_empty() { candidate.reasons.join("; ") } else { why };
+        let decision = NewMatchDecision { a: candidate.a, b: candidate.b, is_same, reason, force: false };
+        match MatchDecision::decide(&node, &decision).await {
             Ok(_) => answered += 1,
-            Err(failure) if failure.reason() == Some(CONTRADICTS) => {
-                session.output.note(&format!("not stored: {failure}"))
+            Err(error) if error.reason() == Some(Reason::Contradicts) => {
+                session.output.note(&format!("not stored: {}", refused(&decision, error)));
             }
-            Err(failure) => return Err(failure),
+            Err(error) => return Err(refused(&decision, error)),
         }
     }
     session.output.note(&format!("{answered} of {total} decided\nnext:  comity gaps"));
@@ -59,17 +59,17 @@ pub(super) async fn run(options: &CandidateOptions, session: &mut Session<'_>) -
 
 /// What follows for a pair from the decisions on other records of its subjects, if anything does.
 async fn settled(node: &Node, candidate: &Candidate) -> Result<Option<&'static str>, Failure> {
-    let subject_of = async |record: &str| {
-        let asked = Asked::about(record, format!("comity match show {record}"));
-        MatchedSubject::get(node, record).await.map_err(|s| asked.refused(s))
+    let subject_of = async |record: &SourceRecord| {
+        let asked = Asked::about(record.to_string(), format!("comity match show {record}"));
+        MatchedSubject::get(node, record).await.map_err(|error| asked.refused(error))
     };
-    let has = |subject: &MatchedSubject, record: &str| subject.records.iter().any(|it| it.record == record);
+    let has = |subject: &MatchedSubject, record: &SourceRecord| subject.records.iter().any(|it| it.record == *record);
     let one = subject_of(&candidate.a).await?;
     if has(&one, &candidate.b) {
         return Ok(Some("one subject"));
     }
     let other = subject_of(&candidate.b).await?;
-    let is_between = |a: &str, b: &str| has(&one, a) && has(&other, b);
+    let is_between = |a: &SourceRecord, b: &SourceRecord| has(&one, a) && has(&other, b);
     let decisions = decided(node).await?;
     let are_apart = decisions.iter().any(|it| !it.is_same && (is_between(&it.a, &it.b) || is_between(&it.b, &it.a)));
     Ok(are_apart.then_some("two subjects"))
@@ -92,14 +92,13 @@ fn answer(session: &mut Session<'_>, question: &str, words: &[&str]) -> Result<O
     }
 }
 
-async fn subject(node: &Node, record: &str) -> Result<Subject, Failure> {
-    let asked = Asked::about(record, format!("comity match show {record}"));
-    let parsed: Option<SourceRecord> = record.parse().ok();
+async fn subject(node: &Node, record: &SourceRecord) -> Result<Subject, Failure> {
+    let asked = Asked::about(record.to_string(), format!("comity match show {record}"));
     let unreadable = |problem: String| Failure::error(format!("{record}: the node's answer cannot be read: {problem}"));
-    if let Some(entry) = parsed.and_then(|record| record.entry()) {
-        let found = Entry::get(node, &entry.to_string()).await.map_err(|s| asked.refused(s))?;
+    if let Some(entry) = record.entry() {
+        let found = Entry::get(node, &entry).await.map_err(|error| asked.refused(error))?;
         return Ok(found.text().map_err(|e| unreadable(e.to_string()))?.subject);
     }
-    let found = ImportedRecord::get(node, record).await.map_err(|s| asked.refused(s))?;
+    let found = ImportedRecord::get(node, record).await.map_err(|error| asked.refused(error))?;
     Ok(found.unchecked().map_err(|e| unreadable(e.to_string()))?.subject)
 }

@@ -1,21 +1,20 @@
 //! A measure on the pages of entries and lists.
 
 use comity_client::answer::Measure;
-use comity_core::edtf::PartialDate;
+use comity_core::subject::Slug;
 
 /// A measure in one line: its member, id, what it imposes and since when.
 pub(crate) fn in_one_line(measure: &Measure) -> String {
-    let imposes = measure.imposes.join(", ").replace('_', " ");
-    format!("{} {}: {imposes}; from {}, {}", measure.member, measure.id, date_in_words(&measure.from), measure.standing)
+    let imposes = imposes(measure, ", ").replace('_', " ");
+    format!("{} {}: {imposes}; from {}, {}", measure.member, measure.id, measure.from.in_words(), measure.status)
 }
 
-/// `about 2026` for `2026~`. A text that is not a date is returned unchanged.
-pub(super) fn date_in_words(date: &str) -> String {
-    date.parse::<PartialDate>().map_or_else(|_| date.to_owned(), |date| date.in_words())
+pub(super) fn imposes(measure: &Measure, separator: &str) -> String {
+    measure.imposes.iter().map(Slug::as_str).collect::<Vec<_>>().join(separator)
 }
 
 /// A measure on a page: the line, and its programme and legal act.
 pub(crate) fn measure_lines(measure: &Measure) -> Vec<String> {
-    let reference = if measure.reference.is_empty() { String::new() } else { format!(" ({})", measure.reference) };
+    let reference = measure.reference.as_ref().map(|reference| format!(" ({reference})")).unwrap_or_default();
     vec![in_one_line(measure), format!("  {}{reference}; {}", measure.programme, measure.legal_act)]
 }

@@ -27,7 +27,7 @@ pub(crate) struct ContactOptions {
 pub(super) async fn run(session: &mut Session<'_>, options: ContactOptions) -> Result<(), Failure> {
     const HELP: &str = "comity member contact --help";
     if options.email.is_none() && options.web.is_none() && options.post.is_none() {
-        return Err(Failure::usage("nothing would change: name --email, --web or --post").next(HELP));
+        return Err(Failure::usage("nothing would change: give --email, --web or --post").next(HELP));
     }
     let node = session.node().await?;
     let member = node.member();
@@ -42,9 +42,9 @@ pub(super) async fn run(session: &mut Session<'_>, options: ContactOptions) -> R
     let mut violations = Violations::default();
     contact.check("contact", &mut violations);
     if !violations.as_slice().is_empty() {
-        return Err(Failure::usage("the address is not taken as it is").fields(&violations).next(HELP));
+        return Err(Failure::usage("the address is invalid").fields(&violations).next(HELP));
     }
     let (federation, command_id) = (node.genesis().federation(), signing::command_id()?);
     let command = Command::ChangeContact(ChangeContact { federation, command_id, member, contact });
-    keys::change(session, &node, &command, Vec::new()).await
+    keys::change(session, &node, &command, &[]).await
 }

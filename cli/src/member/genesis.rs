@@ -124,7 +124,7 @@ fn members(fragments: &[PathBuf], endpoints: Vec<(MemberId, String)>) -> Result<
 
 fn row_of<'a>(members: &'a mut [RosterMember], code: MemberId, option: &str) -> Result<&'a mut RosterMember, Failure> {
     let row = members.iter_mut().find(|row| row.member == code);
-    row.ok_or_else(|| Failure::usage(format!("{option}: none of the files is that of {code}")))
+    row.ok_or_else(|| Failure::usage(format!("{option}: none of the files belongs to {code}")))
 }
 
 /// The bytes of a genesis file. Their hash is the federation's name.
@@ -172,7 +172,7 @@ fn write_genesis(
     })?;
     session
         .output
-        .note("next:  give every member this very file, and let each compare the federation's name by another way");
+        .note("next:  give every member exactly this file, and have each compare the federation's name through a separate channel");
     Ok(())
 }
 

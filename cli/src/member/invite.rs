@@ -90,7 +90,7 @@ impl Invite {
         }
         let genesis_bytes = invite.genesis.into_bytes();
         let genesis = Genesis::from_bytes(&genesis_bytes).map_err(|violations| {
-            Failure::error(format!("{}: its genesis is none", path.display())).fields(&violations)
+            Failure::error(format!("{}: its genesis is invalid", path.display())).fields(&violations)
         })?;
         let (genesis, export) = (Arc::new(genesis), invite.export.into_bytes());
         let ReplayedList { state, agreed_commands, .. } =
@@ -104,7 +104,7 @@ impl Invite {
 
 pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> Result<(), Failure> {
     if out.exists() && !force {
-        return Err(Failure::error(format!("{}: exists already and is left as it is", out.display()))
+        return Err(Failure::error(format!("{}: already exists and was not changed", out.display()))
             .next(format!("comity member invite -O {} --force", out.display())));
     }
     let node = session.node().await?;
@@ -131,7 +131,7 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
         page.heading(&format!("{}: an invitation to {}", view.file, view.name));
         page.field("federation", &view.federation);
         page.field(
-            "holds",
+            "contains",
             format!(
                 "{}, {}; all replayed",
                 counted(view.commands, "command"),
@@ -147,13 +147,13 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
     // A node before 0.3.0 sends only agreed commands.
     if view.commands < decided {
         session.output.note(&format!(
-            "what was decided last is not in it: too few members have agreed on it. Once comity list status shows {decided} commands agreed:  \
+            "the latest decisions are not in it: too few members have cosigned them. Once comity list status shows {decided} commands agreed:  \
              comity member invite -O {} --force",
             out.display()
         ));
     }
     session.output.note(&format!(
-        "next:  hand it over, read the federation's name to them by another way, and let them run\n       comity member join {} \
+        "next:  send it, give them the federation's name through a separate channel, and have them run\n       comity member join {} \
          --member CODE --endpoint HOST:PORT",
         out.display()
     ));
@@ -162,7 +162,7 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
 
 fn not_fetched(error: NoInvitation) -> Failure {
     match error {
-        NoInvitation::Status(status) => Asked::about("invitation", "comity list status").refused(status),
+        NoInvitation::Call(error) => Asked::about("invitation", "comity list status").refused(error),
         NoInvitation::TooLarge => Failure::error(format!("{error}: nothing was written")),
         NoInvitation::OtherGenesis | NoInvitation::Unproven(_) | NoInvitation::NotText => {
             Failure::new(Exit::VerificationFailed, format!("invitation: NOT PROVEN: {error}; nothing was written"))

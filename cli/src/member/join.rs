@@ -19,8 +19,8 @@ use serde::Serialize;
 use self::files::{CONFIG_FILE, CONTEXTS_FILE, GENESIS_FILE, LIST_FILE};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::member::hand_in::COMMAND_FILE;
 use crate::member::invite::{Invite, Proven};
+use crate::member::submit::COMMAND_FILE;
 use crate::node_process;
 use crate::page::Page;
 use crate::pki::{self, DECISION_KEY_FILE, Founding, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE};
@@ -86,9 +86,9 @@ pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Resu
         return run_if_asked(&options, session, &folder.join(CONFIG_FILE)).await;
     }
     agreed_keys::ensure_here(&proven, options.member, &folder)?;
-    fs::create_dir_all(&folder).map_err(|e| Failure::error(format!("{}: cannot be made: {e}", folder.display())))?;
+    fs::create_dir_all(&folder).map_err(|e| Failure::error(format!("{}: cannot be created: {e}", folder.display())))?;
     let (authority, row) = identity(session, &options, &folder)?;
-    ensure_handed_in(&proven, &row, &folder)?;
+    ensure_submitted(&proven, &row, &folder)?;
     let place = check_roster(&proven, &row)?;
     let certificates = certificates(&authority, &folder)?;
     write(&folder.join(GENESIS_FILE), &proven.genesis_bytes)?;
@@ -145,20 +145,20 @@ fn renew_list(session: &mut Session<'_>, proven: &Proven, standing: &Standing, f
 }
 
 /// All trust depends on the genesis, so a person compares its hash with one received through another channel.
-pub(super) fn compare(session: &mut Session<'_>, proven: &Proven, told: Option<&str>) -> Result<(), Failure> {
+pub(super) fn compare(session: &mut Session<'_>, proven: &Proven, expected: Option<&str>) -> Result<(), Failure> {
     if let Some(warning) = proven.warning() {
         session.output.note(&warning);
     }
     let name = proven.genesis.federation().to_string();
-    if let Some(told) = told {
-        let told = told.trim().to_ascii_lowercase();
-        if told.len() >= COMPARED_DIGITS && name.starts_with(&told) {
+    if let Some(expected) = expected {
+        let expected = expected.trim().to_ascii_lowercase();
+        if expected.len() >= COMPARED_DIGITS && name.starts_with(&expected) {
             return Ok(());
         }
-        let message = if name.starts_with(&told) {
-            format!("--federation {told}: give at least {COMPARED_DIGITS} digits")
+        let message = if name.starts_with(&expected) {
+            format!("--federation {expected}: give at least {COMPARED_DIGITS} digits")
         } else {
-            format!("the invitation is to federation {name}, not to {told}; nothing was written")
+            format!("the invitation is to federation {name}, not to {expected}; nothing was written")
         };
         return Err(
             Failure::new(Exit::VerificationFailed, message).next("ask the inviting member for the federation's name")
@@ -172,11 +172,15 @@ pub(super) fn compare(session: &mut Session<'_>, proven: &Proven, told: Option<&
         proven.inviter.endpoint,
     ));
     if !session.output.can_ask() {
-        return Err(Failure::usage("nobody can be asked here whether that is the federation that was meant")
-            .next("repeat this with --federation HEX, as you were told it by another way"));
+        return Err(Failure::usage("there is no terminal to confirm that this is the right federation")
+            .next("repeat this with --federation HEX, as you received it through a separate channel"));
     }
     let digits: String = name.chars().take(COMPARED_DIGITS).collect();
-    session.confirm("compare the federation's name with what you were told by another way", &digits, false)
+    session.confirm(
+        "compare the federation's name with the one that you received through a separate channel",
+        &digits,
+        false,
+    )
 }
 
 /// Loads the authority and the roster row, or makes them and the keys if they do not exist.
@@ -188,7 +192,7 @@ fn identity(
     let (path, member) = (folder.join(MEMBER_FILE), options.member);
     if !path.exists() {
         if folder.join(authority::AUTHORITY_KEY_FILE).exists() {
-            let message = format!("{}: holds an authority and no {MEMBER_FILE}", folder.display());
+            let message = format!("{}: contains an authority but no {MEMBER_FILE}", folder.display());
             return Err(Failure::error(message)
                 .next(format!("comity member join ... --dir ANOTHER, or comity pki init --member {member}")));
         }
@@ -201,11 +205,11 @@ fn identity(
     }
     let mut row = read_row(&path)?;
     if row.member != member {
-        return Err(Failure::new(Exit::Conflict, format!("{}: is that of {}", path.display(), row.member))
+        return Err(Failure::new(Exit::Conflict, format!("{}: belongs to {}", path.display(), row.member))
             .next(format!("comity member join ... --member {member} --dir ANOTHER")));
     }
     let authority = Authority::load(folder).map_err(|e| Failure::error(e).next("comity pki show FILE"))?;
-    session.output.note(&format!("{}: keys and authority are there already and are kept", folder.display()));
+    session.output.note(&format!("{}: keys and authority already exist and are kept", folder.display()));
     if row.endpoint != options.endpoint {
         row.endpoint.clone_from(&options.endpoint);
         let json = serde_json::to_vec_pretty(&row)
@@ -216,14 +220,14 @@ fn identity(
 }
 
 /// A replacement node needs an invitation made after the replacement. An older one has the lost node's keys.
-fn ensure_handed_in(proven: &Proven, row: &RosterMember, folder: &Path) -> Result<(), Failure> {
+fn ensure_submitted(proven: &Proven, row: &RosterMember, folder: &Path) -> Result<(), Failure> {
     let command = folder.join(COMMAND_FILE);
     if !command.exists() || proven.state.roster().keyring().knows(row.node_key) {
         return Ok(());
     }
-    let message = format!("the invitation is from before {} was handed in", command.display());
+    let message = format!("the invitation is from before {} was submitted", command.display());
     Err(Failure::new(Exit::Conflict, message).next(format!(
-        "ask another member's administrator for  comity member hand-in {COMMAND_FILE}, and then for a new invitation"
+        "ask another member's administrator for  comity member submit {COMMAND_FILE}, and then for a new invitation"
     )))
 }
 
@@ -252,7 +256,7 @@ fn check_roster(proven: &Proven, row: &RosterMember) -> Result<RosterStatus, Fai
                 Failure::new(Exit::Conflict, message).next(format!("comity member join ... --endpoint {there}"))
             );
         }
-        let message = format!("{member} is {} in this federation, with other keys than these", standing.status);
+        let message = format!("{member} is {} in this federation, with different keys", standing.status);
         return Err(Failure::new(Exit::Conflict, message).next(format!(
             "ask a member for  comity member replace-keys {member} {MEMBER_FILE} --next-incarnation --statement TEXT, and once it \
              is adopted for a new invitation"
@@ -260,7 +264,7 @@ fn check_roster(proven: &Proven, row: &RosterMember) -> Result<RosterStatus, Fai
     }
     match roster.iter().find(|other| other.row.member != member && other.row.trust_domain == row.trust_domain) {
         Some(other) => {
-            let message = format!("the trust domain {} is that of {}", row.trust_domain, other.row.member);
+            let message = format!("the trust domain {} belongs to {}", row.trust_domain, other.row.member);
             Err(Failure::new(Exit::Conflict, message)
                 .next("comity member join ... --trust-domain DOMAIN --dir ANOTHER"))
         }
@@ -297,7 +301,7 @@ fn config_text(options: &JoinOptions, row: &RosterMember, incarnation: u32) -> S
     let read = if row.voting {
         "once, while the node has none of its own"
     } else {
-        "at each start: a newer one takes its place when the members' keys or endpoints have changed"
+        "at each start: replace it with a newer one when the members' keys or endpoints have changed"
     };
     format!(
         "# The node of {member}, which joins by invitation. Every key: deploy/node.toml.\n\

@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use comity_client::answer::Member;
 use comity_client::{Node, signing};
 use comity_core::Role;
 use comity_core::dsse::PublicKey;
 use comity_core::list::{Command, EnrollPerson, RequireSignatures, RevokeKeys, RevokePerson, RotateKeys};
 use comity_core::roster::PersonName;
 use comity_identity::{SigningKeyFile, key_file};
-use comity_proto::v1;
 use serde::Serialize;
 
 use crate::approve;
@@ -80,7 +80,7 @@ pub(crate) enum Switch {
 
 pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) -> Result<(), Failure> {
     if !options.decision && !options.node && options.root.is_empty() && options.endpoint.is_none() {
-        return Err(Failure::usage("nothing is rotated: name --decision, --node, --root or --endpoint")
+        return Err(Failure::usage("nothing is rotated: give --decision, --node, --root or --endpoint")
             .next("comity member rotate-keys --help"));
     }
     let node = session.node().await?;
@@ -96,12 +96,12 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
         roots_pem: (!roots_pem.is_empty()).then_some(roots_pem),
         endpoint: options.endpoint,
     });
-    let signatures = decision.iter().chain(&node_key).map(|(key, _)| signing::sign(&command, key)).collect();
-    change(session, &node, &command, signatures).await?;
+    let new_keys: Vec<_> = decision.iter().chain(&node_key).map(|(key, _)| key).collect();
+    change(session, &node, &command, &new_keys).await?;
     for (name, file) in [("decision", decision), ("node", node_key)] {
         if let Some((_, path)) = file {
             session.output.note(&format!(
-                "once it is approved:  name {} as keys.{name} in the node's configuration, and restart the node",
+                "once it is approved:  set keys.{name} to {} in the node's configuration, and restart the node",
                 path.display()
             ));
         }
@@ -125,7 +125,7 @@ fn read_root(path: &Path) -> Result<String, Failure> {
 
 pub(super) async fn revoke(session: &mut Session<'_>, options: RevokeOptions) -> Result<(), Failure> {
     if !options.decision && !options.node {
-        return Err(Failure::usage("nothing is revoked: name --decision, --node or both")
+        return Err(Failure::usage("nothing is revoked: give --decision, --node or both")
             .next("comity member revoke-keys --help"));
     }
     let key = signing::load(&options.recovery_key)?;
@@ -139,19 +139,18 @@ pub(super) async fn revoke(session: &mut Session<'_>, options: RevokeOptions) ->
         node: options.node,
     });
     let what = format!(
-        "{} of {member}, at once: only a ballot of the other members brings others",
+        "{} of {member}, immediately: only a ballot of the other members can replace revoked keys",
         signing::in_words(&command)
     );
     session.confirm(&what, member.as_str(), options.yes)?;
     let asked = Asked::about(format!("keys of {member}"), format!("comity member show {member}"));
-    let request =
-        v1::SubmitSignedRequest { envelope: command.sign(key.signing_key()).to_bytes(), ..Default::default() };
-    let leaf = node.members().submit_signed(request).await.map_err(|s| asked.refused(s))?.into_inner().leaf;
+    let envelope = command.sign(key.signing_key()).to_bytes();
+    let leaf = Member::submit_signed(&node, envelope).await.map_err(|error| asked.refused(error))?;
     let view = RevokedView { member: member.to_string(), decision: options.decision, node: options.node, leaf };
     session.output.show(&view, |_| format!("{}: done, command {leaf}", signing::in_words(&command)))?;
     session.output.note(&format!(
-        "next:  make new ones with  comity pki init --member {member} --dir anew, and ask another member to run  comity member \
-         replace-keys {member} anew/{}/member.json --statement TEXT",
+        "next:  make new ones with  comity pki init --member {member} --dir new, and ask another member to run  comity member \
+         replace-keys {member} new/{}/member.json --statement TEXT",
         member.to_lowercase()
     ));
     Ok(())
@@ -168,8 +167,7 @@ pub(super) async fn enroll(session: &mut Session<'_>, options: EnrollOptions) ->
         role: options.role,
         key: PublicKey(key.verifying_key()),
     });
-    let signatures = vec![signing::sign(&command, &key)];
-    change(session, &node, &command, signatures).await
+    change(session, &node, &command, &[&key]).await
 }
 
 pub(super) async fn revoke_person(session: &mut Session<'_>, key: PublicKey) -> Result<(), Failure> {
@@ -177,7 +175,7 @@ pub(super) async fn revoke_person(session: &mut Session<'_>, key: PublicKey) -> 
     let (federation, member) = (node.genesis().federation(), node.member());
     let command_id = signing::command_id()?;
     let command = Command::RevokePerson(RevokePerson { federation, command_id, member, key });
-    change(session, &node, &command, Vec::new()).await
+    change(session, &node, &command, &[]).await
 }
 
 pub(super) async fn require_signatures(session: &mut Session<'_>, required: Switch) -> Result<(), Failure> {
@@ -186,10 +184,10 @@ pub(super) async fn require_signatures(session: &mut Session<'_>, required: Swit
     let command_id = signing::command_id()?;
     let required = required == Switch::On;
     let command = Command::RequireSignatures(RequireSignatures { federation, command_id, member, required });
-    change(session, &node, &command, Vec::new()).await?;
+    change(session, &node, &command, &[]).await?;
     if required {
         session.output.note(
-            "once it is approved, whoever asks and whoever approves names a signing key in the context: signing_key = FILE",
+            "once it is approved, the requester and the approver each need a signing key in their context: signing_key = FILE",
         );
     }
     Ok(())
@@ -199,12 +197,11 @@ pub(super) async fn change(
     session: &mut Session<'_>,
     node: &Node,
     command: &Command,
-    signatures: Vec<v1::PersonalSignature>,
+    new_keys: &[&SigningKeyFile],
 ) -> Result<(), Failure> {
     let member = node.member();
     let asked = Asked::about(format!("keys of {member}"), format!("comity member show {member}"));
-    let request = v1::ChangeKeysRequest { command: Some(signing::to_proto(command)), signatures, ..Default::default() };
-    let approval = node.members().change_keys(request).await.map_err(|s| asked.refused(s))?.into_inner();
+    let approval = Member::change_keys(node, command, new_keys).await.map_err(|error| asked.refused(error))?;
     approve::deferred(session, node, approval, |waiting| waiting == command).await
 }
 

@@ -18,9 +18,9 @@ use serde::Serialize;
 use self::left_over::LeftOver;
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::member::hand_in::COMMAND_FILE;
 use crate::member::invite::{Invite, Proven};
 use crate::member::join;
+use crate::member::submit::COMMAND_FILE;
 use crate::page::Page;
 use crate::pki::{self, DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
 use crate::session::Session;
@@ -65,7 +65,7 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
     if let Some(there) =
         [MEMBER_FILE, NODE_KEY_FILE, COMMAND_FILE].map(|name| folder.join(name)).iter().find(|f| f.exists())
     {
-        let message = format!("{}: exists already and is left as it is; nothing was written", there.display());
+        let message = format!("{}: already exists; nothing was written", there.display());
         return Err(Failure::error(message).next("comity member replace-node ... --dir ANOTHER"));
     }
     let kept = LeftOver::find(options.keys.as_deref(), standing)?;
@@ -95,10 +95,10 @@ fn replaceable(proven: &Proven, member: MemberId) -> Result<&Standing, Failure> 
     let conflict = |why: &str| Failure::new(Exit::Conflict, format!("{member} is {}: {why}", standing.status));
     match standing.status {
         MemberStatus::Active => Ok(standing),
-        MemberStatus::Suspended => Err(conflict("the members readmit it first").next(format!(
+        MemberStatus::Suspended => Err(conflict("the members must readmit it first").next(format!(
             "ask another member for  comity member readmit {member} --statement TEXT, then for a new invitation"
         ))),
-        MemberStatus::Expelled => Err(conflict("it comes back as a new member does")
+        MemberStatus::Expelled => Err(conflict("it must join again as a new member")
             .next(format!("comity member join INVITE --member {member} --endpoint HOST:PORT"))),
     }
 }
@@ -122,8 +122,8 @@ fn recovery_key(path: &Path, standing: &Standing) -> Result<SigningKeyFile, Fail
 /// Describes the alternative: three new keys, adopted by ballot.
 fn by_ballot(member: MemberId) -> String {
     format!(
-        "without it the members decide:  comity pki init --member {member} --dir anew, and another member's operator runs  comity member \
-         replace-keys {member} anew/{}/{MEMBER_FILE} --next-incarnation --statement TEXT",
+        "without it the members decide:  comity pki init --member {member} --dir new, and another member's operator runs  comity member \
+         replace-keys {member} new/{}/{MEMBER_FILE} --next-incarnation --statement TEXT",
         member.to_lowercase()
     )
 }
@@ -178,7 +178,8 @@ impl NewNode {
     }
 
     fn save(&self, folder: &Path) -> Result<(), Failure> {
-        fs::create_dir_all(folder).map_err(|e| Failure::error(format!("{}: cannot be made: {e}", folder.display())))?;
+        fs::create_dir_all(folder)
+            .map_err(|e| Failure::error(format!("{}: cannot be created: {e}", folder.display())))?;
         self.authority.save(folder, false).map_err(Failure::error)?;
         self.decision.save(&folder.join(DECISION_KEY_FILE), false).map_err(Failure::error)?;
         self.node.save(&folder.join(NODE_KEY_FILE), false).map_err(Failure::error)?;
@@ -203,15 +204,15 @@ fn report(session: &mut Session<'_>, parts: &NewNode, command: &Command, folder:
     };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
-        page.heading(&format!("{}: signed, and not handed in yet", view.file));
-        page.field("it says", &view.says);
+        page.heading(&format!("{}: signed, not yet submitted", view.file));
+        page.field("command", &view.says);
         page.field("authority", view.authority);
         page.field("decision key", view.decision_key);
         page.field("node key", "new");
         page.finish()
     })?;
     session.output.note(&format!(
-        "next:  give {} to another member, whose administrator runs\n       comity member hand-in {COMMAND_FILE}\n       comity member invite -O \
+        "next:  give {} to another member, whose administrator runs\n       comity member submit {COMMAND_FILE}\n       comity member invite -O \
          invite.json\n       and with that invitation you run  comity member join invite.json --member {} --endpoint {} --dir {}",
         view.file, view.member, view.endpoint, view.folder
     ));

@@ -15,12 +15,12 @@ use crate::when;
 
 pub(super) async fn fetch(node: &Node) -> Result<Roster, Failure> {
     let asked = Asked::about("members", "comity node status");
-    Roster::get(node).await.map_err(|s| asked.refused(s))
+    Roster::get(node).await.map_err(|error| asked.refused(error))
 }
 
 /// One member or recipient, as the node has it.
 pub(super) async fn of(node: &Node, member: MemberId) -> Result<Member, Failure> {
-    let found = fetch(node).await?.members.into_iter().find(|standing| standing.member == member.as_str());
+    let found = fetch(node).await?.members.into_iter().find(|found| found.member == member);
     found.ok_or_else(|| {
         Failure::new(Exit::NotFound, format!("{member}: neither a member nor a recipient")).next("comity member list")
     })
@@ -34,12 +34,12 @@ pub(super) async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
 fn page(style: &Style, view: &Roster) -> String {
     let rows = view.members.iter().map(|m| {
         vec![
-            m.member.clone(),
-            m.status.clone(),
+            m.member.to_string(),
+            m.status.to_string(),
             when::minute(m.since),
             part(m).to_owned(),
-            if m.implements.is_empty() { "-".to_owned() } else { m.implements.join(", ") },
-            m.ceiling.clone(),
+            if m.implements.is_empty() { "-".to_owned() } else { implements(m) },
+            m.ceiling.to_string(),
             m.incarnation.to_string(),
             if m.personal_signatures { "two people" } else { "-" }.to_owned(),
             m.enrolled().to_string(),
@@ -78,11 +78,11 @@ pub(super) async fn show(session: &mut Session<'_>, member: MemberId) -> Result<
         page.heading(&format!("{}  {}", view.member, view.status));
         page.field("since", when::by_list(view.since));
         page.field("part", part(&view));
-        page.field("implements", view.implements.join(", "));
+        page.field("implements", implements(&view));
         page.field("trust domain", &view.trust_domain);
         page.field("endpoint", &view.endpoint);
         page.field("for the public", view.contact.as_ref().map(ToString::to_string).unwrap_or_default());
-        page.field("ceiling", &view.ceiling);
+        page.field("ceiling", view.ceiling.to_string());
         page.field("node", format!("incarnation {}", view.incarnation));
         let attested = when::local(view.attest_time);
         page.field("attested", if attested.is_empty() { attested } else { format!("{attested} (by its own clock)") });
@@ -94,8 +94,8 @@ pub(super) async fn show(session: &mut Session<'_>, member: MemberId) -> Result<
         page.field(
             "signatures",
             match view.personal_signatures {
-                true => "its deciding commands need two different enrolled people's, besides its decision key's",
-                false => "its decision key's alone",
+                true => "its decisions need the signatures of two enrolled people and of its decision key",
+                false => "only its decision key signs",
             },
         );
         let people = view.people.iter().flat_map(|person| {
@@ -111,6 +111,10 @@ pub(super) async fn show(session: &mut Session<'_>, member: MemberId) -> Result<
 fn with_id(key: &str) -> String {
     let id = key.parse::<PublicKey>().map(|key| KeyId::of(&key.0));
     id.map_or_else(|_| key.to_owned(), |id| format!("{id} {key}"))
+}
+
+fn implements(member: &Member) -> String {
+    member.implements.iter().map(MemberId::as_str).collect::<Vec<_>>().join(", ")
 }
 
 fn part(member: &Member) -> &'static str {

@@ -25,12 +25,12 @@ pub(crate) fn run(session: &mut Session<'_>, file: &Path) -> Result<(), Failure>
         let mut page = Page::new(style);
         for certificate in &view.certificates {
             page.heading(certificate.id.as_deref().unwrap_or(&certificate.subject));
-            page.field("is", &certificate.is);
+            page.field("type", &certificate.kind);
             page.field("subject", &certificate.subject);
             page.field("issuer", &certificate.issuer);
             page.field("valid from", &certificate.not_before);
             page.field("valid until", &certificate.not_after);
-            page.field("state", certificate.state);
+            page.field("status", certificate.status);
             page.fields("DNS names", &certificate.dns_names);
             page.field("names", certificate.names.join(", "));
             page.field("serial", &certificate.serial);
@@ -61,12 +61,18 @@ struct CertificatesView {
 struct CertificateView {
     /// The SPIFFE id, if this is a valid certificate for a node or person.
     id: Option<String>,
+    /// `kind` in the words of the JSON output, which programs may compare.
     is: String,
+    #[serde(skip)]
+    kind: String,
     subject: String,
     issuer: String,
     not_before: String,
     not_after: String,
+    /// `status` in the words of the JSON output.
     state: &'static str,
+    #[serde(skip)]
+    status: &'static str,
     /// Server names for standard clients. comity does not use them for authentication.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     dns_names: Vec<String>,
@@ -84,24 +90,32 @@ impl CertificateView {
         let leaf = Leaf::from_der(der);
         let with_dns = Leaf::with_dns_names(der).ok();
         let server = with_dns.as_ref().map(|(leaf, _)| &leaf.id).filter(|id| id.role() == Role::Node);
-        let (id, is) = match (&leaf, server) {
-            (Ok(leaf), _) => (Some(leaf.id.to_string()), format!("the certificate of one {}", leaf.id.role())),
+        let (id, kind, is) = match (&leaf, server) {
+            (Ok(leaf), _) => {
+                let role = leaf.id.role();
+                (Some(leaf.id.to_string()), format!("{role} certificate"), format!("the certificate of one {role}"))
+            }
             (Err(_), Some(id)) => {
                 let is = "what a node shows to standard gRPC clients, under [operator.dns]; comity itself refuses it";
-                (Some(id.to_string()), is.to_owned())
+                let kind =
+                    "server certificate for standard gRPC clients, under [operator.dns]; comity itself refuses it";
+                (Some(id.to_string()), kind.to_owned(), is.to_owned())
             }
             (Err(_), None) if certificate.is_ca() => {
-                (None, "an authority: it vouches for a member's nodes and people".to_owned())
+                let is = "an authority: it vouches for a member's nodes and people";
+                (None, "certificate authority for a member's nodes and people".to_owned(), is.to_owned())
             }
-            (Err(refused), None) => (None, format!("no certificate for comity: {refused}")),
+            (Err(refused), None) => {
+                (None, format!("not valid for comity: {refused}"), format!("no certificate for comity: {refused}"))
+            }
         };
         let now = jiff::Timestamp::now().as_second();
         let (from, until) =
             (certificate.validity().not_before.timestamp(), certificate.validity().not_after.timestamp());
-        let state = match now {
-            _ if now < from => "not valid yet",
-            _ if now > until => "expired",
-            _ => "valid today; nobody was asked whether it is trusted",
+        let (status, state) = match now {
+            _ if now < from => ("not valid yet", "not valid yet"),
+            _ if now > until => ("expired", "expired"),
+            _ => ("valid today; its issuer was not verified", "valid today; nobody was asked whether it is trusted"),
         };
         let names = match certificate.subject_alternative_name() {
             Ok(Some(names)) => names.value.general_names.iter().map(ToString::to_string).collect(),
@@ -110,11 +124,13 @@ impl CertificateView {
         Some(Self {
             id,
             is,
+            kind,
             subject: certificate.subject().to_string(),
             issuer: certificate.issuer().to_string(),
             not_before: instant(&certificate.validity().not_before),
             not_after: instant(&certificate.validity().not_after),
             state,
+            status,
             dns_names: with_dns.map(|(_, names)| names).unwrap_or_default(),
             names,
             serial: certificate.raw_serial_as_string(),

@@ -22,16 +22,16 @@ pub(super) fn run(session: &mut Session<'_>, member: MemberId, dir: &Path) -> Re
     let folder = dir.join(member.to_lowercase());
     let path = folder.join(MEMBER_FILE);
     if !path.exists() {
-        let message = format!("{}: no such file: it says which authority and keys {member} has", path.display());
+        let message = format!("{}: no such file: it lists the authority and keys of {member}", path.display());
         return Err(Failure::error(message).next(format!(
-            "comity pki new-authority --member {member} --dir DIR, where DIR/{} holds it; where nothing is left of the keys: comity pki init \
+            "comity pki new-authority --member {member} --dir DIR, where DIR/{} contains it; if all keys are lost: comity pki init \
              --member {member} --dir ANOTHER",
             member.to_lowercase()
         )));
     }
     let mut row = read_row(&path)?;
     if row.member != member {
-        return Err(Failure::new(Exit::Conflict, format!("{}: is that of {}", path.display(), row.member))
+        return Err(Failure::new(Exit::Conflict, format!("{}: belongs to {}", path.display(), row.member))
             .next(format!("comity pki new-authority --member {}{}", row.member, in_folder(dir))));
     }
     let authority = Authority::create(member, &row.trust_domain, now(), pki::AUTHORITY_VALID_DAYS);
@@ -57,7 +57,7 @@ pub(super) fn run(session: &mut Session<'_>, member: MemberId, dir: &Path) -> Re
     };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
-        page.heading(&format!("{}: another authority in {}; the signing keys stay", view.member, folder.display()));
+        page.heading(&format!("{}: new authority in {}; the signing keys are kept", view.member, folder.display()));
         page.field("trust domain", &view.trust_domain);
         page.field(
             "authority",

@@ -24,9 +24,7 @@ pub(super) fn read_policy(source: &str) -> Result<String, Failure> {
         read_bounded(Path::new(source), POLICY_MAX_BYTES)?
     };
     if bytes.len() as u64 > POLICY_MAX_BYTES {
-        return Err(Failure::error(format!(
-            "{source}: larger than {POLICY_MAX_BYTES} bytes: at most that much is a policy"
-        )));
+        return Err(Failure::error(format!("{source}: larger than {POLICY_MAX_BYTES} bytes, the limit for a policy")));
     }
     let text = text::decode(&bytes).map_err(|e| Failure::error(format!("{source}: {e}: expected a Cedar policy")))?;
     Ok(typed::plain_characters(&text))

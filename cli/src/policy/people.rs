@@ -1,8 +1,10 @@
 //! The clearances of this member's own people.
 
+use comity_client::StatusCode;
 use comity_client::answer::Policy;
+use comity_core::SpiffeId;
 use comity_core::clearance::People;
-use comity_proto::v1;
+use comity_core::reason::Reason;
 use serde::Serialize;
 
 use crate::draft_file::Versioned;
@@ -20,28 +22,23 @@ pub(super) async fn apply(session: &mut Session<'_>, file: &str) -> Result<(), F
     let Versioned::<People, u64> { version, document: people } =
         draft_file::read_as(file).map_err(|e| Failure::error(e).next("comity policy people --example"))?;
     let node = session.node().await?;
-    let (document, etag) = (comity_core::canonical::to_vec(&people), version.map(|it| it.to_string()));
-    let request = v1::ApplyPeopleRequest { document, etag: etag.unwrap_or_default(), ..Default::default() };
-    let approval = node.policies().apply_people(request).await.map_err(|status| {
-        let option = if status.code() == tonic::Code::Aborted { "--document" } else { "--example" };
-        Asked::about("clearances", format!("comity policy people {option}")).refused(status)
+    let approval = Policy::apply_people(&node, &people, version).await.map_err(|error| {
+        let option = if error.code() == Some(StatusCode::Aborted) { "--document" } else { "--example" };
+        Asked::about("clearances", format!("comity policy people {option}")).refused(error)
     })?;
-    let approval = approval.into_inner();
     approve::deferred(session, &node, approval, |_| false).await
 }
 
 pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("clearances", "comity policy people --example");
-    let found = node.policies().get_people(v1::GetPeopleRequest {}).await.map_err(|status| {
+    let found = Policy::get_people(&node).await.map_err(|error| {
         // It is not secret that no clearances are set, so the message says so.
-        if status.code() == tonic::Code::NotFound {
+        if error.code() == Some(StatusCode::NotFound) {
             let message = "no clearances are set: operators and approvers are cleared for this member's whole ceiling, and for no compartment";
-            return Failure::new(Exit::NotFound, message).because("NOT_FOUND").next("comity policy people --example");
+            return Failure::new(Exit::NotFound, message).because(Reason::NotFound).next("comity policy people --example");
         }
-        asked.refused(status)
-    });
-    let found = Policy::from(found?.into_inner());
+        asked.refused(error) })?;
     let people = found
         .people()
         .map_err(|violations| Failure::error("the node's clearances cannot be read").fields(&violations))?;
@@ -59,8 +56,8 @@ pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result
         let mut page = Page::new(style);
         page.heading(&format!("Clearances, version {}", view.version));
         page.field("applied", when::local(view.apply_time));
-        page.field("author", &view.author);
-        page.field("approver", &view.approver);
+        page.field("author", view.author.to_string());
+        page.field("approver", view.approver.to_string());
         let mut text = page.finish();
         let row = |name: &str, clearance: &comity_core::clearance::Clearance| {
             let compartments: Vec<&str> = clearance.compartments.iter().map(|c| c.as_str()).collect();
@@ -78,8 +75,8 @@ pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result
 #[derive(Debug, Clone, Serialize)]
 struct PeopleView {
     version: i64,
-    author: String,
-    approver: String,
+    author: SpiffeId,
+    approver: SpiffeId,
     apply_time: Option<jiff::Timestamp>,
     #[serde(flatten)]
     people: People,

@@ -1,10 +1,9 @@
 //! Tests, explains and simulates policies.
 
-use comity_client::answer::{CaseOutcome, Explanation, PolicyState, Simulation};
+use comity_client::answer::{AccessLevel, Explanation, PolicyState, PolicyTest, Simulation, Truth};
 use comity_core::counted;
-use comity_core::{MemberId, RecordId, Role};
-use comity_proto::v1;
-use serde::Serialize;
+use comity_core::obstacle::Obstacle;
+use comity_core::{MemberId, RecordId, RecordKind, Role};
 use serde_json::Value;
 
 use super::file::read_policy;
@@ -22,35 +21,30 @@ pub(super) const CASES_EXAMPLE: &str = include_str!("cases.yaml");
 pub(super) async fn test(
     session: &mut Session<'_>,
     cases: &str,
-    replaced: Option<(MemberId, String)>,
+    replacement: Option<(MemberId, String)>,
 ) -> Result<(), Failure> {
     let document: Value =
         draft_file::read_as(cases).map_err(|e| Failure::error(e).next("comity policy test --example"))?;
     let node = session.node().await?;
-    let (party, text) = match replaced {
-        Some((party, file)) => (party.to_string(), read_policy(&file)?),
-        None => Default::default(),
-    };
-    let request = v1::TestPolicyRequest { cases: comity_core::canonical::to_vec(&document), party, text };
+    let replacement = replacement.map(|(party, file)| read_policy(&file).map(|text| (party, text))).transpose()?;
     let asked = Asked::about("cases", "comity policy test --example");
-    let answer = node.policies().test_policy(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    ensure_valid(&answer.problems)?;
-    let view = TestView { cases: answer.outcomes.into_iter().map(CaseOutcome::from).collect() };
+    let view = PolicyTest::run(&node, &document, replacement).await.map_err(|error| asked.refused(error))?;
+    ensure_valid(&view.problems)?;
     let failed = view.cases.iter().filter(|case| !case.passed).count();
     session.output.show(&view, |style| {
         let rows = view.cases.iter().map(|case| {
             let result = if case.passed { "ok" } else { "FAILED" };
-            let found = if case.found.is_empty() { "not in the roster" } else { &case.found };
+            let found = case.found.map_or("not in the roster", AccessLevel::as_str);
             vec![
                 result.to_owned(),
                 case.name.clone(),
-                case.party.clone(),
-                case.expected.clone(),
+                case.party.to_string(),
+                case.expected.to_string(),
                 found.to_owned(),
                 case.because.join(","),
             ]
         });
-        table(style, &["RESULT", "CASE", "PARTY", "EXPECTED", "FOUND", "BECAUSE"], rows.collect())
+        table(style, &["RESULT", "CASE", "PARTY", "EXPECTED", "FOUND", "REASON"], rows.collect())
     })?;
     if failed > 0 {
         let message = format!("{failed} of {} failed", counted(view.cases.len(), "case"));
@@ -64,22 +58,52 @@ fn ensure_valid(problems: &[String]) -> Result<(), Failure> {
     if problems.is_empty() {
         return Ok(());
     }
-    let said: String = problems.iter().map(|problem| format!("\n  {}", clean(problem))).collect();
-    Err(Failure::error(format!("the policy is not valid:{said}")).next("comity policy check --party PARTY FILE"))
+    let lines: String = problems.iter().map(|problem| format!("\n  {}", clean(problem))).collect();
+    Err(Failure::error(format!("the policy is not valid:{lines}")).next("comity policy check --party PARTY FILE"))
 }
 
 pub(super) async fn explain(session: &mut Session<'_>, record: RecordId, party: MemberId) -> Result<(), Failure> {
     let node = session.node().await?;
-    let request = v1::ExplainReleaseRequest { record: record.to_string(), party: party.to_string() };
     // Operators may not list policies, and policy officers may not list records.
     let look = match node.caller().role() {
         Role::Policy => "comity policy list".to_owned(),
         _ => show_command(record),
     };
     let asked = Asked::about(format!("{record} for {party}"), look);
-    let answer = node.policies().explain_release(request).await.map_err(|s| asked.refused(s))?.into_inner();
-    let view = Explanation::of(record, party, answer);
-    session.output.show(&view, |style| page(style, &view))
+    let view = Explanation::get(&node, record, party).await.map_err(|error| asked.refused(error))?;
+    session.output.show(&view, |style| page(style, &view))?;
+    let mut obstacles = view.missing.iter().filter_map(|missing| missing.code.as_ref());
+    if let Some(next) = obstacles.find_map(|obstacle| next_step(record, obstacle)) {
+        session.output.note(&format!("next:  {next}"));
+    }
+    Ok(())
+}
+
+/// The command that removes an obstacle or shows more about it, if there is one.
+fn next_step(record: RecordId, obstacle: &Obstacle) -> Option<String> {
+    match obstacle {
+        Obstacle::NotOriginator { .. } => Some(format!("comity release request {record} --to PARTY --purpose TEXT")),
+        Obstacle::NotShared { party } | Obstacle::ShareExpired { party, .. } => {
+            // Other records are sent by the command that makes them.
+            matches!(record.kind(), RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence)
+                .then(|| format!("comity {} share {record} --with {party}", record.kind()))
+        }
+        Obstacle::DocumentVersion { party, .. } => {
+            Some(format!("ask {party} to upgrade its node; comity node status shows each partner's document version"))
+        }
+        Obstacle::NoPolicy { .. } => Some("comity policy check --example".to_owned()),
+        Obstacle::Suspended { .. }
+        | Obstacle::Expelled { .. }
+        | Obstacle::AboveCeiling { .. }
+        | Obstacle::Addressed { .. }
+        | Obstacle::NotReleasable { .. }
+        | Obstacle::Withdrawn { .. }
+        | Obstacle::PolicyError { .. }
+        | Obstacle::Forbidden { .. }
+        | Obstacle::NotPermitted { .. }
+        | Obstacle::Undecided
+        | Obstacle::EndedByNewPolicy => None,
+    }
 }
 
 fn page(style: &Style, view: &Explanation) -> String {
@@ -88,9 +112,9 @@ fn page(style: &Style, view: &Explanation) -> String {
     for action in &view.actions {
         let word = if action.allow { "yes" } else { "no" };
         let until = action.until.map(|until| format!(", until {until}")).unwrap_or_default();
-        page.field(&action.action, format!("{word}: {}{until}", action.because.join(", ")));
+        page.field(action.action.as_str(), format!("{word}: {}{until}", action.because.join(", ")));
     }
-    page.heading("Hard rules, which no policy lifts");
+    page.heading("Hard rules, which no policy overrides");
     for rule in &view.rules {
         page.field(rule.rule.trim_start_matches("hard:"), if rule.forbids { "FORBIDS" } else { "passes" });
     }
@@ -102,24 +126,25 @@ fn page(style: &Style, view: &Explanation) -> String {
         page.heading(&format!("Policies on {}", action.action));
         for policy in policies {
             let effect = if policy.permits { "permits" } else { "forbids" };
-            let said = match (policy.applies.as_str(), &policy.ended) {
-                (_, Some(ended)) => format!("ended {ended}"),
-                ("true", None) => effect.to_owned(),
-                ("false", None) => format!("does not apply: it {effect}, but for what is marked"),
-                (other, None) => format!("{other}: everything is denied"),
+            let result = match (policy.applies, &policy.ended) {
+                (_, Some(expired)) => format!("expired {expired}"),
+                (Truth::True, None) => effect.to_owned(),
+                (Truth::False, None) => format!("does not apply: it {effect} only if the marked conditions are met"),
+                (Truth::Error, None) => "error: everything is denied".to_owned(),
+                (Truth::Unknown, None) => "unknown result".to_owned(),
             };
-            page.line(&format!("  {}: {said}", policy.id));
+            page.line(&format!("  {}: {result}", policy.id));
             for condition in &policy.conditions {
                 let word = if condition.unless { "unless" } else { "when" };
                 for conjunct in &condition.conjuncts {
-                    let holds = (conjunct.truth == "true") != condition.unless;
+                    let holds = (conjunct.truth == Truth::True) != condition.unless;
                     page.line(&format!("    {} {word} {}", if holds { " " } else { "×" }, conjunct.text));
                 }
             }
         }
     }
     page.heading(if view.missing.is_empty() { "Nothing is missing" } else { "What is missing" });
-    view.missing.iter().for_each(|missing| page.prose(missing));
+    view.missing.iter().for_each(|missing| page.prose(&missing.english));
     page.finish()
 }
 
@@ -127,7 +152,7 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
     let text = read_policy(file)?;
     let node = session.node().await?;
     let asked = Asked::about(format!("policy for {party}"), format!("comity policy check --party {party} {file}"));
-    let view = Simulation::get(&node, party.as_str(), text).await.map_err(|s| asked.refused(s))?;
+    let view = Simulation::get(&node, party, text).await.map_err(|error| asked.refused(error))?;
     ensure_valid(&view.problems)?;
     session.output.show(&view, |style| {
         let mut text = format!(
@@ -138,10 +163,16 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
         );
         if !view.changes.is_empty() {
             let rows = view.changes.iter().map(|c| {
-                vec![c.record.clone(), c.banner.clone(), c.before.clone(), c.after.clone(), c.because.join(",")]
+                vec![
+                    c.record.to_string(),
+                    c.banner.clone(),
+                    c.before.to_string(),
+                    c.after.to_string(),
+                    c.because.join(","),
+                ]
             });
             text.push_str("\n\n");
-            text.push_str(&table(style, &["RECORD", "MARKING", "NOW", "THEN", "BECAUSE"], rows.collect()));
+            text.push_str(&table(style, &["RECORD", "MARKING", "NOW", "THEN", "REASON"], rows.collect()));
         }
         text
     })?;
@@ -152,7 +183,23 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
     Ok(())
 }
 
-#[derive(Debug, Clone, Serialize)]
-struct TestView {
-    cases: Vec<CaseOutcome>,
+#[cfg(test)]
+mod tests {
+    use comity_core::document::DocumentVersion;
+
+    use super::*;
+
+    #[test]
+    fn the_next_step_follows_from_the_code_and_the_kind_of_record() {
+        let party = "DE".parse().unwrap();
+        let [evidence, opinion] = ["FR-E-8K3M9QXT2V4N6R7W", "FR-O-8K3M9QXT2V4N6R7W"].map(|id| id.parse().unwrap());
+        assert_eq!(
+            next_step(evidence, &Obstacle::NotShared { party }).as_deref(),
+            Some("comity evidence share FR-E-8K3M9QXT2V4N6R7W --with DE")
+        );
+        assert_eq!(next_step(opinion, &Obstacle::NotShared { party }), None);
+        let too_old =
+            Obstacle::DocumentVersion { party, needed: DocumentVersion::CURRENT, supported: DocumentVersion::FIRST };
+        assert!(next_step(evidence, &too_old).unwrap().starts_with("ask DE to upgrade its node"));
+    }
 }

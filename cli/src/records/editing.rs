@@ -1,16 +1,15 @@
-//! Taking the document of an own record, and putting it back.
+//! Printing the document of an own record, and replacing it.
 
 use comity_client::Node;
-use comity_client::answer::Record;
+use comity_client::answer::{Record, Share};
 use comity_core::document::Document;
+use comity_core::reason::Reason;
 use comity_core::{RecordId, RecordKind, VersionId};
-use comity_proto::v1;
 
 use super::{asked, ensure_kind, get, noun, print_draft, show_command};
 use crate::draft_file::{self, Versioned};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::page::clean;
 use crate::session::Session;
 
 /// Prints the document of an own record, with its version.
@@ -18,7 +17,7 @@ pub(super) async fn print_document(session: &mut Session<'_>, kind: RecordKind, 
     ensure_kind(kind, id)?;
     let record = get(&session.node().await?, id).await?;
     let version = Some(&record.etag);
-    match record.own_document(kind) {
+    match record.own_document() {
         Ok(Document::Proposal(document)) => print_draft(session, &Versioned { version, document }),
         Ok(Document::Incident(document)) => print_draft(session, &Versioned { version, document }),
         Ok(Document::Evidence(document)) => print_draft(session, &Versioned { version, document }),
@@ -29,28 +28,34 @@ pub(super) async fn print_document(session: &mut Session<'_>, kind: RecordKind, 
 
 /// Which version an edit replaces.
 pub(super) struct Replaced<'a> {
-    /// The option `--etag`. It counts before the file's version.
+    /// The option `--etag`. It takes precedence over the file's version.
     pub(super) etag: Option<String>,
     pub(super) file: &'a str,
     pub(super) in_file: Option<VersionId>,
 }
 
 impl Replaced<'_> {
-    /// The version to name in the call. Without one in option or file, it is the present one.
-    pub(super) fn etag(self, id: RecordId, now: &Record) -> Result<String, Failure> {
+    /// The version to name in the call. Without one in option or file, it is the current one.
+    pub(super) fn etag(self, record: &Record) -> Result<VersionId, Failure> {
+        // The node refuses to change a partner's record, with a better reason.
+        let in_file = self.in_file.filter(|_| record.document.is_some());
+        Self { in_file, ..self }.choose(record.id, record.etag)
+    }
+
+    fn choose(self, id: RecordId, current: VersionId) -> Result<VersionId, Failure> {
+        let next = format!("comity {} show {id} --document", noun(id.kind()));
         match (self.etag, self.in_file) {
-            (Some(etag), _) => Ok(etag),
-            (None, Some(taken)) if taken.to_string() != now.etag && now.document.is_some() => {
-                let (file, now) = (draft_file::name_of(self.file), clean(&now.etag));
+            (Some(etag), _) => etag.parse().map_err(|error| Failure::error(format!("--etag: {error}")).next(next)),
+            (None, Some(in_file)) if in_file != current => {
                 let message = format!(
-                    "{file}: is from version {taken}, so {id} has changed since, or the file is of another record: nothing was \
-                     stored [VERSION_CHANGED]. Take the present document and change it again; to replace it all the same, add \
-                     --etag {now}"
+                    "{}: is from version {in_file}, so {id} has changed since, or the file is of another record: nothing was \
+                     stored [VERSION_CHANGED]. Print the current document and edit it again; to replace it anyway, add \
+                     --etag {current}",
+                    draft_file::name_of(self.file)
                 );
-                let next = format!("comity {} show {id} --document", noun(id.kind()));
-                Err(Failure::new(Exit::Conflict, message).because("VERSION_CHANGED").next(next))
+                Err(Failure::new(Exit::Conflict, message).because(Reason::VersionChanged).next(next))
             }
-            (None, _) => Ok(now.etag.clone()),
+            (None, _) => Ok(current),
         }
     }
 }
@@ -64,23 +69,22 @@ pub(super) async fn edit(
 ) -> Result<(), Failure> {
     let node = session.node().await?;
     let before = get(&node, id).await?;
-    let etag = replaced.etag(id, &before)?;
-    replace(session, &node, (id, etag), &before, document).await
+    let etag = replaced.etag(&before)?;
+    replace(session, &node, etag, &before, document).await
 }
 
 /// Replaces a version, and names the partners that had the record `before`.
 pub(super) async fn replace(
     session: &mut Session<'_>,
     node: &Node,
-    (id, etag): (RecordId, String),
+    etag: VersionId,
     before: &Record,
     document: &Document,
 ) -> Result<(), Failure> {
-    let request =
-        v1::UpdateRecordRequest { id: id.to_string(), etag, document: document.to_json(), ..Default::default() };
-    let updated = node.records().update_record(request).await.map_err(|s| asked(id).refused(s))?.into_inner();
-    show_changed(session, &updated.into())?;
-    if let Some(note) = ended_shares(id, before, document, jiff::Timestamp::now()) {
+    let id = before.id;
+    let updated = Record::update(node, id, etag, document).await.map_err(|e| asked(id).refused(e))?;
+    show_changed(session, &updated)?;
+    if let Some(note) = ended_shares(id, &before.all_shares, document, jiff::Timestamp::now()) {
         session.output.note(&note);
     }
     Ok(())
@@ -91,19 +95,18 @@ pub(super) fn show_changed(session: &mut Session<'_>, record: &Record) -> Result
 }
 
 /// Says which shares an edit has ended, with the commands that ask for them again on the same terms.
-fn ended_shares(id: RecordId, before: &Record, document: &Document, now: jiff::Timestamp) -> Option<String> {
-    let ended: Vec<_> = before.all_shares.iter().filter(|share| share.until.is_none_or(|until| now < until)).collect();
+fn ended_shares(id: RecordId, before: &[Share], document: &Document, now: jiff::Timestamp) -> Option<String> {
+    let ended: Vec<_> = before.iter().filter(|share| share.until.is_none_or(|until| now < until)).collect();
     let parties: Vec<&str> = ended.iter().map(|share| share.party.as_str()).collect();
-    let is_named = |party: &str| document.marking().releasable_to.iter().any(|named| named.as_str() == party);
     // One command for each end, and one for each onward release.
     let (mut shares, mut grants) = (std::collections::BTreeMap::<String, Vec<&str>>::new(), Vec::new());
     for share in ended {
         let until = share.until.map(|until| format!(" --until {until}")).unwrap_or_default();
-        if !share.grant.is_empty() {
+        if share.grant.is_some() {
             let used = share.intended_use.map(|it| format!(" --use {it}")).unwrap_or_default();
             grants.push(format!("comity release grant {id} --to {} --purpose TEXT{used}{until}", share.party));
-        } else if is_named(&share.party) {
-            shares.entry(until).or_default().push(&share.party);
+        } else if document.marking().releasable_to.contains(&share.party) {
+            shares.entry(until).or_default().push(share.party.as_str());
         }
     }
     let noun = noun(id.kind());
@@ -113,7 +116,7 @@ fn ended_shares(id: RecordId, before: &Record, document: &Document, now: jiff::T
     let next = if commands.is_empty() { String::new() } else { format!("\nnext:  {}", commands.join(", and  ")) };
     let note =
         format!("{id} is withdrawn from {}: a changed record is a draft until it is shared again", parties.join(", "));
-    (!parties.is_empty()).then(|| clean(&format!("{note}{next}")))
+    (!parties.is_empty()).then(|| format!("{note}{next}"))
 }
 
 #[cfg(test)]
@@ -125,14 +128,12 @@ mod tests {
 
     #[test]
     fn a_file_of_another_version_is_refused_unless_the_option_names_one() {
-        let (old, new) = ("aa".repeat(16), "bb".repeat(16));
-        let now = Record::from(v1::Record { etag: new.clone(), document: DOCUMENT.to_vec(), ..Default::default() });
-        let etag = |etag: Option<&String>, in_file: Option<&String>| {
-            let replaced = Replaced { etag: etag.cloned(), file: "f", in_file: in_file.map(|it| it.parse().unwrap()) };
-            replaced.etag(ID.parse().unwrap(), &now)
-        };
-        assert_eq!(etag(None, Some(&old)).unwrap_err().exit(), Exit::Conflict);
-        for (option, in_file) in [(None, None), (None, Some(&new)), (Some(&new), Some(&old))] {
+        let (old, new) = (VersionId::new([1; 16]), VersionId::new([2; 16]));
+        let etag =
+            |etag: Option<String>, in_file| Replaced { etag, file: "f", in_file }.choose(ID.parse().unwrap(), new);
+        assert_eq!(etag(None, Some(old)).unwrap_err().exit(), Exit::Conflict);
+        assert!(etag(Some("latest".to_owned()), None).is_err());
+        for (option, in_file) in [(None, None), (None, Some(new)), (Some(new.to_string()), Some(old))] {
             assert_eq!(etag(option, in_file).unwrap(), new);
         }
     }
@@ -140,15 +141,21 @@ mod tests {
     #[test]
     fn an_edit_names_who_loses_the_record_and_how_to_share_it_again() {
         let document = Document::from_json(RecordKind::Evidence, DOCUMENT).unwrap();
-        let said = |shares: Vec<v1::Share>| {
-            let before = Record::from(v1::Record { shares, ..Default::default() });
-            ended_shares(ID.parse().unwrap(), &before, &document, jiff::Timestamp::now())
+        let note = |shares: &[Share]| ended_shares(ID.parse().unwrap(), shares, &document, jiff::Timestamp::now());
+        let share = |party: &str| Share {
+            party: party.parse().unwrap(),
+            until: None,
+            grant: None,
+            purpose: String::new(),
+            intended_use: None,
+            sees_nothing: false,
+            is_held_back: false,
         };
-        let share = |party: &str| v1::Share { party: party.into(), ..Default::default() };
-        assert_eq!(said(vec![v1::Share { until: Some(Default::default()), ..share("DE") }]), None);
-        let onward = v1::Share { grant: "FR-G-1".into(), purpose: "[Use: in proceedings] x".into(), ..share("CA") };
+        assert_eq!(note(&[Share { until: Some(Default::default()), ..share("DE") }]), None);
+        let (grant, intended_use) = ("FR-G-8K3M9QXT2V4N6R7W".parse().ok(), "proceedings".parse().ok());
+        let onward = Share { grant, intended_use, ..share("CA") };
         assert_eq!(
-            said(vec![onward, share("DE"), share("JP")]).unwrap(),
+            note(&[onward, share("DE"), share("JP")]).unwrap(),
             format!(
                 "{ID} is withdrawn from CA, DE, JP: a changed record is a draft until it is shared again\nnext:  comity evidence share \
                  {ID} --with DE, and  comity release grant {ID} --to CA --purpose TEXT --use proceedings"

@@ -5,12 +5,11 @@ mod hashing;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use comity_client::answer::Record;
-use comity_core::canonical::{self, Hex32, SafeInt};
+use comity_client::StatusCode;
+use comity_client::answer::{Record, RecordChange};
+use comity_core::canonical::{Hex32, SafeInt};
 use comity_core::document::{CustodyEvent, Document, Evidence, SourcesBody};
 use comity_core::{RecordId, RecordKind, VersionId};
-use comity_proto::v1;
-use comity_proto::v1::add_custody_event_response::Result as Answer;
 
 use super::editing::{self, Replaced};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, show_dry_run};
@@ -142,10 +141,10 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
         EvidenceCommand::Edit { id, file, etag } => {
             let Versioned { version, document: described } = read_description(&file)?;
             let (now, record) = own(session, id).await?;
-            let etag = Replaced { etag, file: &file, in_file: version }.etag(id, &record)?;
+            let etag = Replaced { etag, file: &file, in_file: version }.etag(&record)?;
             let document = checked(with_kept_fields(described, &now))?;
             let node = session.node().await?;
-            editing::replace(session, &node, (id, etag), &record, &document).await
+            editing::replace(session, &node, etag, &record, &document).await
         }
         EvidenceCommand::Check { id, material } => check(session, id, &material).await,
         EvidenceCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,
@@ -175,9 +174,11 @@ fn with_hash(
         }
         (None, Some(digest)) => (digest, evidence.bytes),
     };
-    if evidence.sha256.is_some_and(|said| said != digest) {
-        return Err(Failure::error(format!("the description says another sha256 than {digest}: other material"))
-            .next("take sha256 out of the description, or look which of the two it is about"));
+    if evidence.sha256.is_some_and(|stated| stated != digest) {
+        return Err(Failure::error(format!(
+            "the description has a sha256 other than {digest}: it describes other material"
+        ))
+        .next("remove sha256 from the description, or check which material it describes"));
     }
     evidence.sha256 = Some(digest);
     evidence.bytes = bytes;
@@ -197,7 +198,7 @@ fn with_kept_fields(mut described: Box<Evidence>, now: &Evidence) -> Box<Evidenc
 fn checked(evidence: Box<Evidence>) -> Result<Document, Failure> {
     let document = Document::Evidence(evidence);
     document.check().map_err(|violations| {
-        Failure::error("the description is not as it must be").fields(&violations).next("comity evidence add --example")
+        Failure::error("the description is invalid").fields(&violations).next("comity evidence add --example")
     })?;
     Ok(document)
 }
@@ -206,7 +207,7 @@ fn checked(evidence: Box<Evidence>) -> Result<Document, Failure> {
 async fn own(session: &mut Session<'_>, id: RecordId) -> Result<(Box<Evidence>, Record), Failure> {
     ensure_kind(KIND, id)?;
     let record = get(&session.node().await?, id).await?;
-    match record.own_document(KIND) {
+    match record.own_document() {
         Ok(Document::Evidence(evidence)) => Ok((evidence, record)),
         _ => Err(Failure::error(format!("{id} is {}'s: only its originator keeps its custody", record.originator))
             .next(format!("comity evidence show {id}"))),
@@ -230,32 +231,26 @@ async fn hand_over(session: &mut Session<'_>, custody: Custody) -> Result<(), Fa
         note: custody.note,
     };
     let id = custody.id;
-    let request =
-        v1::AddCustodyEventRequest { id: id.to_string(), event: canonical::to_vec(&event), ..Default::default() };
-    evidence.custody.push(event);
+    evidence.custody.push(event.clone());
     let document = Document::Evidence(evidence);
     document.check().map_err(|violations| Failure::error("not a custody event").fields(&violations))?;
     let node = session.node().await?;
-    let answer = match node.records().add_custody_event(request).await {
-        Ok(answer) => answer.into_inner().result,
-        // Older nodes can only replace the document, which ends its shares.
-        Err(status) if status.code() == tonic::Code::Unimplemented => {
-            return editing::replace(session, &node, (id, record.etag.clone()), &record, &document).await;
-        }
-        Err(status) => return Err(asked(id).refused(status)),
-    };
-    match answer {
-        Some(Answer::Record(changed)) => editing::show_changed(session, &changed.into()),
+    match Record::add_custody_event(&node, id, &event).await {
+        Ok(RecordChange::Done(changed)) => editing::show_changed(session, &changed),
         // Sharing makes no command for the list, so there is nothing to sign.
-        Some(Answer::Approval(approval)) => approve::deferred(session, &node, approval, |_| false).await,
-        None => Err(Failure::error(format!("{id}: the node's answer says nothing")).next(show_command(id))),
+        Ok(RecordChange::Pending(approval)) => approve::deferred(session, &node, *approval, |_| false).await,
+        // Older nodes can only replace the document, which ends its shares.
+        Err(error) if error.code() == Some(StatusCode::Unimplemented) => {
+            editing::replace(session, &node, record.etag, &record, &document).await
+        }
+        Err(error) => Err(asked(id).refused(error)),
     }
 }
 
 async fn check(session: &mut Session<'_>, id: RecordId, material: &Path) -> Result<(), Failure> {
     ensure_kind(KIND, id)?;
     let record = get(&session.node().await?, id).await?;
-    let expected = match record.own_document(KIND) {
+    let expected = match record.own_document() {
         Ok(Document::Evidence(evidence)) => evidence.sha256,
         _ => Some(released_hash(id, &record)?),
     };

@@ -1,10 +1,9 @@
 //! `comity opinion`: this member's opinions on partners' proposals, and partners' opinions on this member's.
 
 use clap::Subcommand;
-use comity_client::answer::Approval;
+use comity_client::answer::Record;
 use comity_core::document::Stance;
 use comity_core::{RecordId, RecordKind};
-use comity_proto::v1;
 
 use super::{ListOptions, asked};
 use crate::approve;
@@ -32,12 +31,12 @@ pub(crate) enum OpinionCommand {
         #[arg(short, long, value_name = "TEXT")]
         message: Option<String>,
     },
-    /// Show an opinion
+    /// Show an opinion, a delisting request, or the refusal of one
     Show {
         /// The opinion
         id: RecordId,
     },
-    /// List opinions that this member gave and received, newest first
+    /// List opinions that this member gave and received, with delisting requests and their refusals, newest first
     List {
         /// Only those on this proposal
         #[arg(long, value_name = "PROPOSAL")]
@@ -60,15 +59,11 @@ pub(crate) async fn run(command: OpinionCommand, session: &mut Session<'_>) -> R
         OpinionCommand::Give { about, stance, message } => {
             let node = session.node().await?;
             let text = message.unwrap_or_default();
-            let request = v1::GiveOpinionRequest {
-                about: about.to_string(),
-                stance: stance.to_string(),
-                text,
-                ..Default::default()
-            };
-            let approval = node.records().give_opinion(request).await.map_err(|s| asked(about).refused(s))?;
-            let approval = Approval::from(approval.into_inner());
-            super::warn_if_hidden_from_originator(session, &node, &approval, about).await;
+            let approval =
+                Record::give_opinion(&node, about, stance, &text).await.map_err(|e| asked(about).refused(e))?;
+            if let Some(opinion) = approval.record() {
+                super::warn_if_hidden_from(session, &node, opinion, about.originator()).await;
+            }
             approve::deferred(session, &node, approval, |_| false).await
         }
         OpinionCommand::Show { id } => super::show(session, KIND, id).await,

@@ -1,10 +1,9 @@
 //! `comity proposal`: drafting, showing, sharing, tabling and withdrawing cases for designation.
 
 use clap::Subcommand;
-use comity_client::answer::Approval;
+use comity_client::answer::Record;
 use comity_core::list::{Command, EntryId, Motion};
 use comity_core::{RecordId, RecordKind};
-use comity_proto::v1;
 
 use super::editing::{self, Replaced};
 use super::{ListOptions, ShareOptions, asked, ensure_kind, get, read_document, show_dry_run};
@@ -80,9 +79,9 @@ pub(crate) enum ProposalCommand {
         after_long_help = "Examples:\n  comity proposal share FR-P-8K3M9QXT2V4N6R7W --with DE,CA\n  comity proposal share FR-P-8K3M9QXT2V4N6R7W --with DE --until 90d"
     )]
     Share(ShareOptions),
-    /// Submit a proposal's public part to all members for decision; another person must approve
+    /// Table a proposal: all members get its public part and decide on it; another person must approve
     ///
-    /// If it is adopted, it becomes a new entry, or with --amends the new text of an existing entry.
+    /// If it is adopted, it becomes a new entry, or with --amends it amends an existing entry.
     #[command(
         after_long_help = "Examples:\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W --amends CW-2026-0001"
     )]
@@ -118,9 +117,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
             let Versioned { version, document } = read_document(KIND, &file, "draft")?;
             if dry_run {
                 if version.is_some() {
-                    session
-                        .output
-                        .note("no node is asked, so it is not checked whether the file is of the present version");
+                    session.output.note("the node is not called, so the file's version is not checked");
                 }
                 return show_dry_run(session, &document);
             }
@@ -143,11 +140,8 @@ async fn table_proposal(session: &mut Session<'_>, id: RecordId, amends: Option<
         None => Motion::List { proposal: id },
         Some(entry) => Motion::Amend { entry, proposal: id },
     };
-    let amends = amends.map(|entry| entry.to_string()).unwrap_or_default();
-    let request =
-        v1::TableProposalRequest { id: id.to_string(), etag: record.etag.clone(), amends, ..Default::default() };
-    let approval = node.records().table_proposal(request).await.map_err(|s| asked(id).refused(s))?.into_inner();
-    let (approval, text) = (Approval::from(approval), record.own_proposal().map(|proposal| proposal.public_part()));
+    let approval = Record::table(&node, id, record.etag, amends.as_ref()).await.map_err(|e| asked(id).refused(e))?;
+    let text = record.own_proposal().map(|proposal| proposal.public_part());
     let is_asked = |command: &Command| text.as_ref().is_ok_and(|text| approval.tables(command, &motion, text));
     approve::deferred(session, &node, approval.clone(), is_asked).await
 }

@@ -1,11 +1,13 @@
 //! A record as it is shown.
 
-use comity_client::answer::{Record, Share};
-use comity_core::RecordKind;
+use comity_client::Coded;
+use comity_client::answer::{AccessLevel, ProposalStatus, Reached, Record, RecordState, Share};
+use comity_client::wire::text_or_empty;
+use comity_core::document::Title;
 use jiff::Timestamp;
 use serde::Serialize;
 
-use crate::page::{Page, Style};
+use crate::page::{Page, Style, clean};
 use crate::{documents, when};
 
 #[derive(Debug, Clone, Serialize)]
@@ -13,21 +15,21 @@ pub(super) struct RecordsView {
     pub(super) records: Vec<Record>,
 }
 
-pub(super) fn page(style: &Style, view: &Record, kind: RecordKind) -> String {
+pub(super) fn page(style: &Style, view: &Record, status: Option<&ProposalStatus>) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("{}  {}", view.id, view.banner));
-    page.field("title", &view.title);
-    page.field("originator", &view.originator);
-    page.field("state", state_in_words(view));
-    page.field("version", &view.etag);
-    page.field("about", &view.about);
+    page.field("title", title(&view.title));
+    page.field("originator", view.originator.as_str());
+    page.fields("status", status.map(|status| status_text(view.state, status)));
+    page.field("version", view.etag.to_string());
+    page.field("about", text_or_empty(view.about));
     page.field("author", &view.author);
     page.field("created", when::local(view.create_time));
     page.field("changed", when::local(view.update_time));
     page.fields("shared with", view.all_shares.iter().map(|share| shared(share, view, Timestamp::now())));
-    page.field("ballot", &view.ballot);
+    page.field("ballot", text_or_empty(status.and_then(ProposalStatus::ballot)));
     if view.document.is_some() {
-        match view.own_document(kind) {
+        match view.own_document() {
             Ok(document) => documents::document(&mut page, &document),
             Err(_) => documents::unknown(&mut page, "Document", view.document.as_ref()),
         }
@@ -42,40 +44,84 @@ pub(super) fn page(style: &Style, view: &Record, kind: RecordKind) -> String {
 fn shared(share: &Share, record: &Record, now: Timestamp) -> String {
     let until = when::local(share.until);
     let until = if until.is_empty() { until } else { format!(" until {until}") };
-    let onward = if share.grant.is_empty() { String::new() } else { format!(", onward by {}", share.grant) };
+    let onward = share.grant.map(|grant| format!(", onward by {grant}")).unwrap_or_default();
     let used = share.intended_use.map(|it| format!(", {}", it.in_words())).unwrap_or_default();
-    let is_over = share.until.is_some_and(|until| until <= now);
+    let has_expired = share.until.is_some_and(|until| until <= now);
     let why_hidden = match share.sees_nothing {
         false => "",
-        true if record.is_taken_back() => ": sees nothing any more, for it was taken back",
-        true if is_over => ": sees nothing any more, for that time is over",
-        true => ": sees nothing, for no policy for it allows that",
+        true if record.is_withdrawn_or_recalled() => ": no longer sees anything: it was withdrawn or recalled",
+        true if has_expired => ": no longer sees anything: the share has expired",
+        true if share.is_held_back => ": sees nothing until its node is upgraded",
+        true => ": sees nothing: no policy allows it",
     };
     format!("{}{until}{onward}{used}{why_hidden}", share.party)
 }
 
-/// A record's state in words. A proposal whose ballot ended without an entry is no longer tabled, and can be tabled
-/// again.
-pub(super) fn state_in_words(record: &Record) -> &str {
-    match record.state.as_str() {
-        "tabled" if record.ballot.is_empty() => "not adopted",
-        state => state,
-    }
+/// A record's status in words. A partner's proposal is called received, whatever became of it.
+pub(super) fn status_text(state: RecordState, status: &ProposalStatus) -> String {
+    let text = match status {
+        ProposalStatus::Draft => "draft".to_owned(),
+        ProposalStatus::Shared => "shared".to_owned(),
+        ProposalStatus::Received => return "received".to_owned(),
+        ProposalStatus::Tabled { amends: None, .. } => "tabled".to_owned(),
+        ProposalStatus::Tabled { amends: Some(entry), .. } => format!("tabled to amend {entry}"),
+        ProposalStatus::Adopted { entry, is_amendment: false, .. } => format!("adopted as {entry}"),
+        ProposalStatus::Adopted { entry, is_amendment: true, .. } => format!("adopted, amends {entry}"),
+        ProposalStatus::Rejected { reason, .. } => crate::ballot::outcome::in_words(reason),
+        ProposalStatus::BallotWithdrawn { .. } => "ballot withdrawn".to_owned(),
+        ProposalStatus::NotAdopted => "not adopted".to_owned(),
+        ProposalStatus::Withdrawn => "withdrawn".to_owned(),
+        ProposalStatus::Recalled => "recalled".to_owned(),
+        ProposalStatus::Unknown => "unknown".to_owned(),
+    };
+    if state == RecordState::Received { format!("received, {text}") } else { text }
+}
+
+/// A record's title in words.
+pub(crate) fn title(title: &Coded<Title>) -> String {
+    title.code.as_ref().map_or_else(|| title.english.clone(), ToString::to_string)
+}
+
+/// Says why a party would see nothing of a record, and what to do. `None` if it would see something.
+pub(super) fn hidden_warning(reached: &Reached) -> Option<String> {
+    let Reached { party, record, sees, obstacle } = reached;
+    let why = obstacle.as_ref().map(|obstacle| format!(": {}", clean(&obstacle.english))).unwrap_or_default();
+    let next = if reached.is_held_back() {
+        format!("ask {party} to upgrade its node")
+    } else {
+        format!("comity policy explain {record} --party {party}")
+    };
+    (*sees == AccessLevel::Nothing).then(|| format!("{party} would see nothing of {record}{why}\nnext:  {next}"))
 }
 
 #[cfg(test)]
 mod tests {
-    use comity_proto::v1;
-
     use super::*;
 
     #[test]
-    fn a_tabled_proposal_without_a_ballot_is_shown_as_not_adopted() {
-        let record = |ballot: &str| {
-            let state = v1::RecordState::Tabled.into();
-            Record::from(v1::Record { state, ballot: ballot.to_owned(), ..Default::default() })
+    fn a_warning_says_whether_a_policy_or_an_old_node_is_the_obstacle() {
+        use comity_core::document::DocumentVersion;
+        use comity_core::obstacle::Obstacle;
+        let (party, record) = ("DE".parse().unwrap(), "FR-O-8K3M9QXT2V4N6R7W".parse().unwrap());
+        let warning = |obstacle: Obstacle| {
+            let obstacle = Some(Coded { english: obstacle.to_string(), code: Some(obstacle) });
+            hidden_warning(&Reached { party, record, sees: AccessLevel::Nothing, obstacle }).unwrap()
         };
-        assert_eq!(state_in_words(&record("3f9a01")), "tabled");
-        assert_eq!(state_in_words(&record("")), "not adopted");
+        let too_old =
+            Obstacle::DocumentVersion { party, needed: DocumentVersion::CURRENT, supported: DocumentVersion::FIRST };
+        assert!(warning(too_old).ends_with("next:  ask DE to upgrade its node"));
+        assert!(warning(Obstacle::NoPolicy { party }).ends_with("policy explain FR-O-8K3M9QXT2V4N6R7W --party DE"));
+        assert_eq!(hidden_warning(&Reached { party, record, sees: AccessLevel::Read, obstacle: None }), None);
+    }
+
+    #[test]
+    fn a_status_names_the_entry_or_the_reason() {
+        let (ballot, entry) = ("ab".repeat(32).parse().unwrap(), "CW-2026-0001".parse().unwrap());
+        let adopted = ProposalStatus::Adopted { ballot, entry, is_amendment: false };
+        assert_eq!(status_text(RecordState::Tabled, &adopted), "adopted as CW-2026-0001");
+        let reason = Coded { code: None, english: "rejected: DE objected".to_owned() };
+        let rejected = ProposalStatus::Rejected { ballot, reason };
+        assert_eq!(status_text(RecordState::Received, &rejected), "received, rejected: DE objected");
+        assert_eq!(status_text(RecordState::Received, &ProposalStatus::Received), "received");
     }
 }

@@ -1,6 +1,7 @@
 //! The caller and the touched resources, as handlers receive them.
 
 use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_core::access::Touched;
@@ -24,7 +25,10 @@ pub struct Caller {
 
 /// Collects the resources that a handler touched. The layer records them durably before the answer is sent.
 #[derive(Debug, Clone, Default)]
-pub struct AccessScope(Arc<Mutex<Vec<Touched>>>);
+pub struct AccessScope {
+    touched: Arc<Mutex<Vec<Touched>>>,
+    is_request_id_used: Arc<AtomicBool>,
+}
 
 impl AccessScope {
     /// The most records that one leaf names; a page holds fewer.
@@ -32,7 +36,7 @@ impl AccessScope {
 
     /// Notes a resource that the call accessed.
     pub fn touch(&self, touched: Touched) {
-        let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut all = self.touched.lock().unwrap_or_else(PoisonError::into_inner);
         if all.len() < Self::MAX_TOUCHED {
             all.push(touched);
         }
@@ -43,8 +47,17 @@ impl AccessScope {
         touched.into_iter().for_each(|t| self.touch(t));
     }
 
+    pub(crate) fn note_request_id_used(&self) {
+        self.is_request_id_used.store(true, Ordering::Relaxed);
+    }
+
+    /// Whether the handler made its change in a way that a repeated request would not make again.
+    pub(crate) fn is_request_id_used(&self) -> bool {
+        self.is_request_id_used.load(Ordering::Relaxed)
+    }
+
     pub(crate) fn take(&self) -> Vec<Touched> {
-        std::mem::take(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
+        std::mem::take(&mut self.touched.lock().unwrap_or_else(PoisonError::into_inner))
     }
 }
 

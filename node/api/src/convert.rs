@@ -1,6 +1,7 @@
 //! Converts to and from wire types. Parse errors name the field. No prost type leaves this crate.
 
 mod ballots;
+mod codes;
 mod fields;
 mod gaps;
 mod imports;
@@ -12,6 +13,7 @@ mod policies;
 mod records;
 
 pub(crate) use self::ballots::{ballot, ballot_state, from_choice};
+pub(crate) use self::codes::{code, raw_code};
 pub(crate) use self::fields::{
     access_record, approval, from_time, limit, page_size, parse, parse_optional, policy, policy_version, segment,
     signature, time,

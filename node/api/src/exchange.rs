@@ -4,12 +4,15 @@
 pub(crate) mod recalls;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Display;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
-use comity_app::{AppError, Fetch, Node, VerifiedPage};
+use comity_app::{Fetch, Node, VerifiedPage};
 use comity_core::MemberId;
+use comity_core::document::DocumentVersion;
+use comity_core::peer_problem::ExchangeProblem;
 use comity_proto::v1;
 use comity_proto::v1::exchange_request::Message as Ask;
 use comity_proto::v1::exchange_response::Message as Answer;
@@ -142,19 +145,25 @@ impl Stream {
     }
 
     /// One stream, from its opening to its end.
-    async fn once(&self) -> Result<(), String> {
-        let channel = self.node.agreed_list.consensus().channel(self.partner).ok_or("not in the roster")?;
+    async fn once(&self) -> Result<(), ExchangeProblem> {
+        let channel = self.node.agreed_list.consensus().channel(self.partner).ok_or(ExchangeProblem::NotInRoster)?;
         let mut client: PeerServiceClient<Channel> =
             PeerServiceClient::new(channel).max_decoding_message_size(MESSAGE_MAX_BYTES);
         let Progress { cursor, last_number } =
-            self.node.exchange.progress_from(self.partner).await.map_err(error_text)?;
+            self.node.exchange.progress_from(self.partner).await.map_err(not_processed)?;
         let cursor = if self.cursor_rejected.swap(false, Ordering::Relaxed) { Vec::new() } else { cursor };
         let federation = self.node.members.genesis().federation().0.to_vec();
         let (asks, outgoing) = mpsc::channel(8);
-        let open = Ask::Open(v1::ExchangeOpen { federation, cursor, last_number: Some(last_number) });
-        asks.send(v1::ExchangeRequest { message: Some(open) }).await.map_err(|_| "the line broke")?;
+        let open = Ask::Open(v1::ExchangeOpen {
+            federation,
+            cursor,
+            last_number: Some(last_number),
+            document_version: Some(DocumentVersion::CURRENT.get()),
+        });
+        asks.send(v1::ExchangeRequest { message: Some(open) }).await.map_err(|_| ExchangeProblem::Closed)?;
         let answers = tokio::time::timeout(CALL_TIMEOUT, client.exchange(ReceiverStream::new(outgoing))).await;
-        let answers = answers.map_err(|_| "no answer in time")?.map_err(|status| self.refused(&status))?.into_inner();
+        let answers =
+            answers.map_err(|_| ExchangeProblem::NoAnswer)?.map_err(|status| self.refused(&status))?.into_inner();
         let (verified, to_store) = mpsc::channel(PAGES_AHEAD);
         // The next page is verified while this one is stored.
         tokio::select! {
@@ -169,30 +178,34 @@ impl Stream {
         mut answers: Streaming<v1::ExchangeResponse>,
         verified: mpsc::Sender<VerifiedPage>,
         asks: mpsc::Sender<v1::ExchangeRequest>,
-    ) -> Result<(), String> {
+    ) -> Result<(), ExchangeProblem> {
         // Once for each stream, however often it is asked.
         let mut has_reported_held = false;
         loop {
             let next =
-                tokio::time::timeout(SILENCE_MAX, answers.message()).await.map_err(|_| "the line fell silent")?;
+                tokio::time::timeout(SILENCE_MAX, answers.message()).await.map_err(|_| ExchangeProblem::TimedOut)?;
             let Some(next) = next.map_err(|status| self.refused(&status))? else { return Ok(()) };
             match next.message {
                 Some(Answer::Page(page)) => {
                     self.node.exchange.note_heard(self.partner, false);
-                    let items = page.items.into_iter().map(convert::sealed_item).collect::<Result<_, _>>()?;
+                    let items = page.items.into_iter().map(convert::sealed_item).collect::<Result<_, _>>();
+                    let items = items.map_err(not_processed)?;
                     let (node, partner) = (Arc::clone(&self.node), self.partner);
                     let checked = tokio::task::spawn_blocking(move || {
                         node.exchange.verify_page(partner, page.envelope, items, page.next_cursor)
                     });
-                    let page = checked.await.map_err(|_| "a page could not be verified")?.map_err(error_text)?;
-                    verified.send(page).await.map_err(|_| "the line broke")?;
+                    let page = checked
+                        .await
+                        .map_err(|_| not_processed("a page could not be verified"))?
+                        .map_err(not_processed)?;
+                    verified.send(page).await.map_err(|_| ExchangeProblem::Closed)?;
                 }
                 Some(Answer::Notice(notice)) => {
                     self.node.exchange.note_heard(self.partner, notice.up_to_date);
                     if notice.up_to_date {
                         self.node.upkeep.note_fetched(self.partner, Fetch::Pages);
-                        let restored =
-                            convert::from_time("restore_time", notice.restore_time).map_err(|s| explain(&s))?;
+                        let restored = convert::from_time("restore_time", notice.restore_time)
+                            .map_err(|s| not_processed(s.message()))?;
                         self.node.exchange.note_lost(self.partner, notice.lost, restored);
                     }
                     if notice.held_up_to > 0 && !has_reported_held {
@@ -203,17 +216,17 @@ impl Stream {
                         self.recalls.send_modify(|n| *n = n.wrapping_add(1));
                     }
                 }
-                None => return Err("a message of a kind that this node does not know".to_owned()),
+                None => return Err(ExchangeProblem::UnknownMessage),
             }
         }
     }
 
     /// Reports the copies of the partner's records up to number `up_to`, after the partner lost its store. All earlier
     /// pages are stored by now, because the partner asks only when it has their receipts.
-    async fn report_held(&self, up_to: u64, asks: &mpsc::Sender<v1::ExchangeRequest>) -> Result<(), String> {
+    async fn report_held(&self, up_to: u64, asks: &mpsc::Sender<v1::ExchangeRequest>) -> Result<(), ExchangeProblem> {
         let mut after = Some((0, 0));
         while let Some(from) = after {
-            let (held, next) = self.node.exchange.held_from(self.partner, from, up_to).await.map_err(error_text)?;
+            let (held, next) = self.node.exchange.held_from(self.partner, from, up_to).await.map_err(not_processed)?;
             after = next;
             let mut copies = Vec::with_capacity(held.len());
             let mut bytes = 0;
@@ -225,11 +238,13 @@ impl Stream {
                     let part = v1::HeldCopies { copies: std::mem::take(&mut copies), complete: false };
                     asks.send(v1::ExchangeRequest { message: Some(Ask::Held(part)) })
                         .await
-                        .map_err(|_| "the line broke")?;
+                        .map_err(|_| ExchangeProblem::Closed)?;
                 }
             }
             let part = v1::HeldCopies { copies, complete: after.is_none() };
-            asks.send(v1::ExchangeRequest { message: Some(Ask::Held(part)) }).await.map_err(|_| "the line broke")?;
+            asks.send(v1::ExchangeRequest { message: Some(Ask::Held(part)) })
+                .await
+                .map_err(|_| ExchangeProblem::Closed)?;
         }
         Ok(())
     }
@@ -239,19 +254,19 @@ impl Stream {
         &self,
         mut pages: mpsc::Receiver<VerifiedPage>,
         asks: mpsc::Sender<v1::ExchangeRequest>,
-    ) -> Result<(), String> {
+    ) -> Result<(), ExchangeProblem> {
         while let Some(page) = pages.recv().await {
-            let receipt = self.node.exchange.store_page(page).await.map_err(error_text)?;
+            let receipt = self.node.exchange.store_page(page).await.map_err(not_processed)?;
             self.node.upkeep.note_fetched(self.partner, Fetch::Pages);
             let receipt = v1::ExchangeRequest { message: Some(Ask::Receipt(receipt)) };
-            asks.send(receipt).await.map_err(|_| "the line broke")?;
+            asks.send(receipt).await.map_err(|_| ExchangeProblem::Closed)?;
         }
         // `read` returns the result of the stream.
         std::future::pending().await
     }
 
-    /// The text of a refusal. Also notes if it was the cursor that was rejected.
-    fn refused(&self, status: &Status) -> String {
+    /// The problem of a refusal. Also notes if it was the cursor that was rejected.
+    fn refused(&self, status: &Status) -> ExchangeProblem {
         let violations = status.get_error_details().bad_request().map(|bad| bad.field_violations.clone());
         if violations.into_iter().flatten().any(|violation| violation.field == "cursor") {
             self.cursor_rejected.store(true, Ordering::Relaxed);
@@ -260,18 +275,21 @@ impl Stream {
     }
 }
 
-fn error_text(error: AppError) -> String {
-    error.to_string()
+fn not_processed(cause: impl Display) -> ExchangeProblem {
+    ExchangeProblem::NotProcessed { cause: cause.to_string() }
 }
 
-fn explain(status: &Status) -> String {
-    let tls = std::error::Error::source(status).and_then(comity_identity::explain_tls_error);
-    tls.unwrap_or_else(|| match (status.code(), std::error::Error::source(status)) {
-        (Code::DeadlineExceeded, _) => "no answer in time".into(),
-        (_, Some(source)) => format!("the line broke: {}", comity_identity::root_cause(source)),
-        (Code::Cancelled, None) => "the line broke".into(),
-        (_, None) => status.message().to_owned(),
-    })
+fn explain(status: &Status) -> ExchangeProblem {
+    let source = std::error::Error::source(status);
+    if let Some(cause) = source.and_then(comity_identity::explain_tls_error) {
+        return ExchangeProblem::Tls { cause };
+    }
+    match (status.code(), source) {
+        (Code::DeadlineExceeded, _) => ExchangeProblem::NoAnswer,
+        (_, Some(source)) => ExchangeProblem::ConnectionFailed { cause: comity_identity::root_cause(source) },
+        (Code::Cancelled, None) => ExchangeProblem::Closed,
+        (_, None) => ExchangeProblem::Refused { cause: status.message().to_owned() },
+    }
 }
 
 /// Half to all of a pause, so that many nodes do not come back at once.

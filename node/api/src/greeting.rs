@@ -5,7 +5,7 @@ use std::error::Error as _;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{FILE_REFUSED, Greeting, Node, Unanswered, Warning};
+use comity_app::{Greeting, Node, Unanswered};
 use comity_consensus::Timing;
 use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
@@ -31,10 +31,9 @@ const RETRY_PAUSE: Duration = Duration::from_millis(400);
 /// The interval for older nodes that lack this call. It is long because they record each one as refused.
 const OLDER_NODE_INTERVAL: Duration = Duration::from_secs(3_600);
 
-/// Calls each partner's node at intervals, and logs new warnings, until shutdown.
-pub async fn greet_forever(node: Arc<Node>, shutdown: CancellationToken) {
+/// Calls each partner's node at intervals until shutdown. `after_round` is called when all have answered or failed.
+pub async fn greet_forever(node: Arc<Node>, mut after_round: impl FnMut(&Node), shutdown: CancellationToken) {
     let mut older: BTreeMap<MemberId, Instant> = BTreeMap::new();
-    let mut said = Vec::new();
     loop {
         let mut partners: Vec<MemberId> = node.members.partners().into_iter().map(|row| row.member).collect();
         node.upkeep.retain_partners(&partners);
@@ -73,26 +72,12 @@ pub async fn greet_forever(node: Arc<Node>, shutdown: CancellationToken) {
             () = all => {}
             () = shutdown.cancelled() => return,
         }
-        let warnings = node.upkeep.warnings();
-        log_new_warnings(&said, &warnings);
-        said = warnings;
+        after_round(&node);
         let is_stalled = node.upkeep.quorum().is_some_and(|quorum| quorum.is_stalled());
         tokio::select! {
             () = tokio::time::sleep(if is_stalled { STALLED_INTERVAL } else { INTERVAL }) => {}
             () = shutdown.cancelled() => return,
         }
-    }
-}
-
-/// Logs warnings with a new reason or urgency. Messages are not compared, because their figures change with each call.
-fn log_new_warnings(said: &[Warning], warnings: &[Warning]) {
-    let count = |among: &[Warning], it: &Warning| {
-        among.iter().filter(|other| (other.reason, other.within_days) == (it.reason, it.within_days)).count()
-    };
-    // A failed reload of a file was logged when it happened.
-    let news = |it: &&Warning| it.reason != FILE_REFUSED && count(warnings, it) != count(said, it);
-    for warning in warnings.iter().filter(news) {
-        tracing::warn!(reason = warning.reason, "{}", warning.message);
     }
 }
 

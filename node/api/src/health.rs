@@ -68,7 +68,7 @@ impl ListenerParts {
         tokio::spawn(async move {
             let incoming = TcpListenerStream::new(listener);
             if let Err(error) = server.serve_with_incoming_shutdown(incoming, shutdown).await {
-                tracing::error!(%error, "the health port ended");
+                tracing::error!(%error, "the health port stopped");
             }
             // Write the last counts while the log is still open.
             let _ = tokio::time::timeout(LAST_RECORDS_TIMEOUT, records).await;

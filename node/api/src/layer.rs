@@ -11,7 +11,7 @@ use std::pin::Pin;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::task::{Context, Poll};
 
-use comity_app::{Node, Standing, Unrecorded};
+use comity_app::{Node, ServingState, Unrecorded};
 use comity_core::access::{AccessRecord, Outcome, Touched};
 use comity_core::{MemberId, Timestamp};
 use comity_identity::SharedTrust;
@@ -156,7 +156,8 @@ impl Shared {
                 let member = info.peer.member;
                 // A panic in a handler is answered and recorded like any other failure.
                 let run = std::panic::AssertUnwindSafe(self.run(rpc, member, inner, request));
-                run.catch_unwind().await.unwrap_or_else(|_| status::handler_failed().into_http())
+                let answer = run.catch_unwind().await.unwrap_or_else(|_| status::handler_failed().into_http());
+                unless_request_id_ignored(rpc, &scope, answer)
             }
         };
         if let Some(rpc) = row.filter(|rpc| rpc.recording == Recording::ByConnection) {
@@ -217,10 +218,10 @@ impl Shared {
         if !rpc.roles.contains(&info.peer.role()) {
             return Err(status::role_not_allowed(rpc.name, info.peer.role(), rpc.roles));
         }
-        // INVARIANT: nothing is served or signed before other members have reported their heads of this access log.
-        let standing = self.node.confirmation.standing();
-        if standing != Standing::Serving && !rpc.while_held {
-            return Err(status::not_serving(&standing, self.listener));
+        // INVARIANT: nothing is served or signed before other members have reported their checkpoints of this access log.
+        let state = self.node.confirmation.serving_state();
+        if state != ServingState::Serving && !rpc.while_held {
+            return Err(status::not_serving(&state, self.listener));
         }
         if rpc.needs_list {
             self.node.agreed_list.ensure_holds_list().map_err(status::of)?;
@@ -289,6 +290,15 @@ impl Shared {
     }
 }
 
+/// INVARIANT: a repeatable call does not succeed if its handler ignores the request id. So the first test of such a handler fails.
+fn unless_request_id_ignored(rpc: &Rpc, scope: &AccessScope, answer: Answer) -> Answer {
+    if rpc.is_repeatable && !scope.is_request_id_used() && outcome_of(&answer).0 == Outcome::Allowed {
+        tracing::error!(rpc = rpc.name, "the handler of a repeatable call ignores the request id");
+        return status::handler_failed().into_http();
+    }
+    answer
+}
+
 /// Reads the outcome off an answer: a refusal is in its headers, since it has no body.
 fn outcome_of(answer: &Answer) -> (Outcome, Option<String>) {
     let Some(status) = Status::from_header_map(answer.headers()) else {
@@ -308,4 +318,21 @@ fn outcome_of(answer: &Answer) -> (Outcome, Option<String>) {
 
 fn bounded(path: &str) -> String {
     path.chars().filter(|c| c.is_ascii_graphic()).take(80).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_repeatable_call_fails_if_its_handler_ignores_the_request_id() {
+        let scope = AccessScope::default();
+        let outcome = |name: &str, answer| outcome_of(&unless_request_id_ignored(Rpc::named(name), &scope, answer)).0;
+        let success = || Response::new(Body::empty());
+        assert_eq!(outcome("BallotService/CastVote", success()), Outcome::Failed);
+        assert_eq!(outcome("BallotService/CastVote", Status::not_found("ballot").into_http()), Outcome::Denied);
+        assert_eq!(outcome("BallotService/GetBallot", success()), Outcome::Allowed);
+        scope.note_request_id_used();
+        assert_eq!(outcome("BallotService/CastVote", success()), Outcome::Allowed);
+    }
 }

@@ -3,6 +3,7 @@
 use std::future::Future;
 
 use comity_app::AppError;
+use comity_core::FieldProblem;
 use comity_core::canonical;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -91,7 +92,10 @@ pub(crate) fn position(token: &str, older: u64) -> Result<u64, Status> {
 }
 
 pub(crate) fn unknown_token() -> Status {
-    status::field("page_token", "is not one that this list gave: begin without one")
+    status::field(
+        "page_token",
+        FieldProblem::InvalidPageToken.explained("is not one that this list gave: begin without one"),
+    )
 }
 
 #[cfg(test)]

@@ -1,6 +1,7 @@
 //! Reads of the list are linearizable by default. A caller can ask for this node's possibly stale state instead.
 
 use comity_app::Node;
+use comity_core::FieldProblem;
 use http::{HeaderMap, HeaderValue, Response};
 use tonic::Status;
 use tonic::body::Body;
@@ -27,7 +28,10 @@ pub(crate) fn asked(headers: &HeaderMap) -> Result<Reading, Status> {
     match headers.get(READ_HEADER).map(HeaderValue::as_bytes) {
         None => Ok(Reading::Linearizable),
         Some(b"stale") => Ok(Reading::Stale),
-        Some(_) => Err(status::field(READ_HEADER, "expected `stale`, or nothing for what is certain")),
+        Some(_) => Err(status::field(
+            READ_HEADER,
+            FieldProblem::Invalid.explained("expected `stale`, or nothing for what is certain"),
+        )),
     }
 }
 

@@ -3,113 +3,105 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use comity_app::{AnsweredBefore, CallStart, Node, RepeatedCall};
-use comity_core::SpiffeId;
+use comity_app::{AnsweredBefore, AppError, ApprovalView, Asked, CallStart, Node};
 use comity_core::canonical::Hex32;
-use comity_proto::v1;
-use tonic::Status;
+use comity_core::{FieldProblem, SpiffeId};
+use comity_store::request_id::RequestId;
+use tonic::{Request, Status};
 
+use crate::caller::{AccessScope, Caller, context};
 use crate::status;
 
 const REQUEST_ID_MAX_CHARS: usize = 64;
 
-/// A request that makes an approval or changes something.
-pub(crate) trait Repeatable: prost::Message {
-    /// Empty if the caller gave none.
-    fn request_id(&self) -> &str;
+/// A call whose row in the table of RPCs is repeatable. Its handler makes its change through one of these methods: the access layer
+/// withholds the answer otherwise.
+pub(crate) struct Repeatable {
+    node: Arc<Node>,
+    author: SpiffeId,
+    scope: AccessScope,
+    /// `None` if the caller gave none.
+    request_id: Option<RequestId>,
 }
 
-macro_rules! repeatable {
-    ($($request:ident),+ $(,)?) => {
-        $(impl Repeatable for v1::$request {
-            fn request_id(&self) -> &str {
-                &self.request_id
-            }
-        })+
-    };
-}
-
-repeatable!(
-    UpdateRecordRequest,
-    AddCustodyEventRequest,
-    WithdrawRecordRequest,
-    DecideApprovalRequest,
-    SignApprovalRequest,
-    WithdrawApprovalRequest,
-    AcknowledgeBallotRequest,
-    SubmitSignedRequest,
-    ImportListRequest,
-    DecideMatchRequest,
-    DraftGapsRequest,
-    DismissGapRequest,
-    ApplyScopeRequest,
-    ArchiveLogRequest,
-    StartUnconfirmedRequest,
-    RotateStoreKeyRequest,
-    ShareRecordsRequest,
-    GiveOpinionRequest,
-    TableProposalRequest,
-    RequestReleaseRequest,
-    AnswerReleaseRequest,
-    StartRecallRequest,
-    HoldCopyRequest,
-    AnswerCannotComplyRequest,
-    RecallLostRecordsRequest,
-    CastVoteRequest,
-    TableMotionRequest,
-    PlaceHoldRequest,
-    ExtendHoldRequest,
-    LiftHoldRequest,
-    ObjectRequest,
-    WithdrawBallotRequest,
-    AttachMeasureRequest,
-    EndMeasureRequest,
-    ReviewEntryRequest,
-    ApplyPolicyRequest,
-    ApplyPeopleRequest,
-    ChangeKeysRequest,
-    DeclareLossRequest,
-    RegisterDelistingRequestRequest,
-    RefuseDelistingRequestRequest,
-);
-
-/// The id and digest of a request; `None` if it has no id.
-pub(crate) fn repeated(request: &impl Repeatable) -> Result<Option<RepeatedCall>, Status> {
-    let request_id = request.request_id();
-    if request_id.chars().count() > REQUEST_ID_MAX_CHARS {
-        return Err(status::field("request_id", format!("longer than {REQUEST_ID_MAX_CHARS} characters")));
+impl Repeatable {
+    pub(crate) fn new<T: prost::Message>(
+        node: &Arc<Node>,
+        request: &Request<T>,
+        request_id: impl FnOnce(&T) -> &String,
+    ) -> Result<Self, Status> {
+        let (caller, scope) = context(request)?;
+        Self::of_message(node, &caller, scope, request.get_ref(), request_id(request.get_ref()))
     }
-    let digest = Hex32(comity_core::sha256(&request.encode_to_vec()));
-    Ok((!request_id.is_empty()).then(|| RepeatedCall { request_id: request_id.to_owned(), digest }))
-}
 
-/// Carries out a call that creates no approval, or returns its stored answer. For answers that show a record, store
-/// only the id, so that a repeated call checks access again.
-///
-/// INVARIANT: once started, the call is completed and its answer stored, even if the caller's deadline passes.
-pub(crate) async fn answer_once<A, F>(
-    node: &Arc<Node>,
-    author: &SpiffeId,
-    call: Option<RepeatedCall>,
-    act: impl FnOnce(Arc<Node>, SpiffeId) -> F + Send + 'static,
-) -> Result<A, Status>
-where
-    A: prost::Message + Default + 'static,
-    F: Future<Output = Result<A, Status>> + Send + 'static,
-{
-    let (node, author) = (Arc::clone(node), author.clone());
-    run_to_completion(async move {
-        let Some(RepeatedCall { request_id, digest }) = call else { return act(node, author).await };
-        match node.approvals.begin_once(&author, request_id).await.map_err(status::of)? {
-            CallStart::Answered(before) => answered(before, digest),
-            CallStart::New(guard) => {
-                let answer = act(node, author).await?;
-                guard.answered(digest, answer.encode_to_vec()).await;
-                Ok(answer)
-            }
+    /// For the first message of a stream.
+    pub(crate) fn of_message(
+        node: &Arc<Node>,
+        caller: &Caller,
+        scope: AccessScope,
+        message: &impl prost::Message,
+        request_id: &str,
+    ) -> Result<Self, Status> {
+        if request_id.chars().count() > REQUEST_ID_MAX_CHARS {
+            return Err(status::field("request_id", FieldProblem::TooLong { max: REQUEST_ID_MAX_CHARS }));
         }
-    })
-    .await
+        let request_id = (!request_id.is_empty()).then(|| RequestId {
+            text: request_id.to_owned(),
+            digest: Hex32(comity_core::sha256(&message.encode_to_vec())),
+        });
+        Ok(Self { node: Arc::clone(node), author: caller.peer.id.clone(), scope, request_id })
+    }
+
+    /// Creates an approval, or returns the one that the same request created.
+    pub(crate) async fn ask_once(
+        self,
+        ask: impl Future<Output = Result<Asked, AppError>> + Send,
+    ) -> Result<ApprovalView, AppError> {
+        self.scope.note_request_id_used();
+        self.node.approvals.once(&self.author, self.request_id, ask).await
+    }
+
+    /// Executes any other change, or returns its stored answer. For answers that show a record, store only the id, so
+    /// that a repeated call checks access again.
+    ///
+    /// INVARIANT: once started, the call is completed and its answer stored, even if the caller's deadline passes.
+    pub(crate) async fn answer_once<A, F>(
+        self,
+        act: impl FnOnce(Arc<Node>, SpiffeId) -> F + Send + 'static,
+    ) -> Result<A, Status>
+    where
+        A: prost::Message + Default + 'static,
+        F: Future<Output = Result<A, Status>> + Send + 'static,
+    {
+        self.scope.note_request_id_used();
+        let Self { node, author, request_id, .. } = self;
+        run_to_completion(async move {
+            let Some(RequestId { text, digest }) = request_id else { return act(node, author).await };
+            let start = node.begin_call(&author, text).await.map_err(status::of)?;
+            match start {
+                CallStart::Answered(before) => answered(before, digest),
+                CallStart::New(guard) => {
+                    let answer = act(node, author).await?;
+                    guard.answered(digest, answer.encode_to_vec()).await;
+                    Ok(answer)
+                }
+            }
+        })
+        .await
+    }
+
+    /// For a stream, whose digest is known only at its end. `None` if the caller gave no id.
+    pub(crate) async fn begin_stream(self) -> Result<Option<CallStart>, Status> {
+        self.scope.note_request_id_used();
+        let Some(request_id) = self.request_id else { return Ok(None) };
+        self.node.begin_call(&self.author, request_id.text).await.map(Some).map_err(status::of)
+    }
+
+    /// For the use case that creates a draft, which compares documents instead of requests.
+    pub(crate) fn into_request_id(self) -> Option<String> {
+        self.scope.note_request_id_used();
+        self.request_id.map(|request_id| request_id.text)
+    }
 }
 
 /// Decodes the stored answer to the same request.

@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{AppError, Node, Standing, TakenHead, Warning};
+use comity_app::{AppError, Node, ServingState, TakenHead};
 use comity_core::MemberId;
 use comity_core::access::witness::Opening;
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::peer_problem::WitnessProblem;
 use comity_core::roster::Voter;
+use comity_core::warning::Warning;
 use comity_proto::v1;
 use comity_proto::v1::witness_service_client::WitnessServiceClient;
 use tokio::task::JoinSet;
@@ -35,35 +37,27 @@ const TRIES: usize = 3;
 /// # Errors
 /// The log cannot be read.
 pub async fn confirm_log(node: &Arc<Node>) -> Result<(), AppError> {
-    let mut standing = node.confirmation.watch_standing();
+    let mut state = node.confirmation.watch_serving_state();
     let mut pause = PAUSE_MIN;
-    let (mut told, mut said_what_lacks) = (None, false);
     loop {
-        node.confirmation.decide_standing().await?;
-        let now = standing.borrow_and_update().clone();
-        if now == Standing::Serving {
+        node.confirmation.decide_serving_state().await?;
+        let now = state.borrow_and_update().clone();
+        if now == ServingState::Serving {
             return Ok(());
         }
-        if told.as_ref() != Some(&now) {
-            log_standing(&now);
-            told = Some(now);
-        }
         ask_unheard(node).await;
-        node.confirmation.decide_standing().await?;
-        let now = standing.borrow_and_update().clone();
+        node.confirmation.decide_serving_state().await?;
+        let now = state.borrow_and_update().clone();
         // Warn only at the longest pause: the nodes of a new federation find each other before that.
         let lacks =
-            (pause == PAUSE_MAX && matches!(now, Standing::Waiting { .. })).then(|| lacks_roster(node)).flatten();
-        if let Some(warning) = lacks.as_ref().filter(|_| !std::mem::replace(&mut said_what_lacks, true)) {
-            tracing::warn!("{}", warning.message);
-        }
+            (pause == PAUSE_MAX && matches!(now, ServingState::Waiting { .. })).then(|| lacks_roster(node)).flatten();
         node.upkeep.note_setting("roster", lacks);
-        if now == Standing::Serving {
+        if now == ServingState::Serving {
             return Ok(());
         }
         tokio::select! {
             () = tokio::time::sleep(pause) => pause = (pause * 2).min(PAUSE_MAX),
-            _ = standing.changed() => {}
+            _ = state.changed() => {}
         }
     }
 }
@@ -73,7 +67,7 @@ pub async fn confirm_late(node: Arc<Node>, shutdown: CancellationToken) {
     while node.confirmation.unconfirmed().is_some() {
         let asked = async {
             ask_unheard(&node).await;
-            if let Err(error) = node.confirmation.decide_standing().await {
+            if let Err(error) = node.confirmation.decide_serving_state().await {
                 tracing::error!(%error, "whether the access log is confirmed is not known");
             }
             tokio::time::sleep(PAUSE_MAX).await;
@@ -88,52 +82,11 @@ pub async fn confirm_late(node: Arc<Node>, shutdown: CancellationToken) {
 /// A warning for a node that cannot reach the others, perhaps because its roster is older than their keys or addresses.
 fn lacks_roster(node: &Node) -> Option<Warning> {
     let is_founding = node.members.roster(|roster| roster.version()) == 0;
-    let unheard: Vec<String> = node.confirmation.unheard_witnesses().iter().map(ToString::to_string).collect();
-    let known = match is_founding {
-        true => "no file here has a newer roster than the genesis",
-        false => "this node knows them as they were when its files were last written",
-    };
-    (!unheard.is_empty()).then(|| Warning {
-        reason: if is_founding { "ROSTER_OF_GENESIS" } else { "ROSTER_MAY_BE_OLD" },
-        message: format!(
-            "{} did not say how far they saw the access log, and {known}: if their keys, authorities or \
-             addresses have changed since, this node does not find them. Have any other member's people run `comity list export --commands -O \
-             list.json`, name that file in this node's configuration as bootstrap = \"list.json\", before the first [section], and start the node again",
-            unheard.join(", ")
-        ),
-        within_days: None,
-    })
-}
-
-fn log_standing(standing: &Standing) {
-    match standing {
-        Standing::Serving => {}
-        Standing::Waiting { heard, needed } => {
-            tracing::info!(heard, needed, "waiting for other members to say how far they saw the access log");
-        }
-        Standing::Behind { lost, .. } if lost.is_empty() => tracing::error!(
-            "the national store went back in time. Nothing is served: put the newer store back, or declare the loss with \
-             `comity node restore --declare-loss`"
-        ),
-        Standing::Behind { lost, .. } => {
-            for lost in lost {
-                tracing::error!(
-                    origin = lost.origin,
-                    first = lost.first,
-                    end = lost.end,
-                    "the access log was rolled back or rewritten: leaves that it had are not here. Nothing is served: \
-                     put the newer store back, or declare the loss with `comity node restore --declare-loss`"
-                );
-            }
-        }
-        Standing::PutBack { known_by } => {
-            let known_by: Vec<String> = known_by.iter().map(ToString::to_string).collect();
-            tracing::error!(
-                known_by = known_by.join(", "),
-                "consensus.db was put back from a copy, or is gone: these members were offered more than it knows of. Nothing is served: put \
-                 the newer file back, or have this node replaced with `comity member replace-node`, or by ballot with `comity member replace-keys --next-incarnation`"
-            );
-        }
+    let members = node.confirmation.unheard_witnesses();
+    match is_founding {
+        _ if members.is_empty() => None,
+        true => Some(Warning::RosterOfGenesis { members }),
+        false => Some(Warning::RosterMayBeOld { members }),
     }
 }
 
@@ -155,13 +108,13 @@ async fn ask(node: &Arc<Node>, members: Vec<MemberId>) {
     while let Some(answer) = answers.join_next().await {
         let Ok((member, answer)) = answer else { continue };
         let heard = match answer {
-            Ok(answer) => hear(node, member, answer.into_inner()).await.map_err(|e| e.to_string()),
+            Ok(answer) => hear(node, member, answer.into_inner()).await.map_err(not_processed),
             Err(status) => Err(problem(&status)),
         };
         if let Err(problem) = heard
             && node.confirmation.note_witness_problem(member, problem.clone())
         {
-            tracing::warn!(%member, %problem, "did not say how far it saw the access log");
+            tracing::warn!(%member, %problem, "did not report how much of the access log it has seen");
         }
     }
 }
@@ -264,13 +217,13 @@ async fn offer_round(
 /// Why a member's cosignature did not come.
 enum Uncosigned {
     /// The member refused.
-    Refused(String),
+    Refused(WitnessProblem),
     /// It did not answer, or could not be asked.
-    Failed(String),
+    Failed(WitnessProblem),
 }
 
-impl From<String> for Uncosigned {
-    fn from(problem: String) -> Self {
+impl From<WitnessProblem> for Uncosigned {
+    fn from(problem: WitnessProblem) -> Self {
         Self::Failed(problem)
     }
 }
@@ -283,8 +236,7 @@ async fn offer_to(
 ) -> Result<SignedCheckpoint, Uncosigned> {
     let mut named = None;
     for _ in 0..TRIES {
-        let offer =
-            node.confirmation.offer_to(member, &note.checkpoint, named.take()).await.map_err(|e| e.to_string())?;
+        let offer = node.confirmation.offer_to(member, &note.checkpoint, named.take()).await.map_err(not_processed)?;
         let request = v1::AddCheckpointRequest {
             federation: node.members.genesis().federation().0.to_vec(),
             note: note.to_bytes(),
@@ -297,23 +249,24 @@ async fn offer_to(
         let answer = answer.await.map_err(|status| problem(&status))?.into_inner();
         if !answer.cosigned.is_empty() {
             let taken = node.confirmation.take_cosignature(member, voter, &mut note, &answer.cosigned);
-            return taken.map(|()| note).map_err(|e| format!("its cosignature does not count: {e}").into());
+            return taken
+                .map(|()| note)
+                .map_err(|e| WitnessProblem::InvalidCosignature { cause: e.to_string() }.into());
         }
         if answer.known.is_empty() {
             // The witness has no conflicting head itself. So another witness has a different head of this size, or an
             // incarnation is undeclared.
-            let problem = "it was shown another history of this log: does a copy of this node run? `comity audit conflicts` there tells";
-            return Err(Uncosigned::Refused(problem.to_owned()));
+            return Err(Uncosigned::Refused(WitnessProblem::OtherHistory));
         }
         named = SignedCheckpoint::from_bytes(&answer.known).ok().map(|known| known.checkpoint);
-        node.confirmation.note_witness_heads(member, vec![answer.known]).await.map_err(|e| e.to_string())?;
-        if node.confirmation.standing() != Standing::Serving {
+        node.confirmation.note_witness_heads(member, vec![answer.known]).await.map_err(not_processed)?;
+        if node.confirmation.serving_state() != ServingState::Serving {
             // Fetch its earlier heads, which show how much of the log is not lost.
             ask(node, vec![member]).await;
-            return Err("it saw leaves of this log that are not here".to_owned().into());
+            return Err(WitnessProblem::SawMissingLeaves.into());
         }
     }
-    Err(Uncosigned::Refused("it does not cosign what continues the head that it names".to_owned()))
+    Err(Uncosigned::Refused(WitnessProblem::NotCosigned))
 }
 
 /// Asks the other witnesses of a member's log whether it showed them another head of this size. Slow witnesses are skipped.
@@ -366,14 +319,18 @@ fn timed<T>(message: T) -> Request<T> {
 }
 
 /// Describes a failure for the administrator: its reason if there is one, else its kind.
-fn problem(status: &Status) -> String {
+fn problem(status: &Status) -> WitnessProblem {
     match status.get_details_error_info() {
-        Some(info) => info.reason,
-        None if comity_consensus::ran_out_of_time(status) => "no answer in time".to_owned(),
+        Some(info) => WitnessProblem::Refused { reason: info.reason },
+        None if comity_consensus::ran_out_of_time(status) => WitnessProblem::NoAnswer,
         // A status from the other node has no source. A status for a broken connection has one.
-        None if std::error::Error::source(status).is_some() => "no connection".to_owned(),
-        None => format!("{:?}", status.code()),
+        None if std::error::Error::source(status).is_some() => WitnessProblem::NoConnection,
+        None => WitnessProblem::Refused { reason: format!("{:?}", status.code()) },
     }
+}
+
+fn not_processed(error: impl ToString) -> WitnessProblem {
+    WitnessProblem::NotProcessed { cause: error.to_string() }
 }
 
 #[cfg(test)]
@@ -382,8 +339,8 @@ mod tests {
 
     #[test]
     fn timeouts_and_lost_connections_are_reported_differently() {
-        assert_eq!(problem(&Status::from_error(Box::new(tonic::TimeoutExpired(())))), "no answer in time");
+        assert_eq!(problem(&Status::from_error(Box::new(tonic::TimeoutExpired(())))), WitnessProblem::NoAnswer);
         let reset = std::io::Error::from(std::io::ErrorKind::ConnectionReset);
-        assert_eq!(problem(&Status::from_error(Box::new(reset))), "no connection");
+        assert_eq!(problem(&Status::from_error(Box::new(reset))), WitnessProblem::NoConnection);
     }
 }

@@ -2,25 +2,25 @@
 
 mod act;
 pub(crate) mod details;
-pub(crate) mod repeated;
+mod repeated;
 mod signing;
-mod under_way;
 pub(crate) mod view;
 mod warnings;
 
 use std::ops::Deref;
 
+use comity_core::action::{Action, CommandAction, RecallAction};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Refusal;
-use comity_core::{KnownSync, Role, SpiffeId, Timestamp, Violations};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, KnownSync, Role, SpiffeId, Timestamp, Violations};
 use comity_store::NationalStore;
-use comity_store::approvals::{Approval, ApprovalError, ApprovalState, NewApproval, NewRequest};
+use comity_store::approvals::{Approval, ApprovalError, ApprovalState, NewApproval};
+use comity_store::request_id::RequestId;
 
-use crate::action::commands::CommandAction;
-use crate::action::recalls::RecallAction;
-use crate::action::{Action, Asked};
+use crate::action::Asked;
 use crate::agreed_list::AgreedList;
-use crate::approvals::under_way::UnderWay;
 use crate::approvals::view::{ApprovalView, ApprovalWarnings, Decided};
 use crate::ballots::Ballots;
 use crate::ballots::listed_already::ListedAlready;
@@ -43,11 +43,6 @@ const ROWS_PER_PAGE: usize = 200;
 /// The longest reason of a refusal.
 const REASON_MAX_CHARS: usize = 1_000;
 
-/// The outcome text of an approval that its author withdrew.
-const TAKEN_BACK: &str = "taken back by whoever asked for it";
-/// The outcome text of a submitted command whose result is not known.
-const UNDERWAY: &str = "handed in, and not decided yet: it may still be; approve it again to know";
-
 room! {
     /// Stores actions until a second person decides, and carries out the approved ones.
     Approvals
@@ -57,9 +52,6 @@ room! {
 pub struct Fields {
     store: NationalStore,
     tokens: Tokens,
-    /// Held while a request with a `request_id` creates its approval.
-    asking: tokio::sync::Mutex<()>,
-    under_way: UnderWay,
     rooms: Rooms,
 }
 
@@ -85,13 +77,7 @@ impl Deref for Fields {
 impl Approvals {
     pub(crate) fn new(store: NationalStore, rooms: Rooms) -> Self {
         let tokens = Tokens::new(rooms.members.keys.node.as_bytes());
-        Self(KnownSync::new(Fields {
-            store,
-            tokens,
-            asking: tokio::sync::Mutex::default(),
-            under_way: UnderWay::default(),
-            rooms,
-        }))
+        Self(KnownSync::new(Fields { store, tokens, rooms }))
     }
 
     /// Stores a requested action until a second person decides.
@@ -104,7 +90,7 @@ impl Approvals {
     }
 
     #[boxed]
-    async fn ask_as(&self, asked: Asked, request: Option<NewRequest>) -> Result<ApprovalView, AppError> {
+    async fn ask_as(&self, asked: Asked, request: Option<RequestId>) -> Result<ApprovalView, AppError> {
         let Asked { author, action, summary, version } = asked;
         if let Action::Command(command) = &action {
             self.ballots.ensure_form(&self.ballots.prepare(command).await?)?;
@@ -130,10 +116,10 @@ impl Approvals {
     async fn view(&self, approval: Approval, whole: bool) -> Result<ApprovalView, AppError> {
         let action = read_action(&approval)?;
         let signing = self.signing(&approval, &action, whole).await?;
-        let act = self.act(&action).await?;
+        let (act, banner) = self.act(&action).await?;
         let is_to_decide = whole && approval.state == ApprovalState::Pending;
         let warnings = if is_to_decide { self.warnings(&action).await? } else { ApprovalWarnings::default() };
-        Ok(ApprovalView { approval, action, act, signing, warnings })
+        Ok(ApprovalView { approval, action, act, banner, signing, warnings })
     }
 
     /// Pending approvals, or all approvals, newest first. With `about`, only what concerns the record, ballot, entry or party of that id.
@@ -153,9 +139,11 @@ impl Approvals {
         let list = if all { "approvals/all" } else { "approvals" };
         let mut below = match token {
             "" => None,
-            token => Some(self.tokens.open(list, person.name(), token).ok_or_else(|| {
-                Violations::one("page_token", "is not one that this list gave you: begin without one")
-            })?),
+            token => Some(
+                self.tokens
+                    .open(list, person.name(), token)
+                    .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
+            ),
         };
         let mut views = Vec::new();
         loop {
@@ -291,11 +279,12 @@ impl Approvals {
     ) -> Result<ApprovalView, AppError> {
         let signature = match decided {
             Decided::No(reason) if reason.chars().count() > REASON_MAX_CHARS => {
-                return Err(Violations::one("reason", format!("longer than {REASON_MAX_CHARS} characters")).into());
+                return Err(Violations::one("reason", FieldProblem::TooLong { max: REASON_MAX_CHARS }).into());
             }
             Decided::No(reason) => {
                 self.approval(approver, id).await?;
-                let refused = self.store.approvals().refuse(id, approver, &reason, fresh::now()).await?;
+                let refused =
+                    self.store.approvals().refuse(id, approver, Outcome::Refused { reason }, fresh::now()).await?;
                 return self.view(refused, false).await;
             }
             Decided::Yes(signature) => signature,
@@ -311,7 +300,7 @@ impl Approvals {
             && self.approval_etag(approver, &waiting.action).await? != seen
         {
             return Err(AppError::Conflict {
-                reason: "APPROVAL_CHANGED",
+                reason: Reason::ApprovalChanged,
                 problem: format!("what {id} is about has changed since you looked at it; nothing was approved"),
             });
         }
@@ -327,9 +316,9 @@ impl Approvals {
         let claimed = self.store.approvals().claim(id, approver, fresh::now()).await?;
         let outcome = self.carry_out(&waiting, approver, people).await.map_err(|error| match error {
             // A retry would fail again: the author must make a new request for the newer text.
-            AppError::Conflict { reason: reason @ "VERSION_CHANGED", .. } => {
+            AppError::Conflict { reason: reason @ Reason::VersionChanged, .. } => {
                 let problem =
-                    "what it is about has changed since it was asked for; nothing was done: have it asked for anew";
+                    "what it is about has changed since it was requested; nothing was done: it must be requested again";
                 let problem = problem.to_owned();
                 AppError::Conflict { reason, problem }
             }
@@ -337,20 +326,21 @@ impl Approvals {
         });
         match outcome {
             Ok(outcome) => {
-                let done = self.store.approvals().finish(&claimed.id, Ok(outcome)).await?;
+                let done = self.store.approvals().finish(&claimed.id, outcome).await?;
                 self.view(done, false).await
             }
             // The failure may be temporary. The approval stays pending, and approving it again submits the same
             // command.
             Err(error) if can_be_tried_again(&error) => {
                 // INVARIANT: a command that other nodes may have received is not reported as refused.
-                let underway = matches!(error, AppError::NoQuorum(_)).then(|| UNDERWAY.to_owned());
+                let underway = matches!(error, AppError::NoQuorum(_)).then_some(Outcome::Submitted);
                 self.store.approvals().put_back(id, underway).await?;
                 Err(error)
             }
             Err(error) => {
                 let error = explain_lost_vote(&waiting.action, error);
-                self.store.approvals().finish(id, Err(error.to_string())).await?;
+                let failed = Outcome::Failed { reason: Some(error.reason()), message: error.to_string() };
+                self.store.approvals().finish(id, failed).await?;
                 Err(error)
             }
         }
@@ -365,11 +355,11 @@ impl Approvals {
         let waiting = self.approval(author, id).await?;
         if !waiting.approval.author.is_same_person(author) {
             return Err(AppError::Forbidden {
-                reason: "NOT_THE_AUTHOR",
-                problem: format!("{} asked for it, who alone takes it back", waiting.approval.author),
+                reason: Reason::NotTheAuthor,
+                problem: format!("{} requested it, and only they can withdraw it", waiting.approval.author),
             });
         }
-        let withdrawn = self.store.approvals().refuse(id, author, TAKEN_BACK, fresh::now()).await?;
+        let withdrawn = self.store.approvals().refuse(id, author, Outcome::Withdrawn, fresh::now()).await?;
         self.view(withdrawn, false).await
     }
 
@@ -378,7 +368,7 @@ impl Approvals {
         view: &ApprovalView,
         approver: &SpiffeId,
         people: Vec<EnvelopeSignature>,
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let author = &view.approval.author;
         match &view.action {
             Action::Command(action) => self.ballots.carry_out(action, people).await,
@@ -402,16 +392,13 @@ fn explain_lost_vote(action: &Action, error: AppError) -> AppError {
     };
     let problem = match refusal {
         Refusal::BallotClosed { .. } => format!("the vote came too late and does not count: {refusal}"),
-        Refusal::AlreadyVoted { member, choice, .. } => format!(
-            "the vote does not count: another one of {member} came first, {choice}; an operator replaces that by voting with --correct"
-        ),
-        Refusal::NothingToReplace(_) => {
-            "the vote does not count: another correction came first; an operator replaces that by voting with --correct"
-                .into()
+        Refusal::AlreadyVoted { member, choice, .. } => {
+            format!("the vote does not count: another one of {member} came first, {choice}")
         }
+        Refusal::NothingToReplace(_) => "the vote does not count: another correction came first".into(),
         _ => return error,
     };
-    AppError::Precondition { reason: refusal.reason(), problem }
+    AppError::Precondition { reason: refusal.code(), problem }
 }
 
 /// Whether the failure is temporary: the network may recover, or a restart may load the missing key.
@@ -419,8 +406,8 @@ fn can_be_tried_again(error: &AppError) -> bool {
     matches!(
         error,
         AppError::NoQuorum(_)
-            | AppError::Exhausted { reason: "TOO_BUSY", .. }
-            | AppError::Precondition { reason: "KEY_NOT_HERE", .. }
+            | AppError::Exhausted { reason: Reason::TooBusy, .. }
+            | AppError::Precondition { reason: Reason::KeyNotHere, .. }
     )
 }
 
@@ -429,14 +416,14 @@ impl From<ApprovalError> for AppError {
         let problem = error.to_string();
         match error {
             ApprovalError::NotFound { .. } => Self::NotFound("approval"),
-            ApprovalError::SamePerson { .. } => Self::Forbidden { reason: "SAME_PERSON", problem },
-            ApprovalError::TooMany { .. } => Self::Exhausted { reason: "TOO_MANY_WAITING", problem },
-            ApprovalError::Expired { .. } => Self::Precondition { reason: "APPROVAL_EXPIRED", problem },
+            ApprovalError::SamePerson { .. } => Self::Forbidden { reason: Reason::SamePerson, problem },
+            ApprovalError::TooMany { .. } => Self::Exhausted { reason: Reason::TooManyWaiting, problem },
+            ApprovalError::Expired { .. } => Self::Precondition { reason: Reason::ApprovalExpired, problem },
             ApprovalError::NotPending { .. } | ApprovalError::NotRunning { .. } => {
-                Self::Conflict { reason: "APPROVAL_DECIDED", problem }
+                Self::Conflict { reason: Reason::ApprovalDecided, problem }
             }
-            ApprovalError::Underway { .. } => Self::Conflict { reason: "APPROVAL_UNDERWAY", problem },
-            ApprovalError::IdTaken { .. } => Self::Conflict { reason: "ID_TAKEN", problem },
+            ApprovalError::Underway { .. } => Self::Conflict { reason: Reason::ApprovalUnderway, problem },
+            ApprovalError::IdTaken { .. } => Self::Conflict { reason: Reason::IdTaken, problem },
             ApprovalError::Store(error) => Self::Internal(InternalError::Store(error)),
         }
     }

@@ -17,7 +17,8 @@ mod votes;
 use comity_consensus::Consensus;
 use comity_core::list::{Ballot, BallotId, Procedure, PublicText, Refusal};
 use comity_core::proposal::PublicPart;
-use comity_core::{Envelope, KnownSync, MemberId, Timestamp};
+use comity_core::reason::Reason;
+use comity_core::{Envelope, FieldProblem, KnownSync, MemberId, Timestamp};
 use comity_store::NationalStore;
 
 use crate::access_log::AccessLog;
@@ -94,8 +95,8 @@ impl Ballots {
     pub(crate) fn ballot(&self, digits: &str) -> Result<Ballot, AppError> {
         let is_prefix = (4..=64).contains(&digits.len()) && digits.bytes().all(|b| b.is_ascii_hexdigit());
         if !is_prefix {
-            let problem = "expected a ballot's id, or at least its first 4 digits; see `comity ballot list`";
-            return Err(comity_core::Violations::one("ballot", problem).into());
+            let problem = "expected a ballot's id, or at least its first 4 digits";
+            return Err(comity_core::Violations::one("ballot", FieldProblem::Invalid.explained(problem)).into());
         }
         let found: Vec<Ballot> = self
             .consensus
@@ -105,7 +106,7 @@ impl Ballots {
             [ballot] => Ok(ballot.clone()),
             _ => {
                 let problem = format!("several ballots begin with {digits}: give more digits");
-                Err(comity_core::Violations::one("ballot", problem).into())
+                Err(comity_core::Violations::one("ballot", FieldProblem::Ambiguous.explained(problem)).into())
             }
         }
     }
@@ -163,7 +164,7 @@ impl Ballots {
         }
         let problem = "the text of this ballot has not come yet, so that nobody can read what they would consent to: this node asks \
                        the others for it, try again in a moment";
-        Err(AppError::Precondition { reason: "TEXT_MISSING", problem: problem.into() })
+        Err(AppError::Precondition { reason: Reason::TextMissing, problem: problem.into() })
     }
 
     /// The bytes from which a ballot's id is computed.

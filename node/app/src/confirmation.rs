@@ -8,7 +8,7 @@
 
 pub(crate) mod offering;
 pub(crate) mod restore;
-pub(crate) mod standing;
+pub(crate) mod serving_state;
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -18,12 +18,14 @@ use comity_core::access::witness::answers_needed;
 use comity_core::access::{AccessRecord, DeclaredLoss, Touched};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::dsse::PublicKey;
-use comity_core::{KnownSync, MemberId, SpiffeId, Violations};
+use comity_core::peer_problem::WitnessProblem;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Violations};
 use tokio::sync::{Semaphore, watch};
 
 use crate::access_log::AccessLog;
 use crate::boxed::boxed;
-use crate::confirmation::standing::{Standing, Unconfirmed, WitnessHealth, Witnesses};
+use crate::confirmation::serving_state::{ServingState, Unconfirmed, WitnessHealth, Witnesses};
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
@@ -45,14 +47,14 @@ pub struct Fields {
     members: Members,
     consensus: Consensus,
     access_log: AccessLog,
-    standing: watch::Sender<Standing>,
+    state: watch::Sender<ServingState>,
     /// Set after an unconfirmed start, until enough members have answered.
     unconfirmed: Mutex<Option<Unconfirmed>>,
     /// How many leaves the access log had when this process began.
     size_at_start: u64,
     /// What other members reported about this node's access log. At most one item per member.
     witnesses: Mutex<Witnesses>,
-    /// Held while `standing` is recomputed.
+    /// Held while `state` is recomputed.
     deciding: tokio::sync::Mutex<()>,
     /// Held while this node's own head is offered to the others.
     offering: tokio::sync::Mutex<()>,
@@ -67,7 +69,7 @@ impl Confirmation {
             members,
             consensus,
             access_log,
-            standing: watch::Sender::new(Standing::Waiting { heard: 0, needed: 0 }),
+            state: watch::Sender::new(ServingState::Waiting { heard: 0, needed: 0 }),
             unconfirmed: Mutex::default(),
             witnesses: Mutex::default(),
             deciding: tokio::sync::Mutex::default(),
@@ -77,13 +79,13 @@ impl Confirmation {
     }
 
     /// Whether this node serves, or why it does not.
-    pub fn standing(&self) -> Standing {
-        self.standing.borrow().clone()
+    pub fn serving_state(&self) -> ServingState {
+        self.state.borrow().clone()
     }
 
-    /// Notifies of changes of [`Self::standing`].
-    pub fn watch_standing(&self) -> watch::Receiver<Standing> {
-        self.standing.subscribe()
+    /// Notifies of changes of [`Self::serving_state`].
+    pub fn watch_serving_state(&self) -> watch::Receiver<ServingState> {
+        self.state.subscribe()
     }
 
     /// How many witnesses must answer before this node serves. None if the member is not admitted yet, or if this is a
@@ -130,7 +132,7 @@ impl Confirmation {
     }
 
     /// Notes why a member did not answer or cosign. Returns whether the problem has changed.
-    pub fn note_witness_problem(&self, member: MemberId, problem: String) -> bool {
+    pub fn note_witness_problem(&self, member: MemberId, problem: WitnessProblem) -> bool {
         let mut witnesses = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner);
         let health = witnesses.health.entry(member).or_default();
         let has_changed = health.problem.as_ref() != Some(&problem);
@@ -153,7 +155,7 @@ impl Confirmation {
         Ok(())
     }
 
-    /// Stores the heads of this node's log that a member saw, and recomputes [`Self::standing`].
+    /// Stores the heads of this node's log that a member saw, and recomputes [`Self::serving_state`].
     ///
     /// # Errors
     /// The log cannot be read, or a head was not signed by this member's node. In that case the whole answer is
@@ -176,7 +178,7 @@ impl Confirmation {
             health.problem = None;
             replace_heads(witnesses.heard.entry(from).or_default(), heads);
         }
-        self.decide_standing().await
+        self.decide_serving_state().await
     }
 
     /// Refuses a larger head than the member reported before for an incarnation that a declared loss has closed.
@@ -197,18 +199,18 @@ impl Confirmation {
             let said = before.iter().map(|note| &note.checkpoint).filter(|said| said.origin == head.origin);
             if is_closed && said.map(|said| said.size).max().is_some_and(|size| size < head.size) {
                 let problem = format!("{from} names {} leaves of {}, and named fewer before", head.size, head.origin);
-                return Err(Violations::one("note", problem).into());
+                return Err(Violations::one("note", FieldProblem::Invalid.explained(problem)).into());
             }
         }
         Ok(())
     }
 
-    /// Recomputes [`Self::standing`] from the witnesses' answers.
+    /// Recomputes [`Self::serving_state`] from the witnesses' answers.
     ///
     /// # Errors
     /// The log cannot be read.
     #[boxed]
-    pub async fn decide_standing(&self) -> Result<(), AppError> {
+    pub async fn decide_serving_state(&self) -> Result<(), AppError> {
         // One at a time, so that an older result never overwrites a newer one.
         let _guard = self.deciding.lock().await;
         let heard = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner).heard.clone();
@@ -234,23 +236,23 @@ impl Confirmation {
         let needed = self.answers_needed();
         let remembered_by = self.members_with_newer_heads(&heard).await?;
         let next = if !remembered_by.is_empty() {
-            Standing::PutBack { known_by: remembered_by }
+            ServingState::ConsensusRolledBack { known_by: remembered_by }
         } else if !known_by.is_empty() {
-            Standing::Behind { lost, known_by }
+            ServingState::Behind { lost, known_by }
         } else if heard.len() >= needed {
-            Standing::Serving
+            ServingState::Serving
         } else {
-            Standing::Waiting { heard: heard.len(), needed }
+            ServingState::Waiting { heard: heard.len(), needed }
         };
-        if next == Standing::Serving {
+        if next == ServingState::Serving {
             self.confirm(heard.len(), needed).await;
         }
-        self.standing.send_if_modified(|standing| {
+        self.state.send_if_modified(|state| {
             // A serving node does not go back to waiting.
             let stays =
-                *standing == next || (*standing == Standing::Serving && matches!(next, Standing::Waiting { .. }));
+                *state == next || (*state == ServingState::Serving && matches!(next, ServingState::Waiting { .. }));
             if !stays {
-                *standing = next;
+                *state = next;
             }
             !stays
         });
@@ -327,23 +329,21 @@ impl Confirmation {
     /// The node is not waiting, or the log is known to be behind or cannot be written.
     #[boxed]
     pub async fn start_unconfirmed(&self, person: &SpiffeId, reason: &str) -> Result<(), AppError> {
-        let (heard, needed) = match self.standing() {
-            Standing::Waiting { heard, needed } => (heard, needed),
-            Standing::Serving => {
+        let (heard, needed) = match self.serving_state() {
+            ServingState::Waiting { heard, needed } => (heard, needed),
+            ServingState::Serving => {
                 return Err(AppError::Precondition {
-                    reason: "NOT_WAITING",
-                    problem: "the node serves already: see `comity node status`".into(),
+                    reason: Reason::NotWaiting,
+                    problem: "the node serves already".into(),
                 });
             }
-            Standing::Behind { .. } => {
+            ServingState::Behind { .. } => {
                 return Err(AppError::Precondition {
-                    reason: "ACCESS_LOG_BEHIND",
-                    problem: "the national store is older than it was: put the newer store back, or declare the loss \
-                              with `comity node restore --declare-loss`"
-                        .into(),
+                    reason: Reason::AccessLogBehind,
+                    problem: "the national store was rolled back: restore the newer store, or declare the loss".into(),
                 });
             }
-            Standing::PutBack { .. } => return Err(consensus_restored()),
+            ServingState::ConsensusRolledBack { .. } => return Err(consensus_restored()),
         };
         check_reason(reason)?;
         // Record the whole reason for later readers. Its length was checked above.
@@ -357,11 +357,11 @@ impl Confirmation {
             ..AccessRecord::new(now, "this node", action)
         };
         self.access_log.record_access(record).await?;
-        self.standing.send_if_modified(|standing| {
-            let waits = matches!(standing, Standing::Waiting { .. });
+        self.state.send_if_modified(|state| {
+            let waits = matches!(state, ServingState::Waiting { .. });
             if waits {
                 *self.unconfirmed.lock().unwrap_or_else(PoisonError::into_inner) = Some(Unconfirmed { by, since: now });
-                *standing = Standing::Serving;
+                *state = ServingState::Serving;
             }
             waits
         });
@@ -414,10 +414,9 @@ pub(crate) fn replace_heads(said: &mut Vec<SignedCheckpoint>, now: Vec<SignedChe
 /// The error for a `consensus.db` that was restored from a copy.
 pub(crate) fn consensus_restored() -> AppError {
     AppError::Precondition {
-        reason: "CONSENSUS_PUT_BACK",
-        problem: "consensus.db was put back from a copy, or is gone: Raft's vote and log are never restored. Put the newer file back, or have \
-                  this node replaced: with the recovery key (`comity member replace-node`), or by ballot (`comity member replace-keys MEMBER FILE \
-                  --next-incarnation`)"
+        reason: Reason::ConsensusPutBack,
+        problem: "consensus.db was rolled back or is missing: Raft's vote and log are never restored from a copy. Restore the newer \
+                  file, or have this node replaced with the recovery key or by ballot"
             .into(),
     }
 }
@@ -428,16 +427,23 @@ const REASON_MAX_CHARS: usize = 2_000;
 /// Checks that a reason for the permanent log is neither empty nor too long.
 pub(crate) fn check_reason(reason: &str) -> Result<(), Violations> {
     if reason.trim().is_empty() {
-        return Err(Violations::one("reason", "is empty: say why, for those who read the log later"));
+        return Err(Violations::one(
+            "reason",
+            FieldProblem::Empty.explained("is empty: give a reason, for those who read the log later"),
+        ));
     }
     if reason.chars().count() > REASON_MAX_CHARS {
-        return Err(Violations::one("reason", format!("longer than {REASON_MAX_CHARS} characters")));
+        return Err(Violations::one("reason", FieldProblem::TooLong { max: REASON_MAX_CHARS }));
     }
     Ok(())
 }
 
 fn unsigned(from: MemberId, error: InvalidCheckpoint) -> AppError {
-    Violations::one("note", format!("{from} names a head that this node never signed: {error}")).into()
+    Violations::one(
+        "note",
+        FieldProblem::Invalid.explained(format!("{from} names a checkpoint that this node never signed: {error}")),
+    )
+    .into()
 }
 
 /// Held for the length of a round of cosigning.

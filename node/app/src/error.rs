@@ -6,6 +6,7 @@ use comity_consensus::cosign::CosignError;
 use comity_consensus::{Observes, SubmitError};
 use comity_core::Violations;
 use comity_core::list::Refusal;
+use comity_core::reason::Reason;
 use comity_store::{AccessLogError, RotationError, StoreError};
 
 /// Why a use case did not do what it was asked.
@@ -20,24 +21,21 @@ pub enum AppError {
     /// It conflicts with another change.
     #[error("{problem}")]
     Conflict {
-        /// A stable code in `UPPER_SNAKE_CASE`.
-        reason: &'static str,
+        reason: Reason,
         /// What happened and what to do next.
         problem: String,
     },
     /// It cannot be done in the current state.
     #[error("{problem}")]
     Precondition {
-        /// A stable code in `UPPER_SNAKE_CASE`.
-        reason: &'static str,
+        reason: Reason,
         /// What prevents it and what to do next.
         problem: String,
     },
     /// This person is not allowed to do it.
     #[error("{problem}")]
     Forbidden {
-        /// A stable code in `UPPER_SNAKE_CASE`.
-        reason: &'static str,
+        reason: Reason,
         /// Why not, and who may.
         problem: String,
     },
@@ -50,8 +48,7 @@ pub enum AppError {
     /// A limit is reached.
     #[error("{problem}")]
     Exhausted {
-        /// A stable code in `UPPER_SNAKE_CASE`.
-        reason: &'static str,
+        reason: Reason,
         /// Which limit, and what to do next.
         problem: String,
     },
@@ -95,6 +92,22 @@ pub enum InternalError {
 }
 
 impl AppError {
+    /// The reason for programs.
+    pub fn reason(&self) -> Reason {
+        match self {
+            Self::Invalid(_) => Reason::FieldInvalid,
+            Self::NotFound(_) => Reason::NotFound,
+            Self::Conflict { reason, .. }
+            | Self::Precondition { reason, .. }
+            | Self::Forbidden { reason, .. }
+            | Self::Exhausted { reason, .. } => *reason,
+            Self::Refused(refusal) => refusal.code(),
+            Self::NoQuorum(_) => Reason::NoQuorum,
+            Self::OtherFederation(_) => Reason::OtherFederation,
+            Self::Internal(_) => Reason::Internal,
+        }
+    }
+
     /// Prefixes the paths of violations with `field`, the request's field that contains the document.
     pub(crate) fn within(self, field: &str) -> Self {
         match self {
@@ -111,7 +124,7 @@ impl AppError {
     pub(crate) fn of_search(error: AccessLogError) -> Self {
         match error {
             AccessLogError::Tampered(_) => {
-                Self::Precondition { reason: "ACCESS_LOG_TAMPERED", problem: error.to_string() }
+                Self::Precondition { reason: Reason::AccessLogTampered, problem: error.to_string() }
             }
             other => InternalError::from(other).into(),
         }
@@ -121,10 +134,8 @@ impl AppError {
 impl From<Observes> for AppError {
     fn from(observes: Observes) -> Self {
         Self::Precondition {
-            reason: "RECIPIENT_HOLDS_NO_LIST",
-            problem: format!(
-                "{observes}: ask a member for the agreed list as a file, and prove it with `comity list verify FILE`"
-            ),
+            reason: Reason::RecipientHoldsNoList,
+            problem: format!("{observes}: ask a member for the agreed list as a file"),
         }
     }
 }
@@ -134,10 +145,8 @@ impl From<SubmitError> for AppError {
         match error {
             SubmitError::Refused(refusal) => Self::Refused(refusal),
             SubmitError::Observes(observes) => observes.into(),
-            SubmitError::Busy { .. } => Self::Exhausted { reason: "TOO_BUSY", problem: error.to_string() },
-            other => Self::NoQuorum(format!(
-                "{other}: a majority of the members' nodes must be reachable; see `comity node status`, then try again"
-            )),
+            SubmitError::Busy { .. } => Self::Exhausted { reason: Reason::TooBusy, problem: error.to_string() },
+            other => Self::NoQuorum(format!("{other}: a majority of the members' nodes must be reachable")),
         }
     }
 }

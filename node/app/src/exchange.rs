@@ -13,6 +13,7 @@ pub(crate) mod release;
 mod resend;
 mod resume;
 mod validity;
+mod versions;
 mod withheld;
 
 use std::collections::BTreeMap;
@@ -21,6 +22,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use comity_consensus::Consensus;
+use comity_core::peer_problem::ExchangeProblem;
+use comity_core::reason::Reason;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use comity_store::NationalStore;
 use comity_store::outbox::{Lag, OutboxError};
@@ -147,7 +150,7 @@ impl Exchange {
     }
 
     /// Notes why the stream with a peer failed. Returns whether the problem has changed.
-    pub fn note_problem(&self, from: MemberId, problem: String) -> bool {
+    pub fn note_problem(&self, from: MemberId, problem: ExchangeProblem) -> bool {
         let mut peers = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         let health = peers.entry(from).or_default();
         let has_changed = health.problem.as_ref() != Some(&problem);
@@ -195,7 +198,7 @@ impl Exchange {
     pub fn exchange_permit(&self, partner: MemberId) -> Result<OwnedSemaphorePermit, AppError> {
         let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         Arc::clone(&state.streams).try_acquire_owned().map_err(|_| AppError::Exhausted {
-            reason: "TOO_MANY_STREAMS",
+            reason: Reason::TooManyStreams,
             problem: "too many of your exchanges are open here already: let one end first".into(),
         })
     }

@@ -4,9 +4,11 @@
 
 mod parties;
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_consensus::{Consensus, Timing};
+use comity_core::document::DocumentVersion;
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::release::Party;
@@ -38,6 +40,8 @@ pub struct Fields {
     genesis_file: Vec<u8>,
     pub(crate) keys: Keys,
     consensus: Consensus,
+    /// As in the store. At most one item per party in the roster.
+    document_versions: Mutex<BTreeMap<MemberId, DocumentVersion>>,
 }
 
 /// A member or recipient, whatever its status.
@@ -68,7 +72,14 @@ impl Members {
         keys: Keys,
         consensus: Consensus,
     ) -> Self {
-        Self(KnownSync::new(Fields { own, genesis, genesis_file, keys, consensus }))
+        Self(KnownSync::new(Fields {
+            own,
+            genesis,
+            genesis_file,
+            keys,
+            consensus,
+            document_versions: Mutex::default(),
+        }))
     }
 
     /// The member that this node belongs to.
@@ -114,7 +125,17 @@ impl Members {
 
     /// A member or recipient as input for the release decision.
     pub(crate) fn party(&self, member: MemberId) -> Option<Party> {
-        self.roster(|roster| parties::party(roster, member))
+        let version = self.document_version_of(member).unwrap_or(DocumentVersion::FIRST);
+        self.roster(|roster| parties::party(roster, member, version))
+    }
+
+    /// The version that a partner's node named when it last opened an exchange. `None` if none is stored.
+    pub fn document_version_of(&self, partner: MemberId) -> Option<DocumentVersion> {
+        self.document_versions.lock().unwrap_or_else(PoisonError::into_inner).get(&partner).copied()
+    }
+
+    pub(crate) fn set_document_version(&self, partner: MemberId, version: DocumentVersion) {
+        self.document_versions.lock().unwrap_or_else(PoisonError::into_inner).insert(partner, version);
     }
 
     /// The rows of the other active members and recipients.

@@ -11,8 +11,10 @@ use comity_consensus::cosign::Cosigner;
 use comity_core::clearance::People;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::marking::equivalence::Equivalences;
-use comity_core::{KnownSync, Timestamp};
+use comity_core::reason::Reason;
+use comity_core::{KnownSync, SpiffeId, Timestamp};
 use comity_policy::Policies as PolicySet;
+use comity_store::request_id::RequestKind;
 use comity_store::{NationalStore, RotationError};
 use tokio::sync::watch;
 
@@ -31,6 +33,7 @@ use crate::policies::Policies;
 use crate::recalls::Recalls;
 use crate::records::Records;
 use crate::reminders::{self, Reminders};
+use crate::repeated::{self, CallStart};
 use crate::upkeep::Upkeep;
 use crate::watchers::Readers;
 use crate::witness::Witness;
@@ -201,6 +204,15 @@ impl Node {
         }
     }
 
+    /// Begins a call with a request id that creates neither an approval nor a draft.
+    ///
+    /// # Errors
+    /// The same request is still running, or the store cannot be read.
+    #[boxed]
+    pub async fn begin_call(&self, author: &SpiffeId, request_id: String) -> Result<CallStart, AppError> {
+        repeated::begin(&self.store, author, RequestKind::Other, request_id).await
+    }
+
     /// Ends all watches, so that a shutdown need not wait for them.
     pub fn begin_stop(&self) {
         self.stopping.send_replace(true);
@@ -228,7 +240,7 @@ impl Node {
             .await?;
         self.store.rotate_key().await.map_err(|error| match error {
             RotationError::StillInLog => {
-                AppError::Precondition { reason: "OLD_KEYS_REMAIN", problem: error.to_string() }
+                AppError::Precondition { reason: Reason::OldKeysRemain, problem: error.to_string() }
             }
             error => InternalError::Rotation(error).into(),
         })

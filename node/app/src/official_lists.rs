@@ -22,9 +22,10 @@ use comity_consensus::Consensus;
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
 use comity_core::gaps::Gap;
+use comity_core::reason::Reason;
 use comity_core::same_subject::Profile;
 use comity_core::subject::{Slug, SourceRecord, Subject};
-use comity_core::{KnownSync, MemberId, SpiffeId, Timestamp, Violations};
+use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp, Violations};
 use comity_store::NationalStore;
 use comity_store::official::{Change, Import, ImportError, Imported, NewSnapshot, Snapshot, Version};
 use futures::Stream;
@@ -150,12 +151,14 @@ impl ListImport {
         sources: BTreeMap<String, u64>,
     ) -> Result<Imported, AppError> {
         if sent != self.taken {
-            let problem = format!("{} designations came: the list was cut short, and is not taken", self.taken);
-            return Err(Violations::one("sent", problem).into());
+            let problem = format!("{} designations arrived: the list is truncated, and is not imported", self.taken);
+            return Err(Violations::one("sent", FieldProblem::Invalid.explained(problem)).into());
         }
         if sources.len() > SOURCES_MAX || sources.keys().any(|name| name.len() > SOURCE_MAX_BYTES) {
             let problem = format!("expected at most {SOURCES_MAX}, with names of at most {SOURCE_MAX_BYTES} bytes");
-            return Err(Violations::one("sources", problem).into());
+            return Err(
+                Violations::one("sources", FieldProblem::TooMany { max: SOURCES_MAX }.explained(problem)).into()
+            );
         }
         let ImportOptions { member, programmes, anyway, .. } = self.what;
         let new = NewSnapshot { member, published, programmes, sources, author: self.author, at: fresh::now() };
@@ -197,14 +200,25 @@ impl OfficialLists {
     pub async fn begin_import(&self, author: &SpiffeId, what: ImportOptions) -> Result<ListImport, AppError> {
         let mut violations = Violations::default();
         if what.list.as_str() == SourceRecord::AGREED {
-            violations.push("list", format!("`{}` is the coalition's own list: name another", what.list));
+            violations.push(
+                "list",
+                FieldProblem::Invalid.explained(format!("`{}` is the coalition's own list: name another", what.list)),
+            );
         }
         if what.programmes.len() > PROGRAMMES_MAX {
-            violations.push("programmes", format!("{} of them: at most {PROGRAMMES_MAX}", what.programmes.len()));
+            violations.push(
+                "programmes",
+                FieldProblem::TooMany { max: PROGRAMMES_MAX }
+                    .explained(format!("{} of them: at most {PROGRAMMES_MAX}", what.programmes.len())),
+            );
         }
         for (i, code) in what.programmes.iter().enumerate().take(PROGRAMMES_MAX) {
             if code.is_empty() || code.len() > Subject::TEXT_MAX_CHARS {
-                violations.push(format!("programmes[{i}]"), format!("expected 1 to {} bytes", Subject::TEXT_MAX_CHARS));
+                violations.push(
+                    format!("programmes[{i}]"),
+                    FieldProblem::TooLong { max: Subject::TEXT_MAX_CHARS }
+                        .explained(format!("expected 1 to {} bytes", Subject::TEXT_MAX_CHARS)),
+                );
             }
         }
         violations.into_result()?;
@@ -253,7 +267,7 @@ impl OfficialLists {
         let last = last.first().ok_or(AppError::NotFound("imported list"))?.number;
         if from > to || to > last {
             let problem = format!("expected two snapshots of {list}, the older one first: 0 to {last}");
-            return Err(Violations::one("to", problem).into());
+            return Err(Violations::one("to", FieldProblem::Invalid.explained(problem)).into());
         }
         Ok(try_unfold(String::new(), move |after| {
             let (lists, list) = (lists.clone(), list.clone());
@@ -270,18 +284,15 @@ impl From<ImportError> for AppError {
     fn from(error: ImportError) -> Self {
         let problem = error.to_string();
         match error {
-            ImportError::Busy => Self::Exhausted { reason: "IMPORT_UNDER_WAY", problem },
+            ImportError::Busy => Self::Exhausted { reason: Reason::ImportUnderWay, problem },
             ImportError::Record { .. } | ImportError::TooMany | ImportError::Empty => {
-                Violations::one("designations", problem).into()
+                Violations::one("designations", FieldProblem::Invalid.explained(problem)).into()
             }
             ImportError::Older { .. }
             | ImportError::Undated { .. }
             | ImportError::Shrunk { .. }
             | ImportError::SourceGone { .. }
-            | ImportError::OtherProgrammes => Self::Precondition {
-                reason: "HARDLY_FOLLOWS",
-                problem: format!("{problem}; if it is what you want, take it with --anyway"),
-            },
+            | ImportError::OtherProgrammes => Self::Precondition { reason: Reason::HardlyFollows, problem },
             ImportError::Store(error) => InternalError::Store(error).into(),
         }
     }

@@ -10,17 +10,19 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use arc_swap::ArcSwap;
+use comity_core::action::PolicyAction;
 use comity_core::clearance::{Clearance, People};
 use comity_core::counted;
 use comity_core::marking::equivalence::Equivalences;
-use comity_core::{KnownSync, MemberId, SpiffeId, Timestamp};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, KnownSync, MemberId, SpiffeId, Timestamp};
 use comity_policy::{InvalidPolicy, PartnerPolicy, Policies as PolicySet};
 use comity_store::NationalStore;
 use comity_store::policies::{NewPolicy, PolicyVersion};
 use tokio::sync::OwnedMutexGuard;
 
 use crate::action::Asked;
-use crate::action::policies::PolicyAction;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -142,7 +144,7 @@ impl Policies {
         }
         let problem =
             "another version is in force than the one that you changed: take the one in force, and change it again";
-        Err(AppError::Conflict { reason: "VERSION_CHANGED", problem: problem.to_owned() })
+        Err(AppError::Conflict { reason: Reason::VersionChanged, problem: problem.to_owned() })
     }
 
     async fn apply_policy(
@@ -151,7 +153,7 @@ impl Policies {
         text: String,
         author: &SpiffeId,
         approver: &SpiffeId,
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let policy = self.check_policy(party, &text)?.map_err(|e| invalid(&e))?;
         // INVARIANT: no page is decided after the policy is stored and before it is in force. Storing it queues every
         // record that the party has or may have.
@@ -172,9 +174,7 @@ impl Policies {
         self.in_force.store(std::sync::Arc::new(self.in_force.load().with(policy)));
         let written = write_atomically(&policy_path(&self.policy_dir, party), &text);
         let written = written.inspect_err(|error| tracing::error!(%error, "the copy of a policy was not written"));
-        let but =
-            if written.is_ok() { "" } else { "; its copy in policy_dir was not written: the node's log says why" };
-        Ok(format!("policy for {party}, version {}, is in force{but}", applied.ordinal))
+        Ok(Outcome::PolicyApplied { party, version: applied.ordinal, is_copy_written: written.is_ok() })
     }
 
     /// Asks that clearances of this member's people be put into force. `replaces` is as in [`Self::ask_policy`].
@@ -196,12 +196,13 @@ impl Policies {
             if above(clearance) {
                 violations.push(
                     format!("people.{name}.tier"),
-                    format!("{} is above this node's accreditation, {ceiling}", clearance.tier),
+                    FieldProblem::AboveAccreditation { ceiling }
+                        .explained(format!("{} is above this node's accreditation, {ceiling}", clearance.tier)),
                 );
             }
         }
         if above(&people.default) {
-            violations.push("default.tier", format!("is above this node's accreditation, {ceiling}"));
+            violations.push("default.tier", FieldProblem::AboveAccreditation { ceiling });
         }
         violations.within("document").into_result()?;
         let summary = format!("put the clearances of {} people into force", people.people.len());
@@ -212,7 +213,12 @@ impl Policies {
         Ok(Asked::new(author, action, summary, None))
     }
 
-    async fn apply_people(&self, document: String, author: &SpiffeId, approver: &SpiffeId) -> Result<String, AppError> {
+    async fn apply_people(
+        &self,
+        document: String,
+        author: &SpiffeId,
+        approver: &SpiffeId,
+    ) -> Result<Outcome, AppError> {
         let people = People::from_json(document.as_bytes())?;
         let new = NewPolicy {
             party: self.members.member(),
@@ -223,7 +229,7 @@ impl Policies {
         };
         let applied = self.store.policies().apply(new).await.map_err(InternalError::Store)?;
         self.people.store(std::sync::Arc::new(Some(people)));
-        Ok(format!("clearances, version {}, are in force", applied.ordinal))
+        Ok(Outcome::ClearancesApplied { version: applied.ordinal })
     }
 
     /// The clearances in force, and who decided on them.
@@ -299,7 +305,7 @@ impl Policies {
         action: &PolicyAction,
         author: &SpiffeId,
         approver: &SpiffeId,
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let _guard = self.apply_lock.lock().await;
         self.ensure_not_outdated(action).await?;
         match action {
@@ -311,7 +317,7 @@ impl Policies {
 
 /// Reports an invalid policy as a violation of the field `text`.
 fn invalid(error: &InvalidPolicy) -> AppError {
-    comity_core::Violations::one("text", error.to_string()).into()
+    comity_core::Violations::one("text", FieldProblem::Invalid.explained(error.to_string())).into()
 }
 
 #[cfg(test)]

@@ -5,11 +5,16 @@ mod holds;
 mod lost;
 
 use comity_core::access::Touched;
+use comity_core::action::RecallAction;
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Recall};
 use comity_core::dsse::Envelope;
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
 use comity_core::recall::{Answer, AnswerStatement, RecallStatement, sign_recall, verify_answer};
-use comity_core::{KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations};
+use comity_core::{
+    FieldProblem, KnownSync, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations,
+};
 use comity_store::NationalStore;
 use comity_store::recalls::{RecallError, ReceivedRecall, StoredRecall};
 use comity_store::records::NewRecord;
@@ -17,7 +22,6 @@ use tokio::sync::watch;
 
 use crate::access_log::AccessLog;
 use crate::action::Asked;
-use crate::action::recalls::RecallAction;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -132,13 +136,13 @@ impl Recalls {
         id: RecordId,
         version: VersionId,
         salts: [Hex32; 2],
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let document = Document::Recall(recall.clone());
         let new =
             NewRecord { id, version, document, author: author.clone(), at: fresh::now(), salts, request_id: None };
         let started = self.store.recalls().start(new).await?;
         self.notify_recalls();
-        Ok(format!("{} is recalled from {} by {id}", recall.about, counted(started.parties.len())))
+        Ok(Outcome::Recalled { record: recall.about, parties: started.parties.len(), recall: id })
     }
 
     /// The status of a recall, by its own id or by that of the record.
@@ -243,7 +247,8 @@ impl Recalls {
     /// The party did not sign it, or it is not about a recall that was sent to the party.
     #[boxed]
     pub async fn keep_answer(&self, party: MemberId, answer: &[u8]) -> Result<RecordId, AppError> {
-        let refuse = |problem: String| AppError::from(Violations::one("answer", problem));
+        let refuse =
+            |problem: String| AppError::from(Violations::one("answer", FieldProblem::Invalid.explained(problem)));
         let key = self.members.node_key_of(party)?;
         let envelope = Envelope::from_bytes(answer).map_err(|e| refuse(e.to_string()))?;
         let statement =
@@ -361,7 +366,7 @@ impl Recalls {
         action: &RecallAction,
         author: &SpiffeId,
         approver: &SpiffeId,
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         match action {
             RecallAction::Recall { recall, id, version, salts } => {
                 self.recall(author, recall, *id, *version, *salts).await
@@ -377,15 +382,11 @@ impl Recalls {
     }
 }
 
-fn counted(parties: usize) -> String {
-    format!("{parties} part{}", if parties == 1 { "y" } else { "ies" })
-}
-
 impl From<RecallError> for AppError {
     fn from(error: RecallError) -> Self {
         let problem = error.to_string();
         match error {
-            RecallError::NobodyHasIt { .. } => Self::Precondition { reason: "NOTHING_TO_RECALL", problem },
+            RecallError::NobodyHasIt { .. } => Self::Precondition { reason: Reason::NothingToRecall, problem },
             RecallError::NotAsked { .. } | RecallError::NotARecall { .. } => Self::NotFound("recall"),
             RecallError::Record(error) => error.into(),
             RecallError::Store(error) => Self::Internal(InternalError::Store(error)),

@@ -13,16 +13,18 @@ pub(crate) mod sharing;
 pub(crate) mod view;
 
 use comity_consensus::Consensus;
+use comity_core::action::{CommandAction, RecordAction};
 use comity_core::document::{Document, check_answer};
 use comity_core::list::{BallotId, BallotState};
-use comity_core::{KnownSync, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, KnownSync, Marking, RecordId, RecordKind, SpiffeId, VersionId, Violations};
 use comity_store::NationalStore;
 use comity_store::copies::StoredCopy;
 use comity_store::records::{NewRecord, RecordError, RecordState, Revision, StoredRecord};
+use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::action::Asked;
-use crate::action::commands::CommandAction;
-use crate::action::records::RecordAction;
 use crate::boxed::boxed;
 use crate::cursor::Tokens;
 use crate::error::{AppError, InternalError};
@@ -30,10 +32,9 @@ use crate::fresh;
 use crate::members::Members;
 use crate::policies::Policies;
 use crate::records::view::{OwnRecord, ReceivedCopy, RecordFilter, RecordPage, RecordView};
+use crate::repeated::{Created, create_once};
 use crate::room::room;
 
-/// The longest request id.
-const REQUEST_ID_MAX_CHARS: usize = 64;
 /// How many rows are read from the store in one step for a page.
 const ROWS_PER_PAGE: usize = 200;
 
@@ -84,14 +85,26 @@ impl Records {
         request_id: Option<String>,
     ) -> Result<OwnRecord, AppError> {
         if has_own_command(kind) {
-            return Err(Violations::one("kind", format!("a {kind} is made by its own command, and approved")).into());
+            return Err(Violations::one(
+                "kind",
+                FieldProblem::Invalid.explained(format!("a {kind} is made by its own command, and approved")),
+            )
+            .into());
         }
         let document = self.read_document(author, kind, document).await?;
-        if request_id.as_ref().is_some_and(|id| id.len() > REQUEST_ID_MAX_CHARS) {
-            return Err(Violations::one("request_id", format!("longer than {REQUEST_ID_MAX_CHARS} characters")).into());
-        }
-        let new = NewRecord { request_id, ..self.new_record(author, document)? };
-        let row = self.store.records().create(new).await?;
+        let request = request_id.map(|text| RequestId::of_document(text, &document));
+        let new = self.new_record(author, document)?;
+        let create =
+            |request_id| async move { Ok(self.store.records().create(NewRecord { request_id, ..new }).await?) };
+        let row = match create_once::<_, RecordId, _>(&self.store, author, RequestKind::Record, request, create).await?
+        {
+            Created::Now(row) => row,
+            Created::Before(id) => {
+                let mut row = self.own_row(author, id).await?;
+                self.hide_links(author, &mut row.document).await?;
+                row
+            }
+        };
         self.own(row).await
     }
 
@@ -121,7 +134,7 @@ impl Records {
         document: &[u8],
     ) -> Result<OwnRecord, AppError> {
         let before = self.own_row(author, id).await?;
-        let mut document = self.read_document(author, id.kind(), document).await?;
+        let mut document = self.read_document(author, before.document.kind(), document).await?;
         self.keep_hidden_links(author, &before.document, &mut document).await?;
         let revision = Revision {
             version: fresh::version()?,
@@ -157,12 +170,12 @@ impl Records {
         let ceiling = self.members.roster_row().ceiling;
         if counts_as > ceiling {
             let problem = format!("{counts_as} is above this node's accreditation, {ceiling}");
-            violations.push("marking.tier", problem);
+            violations.push("marking.tier", FieldProblem::AboveAccreditation { ceiling }.explained(problem));
         }
         if counts_as > marking.tier {
             let wording = marking.national.as_deref().unwrap_or_default();
             let problem = format!("`{wording}` means {counts_as}, which is above {}: raise the tier", marking.tier);
-            violations.push("marking.national", problem);
+            violations.push("marking.national", FieldProblem::TierTooLow { tier: counts_as }.explained(problem));
         }
         if let Some(lacking) = self.policies.clearance(author).lacks(counts_as, marking) {
             use comity_core::clearance::Lacking;
@@ -171,12 +184,12 @@ impl Records {
                     Lacking::Tier => "marking.tier",
                     Lacking::Compartment => "marking.compartments",
                 },
-                "is beyond your own clearance: see `comity policy people`",
+                FieldProblem::AboveClearance,
             );
         }
         for party in &marking.releasable_to {
             if self.members.party(*party).is_none() {
-                violations.push("marking.releasable_to", format!("{party} is not in this federation's roster"));
+                violations.push("marking.releasable_to", FieldProblem::NotAPartner { party: *party });
             }
         }
     }
@@ -225,9 +238,11 @@ impl Records {
             format!("{}/{}", kind.map_or("", RecordKind::as_str), about.map(|a| a.to_string()).unwrap_or_default());
         let mut place = match token {
             "" => Position::OWN,
-            token => self.tokens.open(&list, person.name(), token).map(Position::of).ok_or_else(|| {
-                Violations::one("page_token", "is not one that this list gave you: begin without one")
-            })?,
+            token => self
+                .tokens
+                .open(&list, person.name(), token)
+                .map(Position::of)
+                .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
         };
         let may_know = match about {
             Some(about) => self.may_know(person, about).await?,
@@ -236,7 +251,7 @@ impl Records {
         let mut records = Vec::new();
         let next = |place: Position| self.tokens.seal(&list, person.name(), place.number());
         loop {
-            let rows = self.rows_from(kind, place).await?;
+            let rows = self.rows_from(kind.map(RecordKind::base), place).await?;
             let last = rows.len() < ROWS_PER_PAGE;
             for (position, record) in rows {
                 if self.may_see_view(person, &record) && filter.wants(&record, may_know) {
@@ -288,12 +303,12 @@ impl Records {
         let open = self.consensus.read(|list| list.ballot_of(id).map(|b| (b.id, b.state.clone())));
         match open {
             Some((ballot, BallotState::Open)) => {
-                let summary = format!("take {id} back from the members, ballot {}", short(&ballot.to_string()));
+                let summary = format!("withdraw the tabled proposal {id}, ballot {}", short(&ballot.to_string()));
                 let action = CommandAction::Withdraw { proposal: Some(id), ballot, command_id: fresh::command_id()? };
                 Ok(Withdrawal::Waits(Box::new(Asked::new(author, action, summary, Some(row.version)))))
             }
             Some((_, state)) => Err(AppError::Precondition {
-                reason: "BALLOT_CLOSED",
+                reason: Reason::BallotClosed,
                 problem: format!("its ballot is {state}: a decision of the members is not withdrawn by one of them"),
             }),
             None => {
@@ -323,7 +338,7 @@ impl Records {
     }
 
     /// Carries out an approved action.
-    pub(crate) async fn carry_out(&self, action: &RecordAction, author: &SpiffeId) -> Result<String, AppError> {
+    pub(crate) async fn carry_out(&self, action: &RecordAction, author: &SpiffeId) -> Result<Outcome, AppError> {
         match action {
             RecordAction::Share { records, parties, until } => self.share(records, parties, *until).await,
             RecordAction::Grant { grant, id, version, grant_version, salts } => {
@@ -364,6 +379,8 @@ fn has_own_command(kind: RecordKind) -> bool {
         RecordKind::Grant | RecordKind::Recall => true,
         RecordKind::Proposal
         | RecordKind::Opinion
+        | RecordKind::DelistingRequest
+        | RecordKind::DelistingRefusal
         | RecordKind::Incident
         | RecordKind::Evidence
         | RecordKind::Request => false,
@@ -372,16 +389,16 @@ fn has_own_command(kind: RecordKind) -> bool {
 
 pub(crate) fn ensure_not_taken_back(row: &StoredRecord) -> Result<(), AppError> {
     let (reason, what) = match (row.recalled, row.state) {
-        (Some(_), _) => ("RECORD_RECALLED", "recalled"),
-        (None, RecordState::Withdrawn) => ("RECORD_WITHDRAWN", "withdrawn"),
+        (Some(_), _) => (Reason::RecordRecalled, "recalled"),
+        (None, RecordState::Withdrawn) => (Reason::RecordWithdrawn, "withdrawn"),
         (None, _) => return Ok(()),
     };
-    Err(AppError::Precondition { reason, problem: format!("{} is {what}: draft it anew", row.id) })
+    Err(AppError::Precondition { reason, problem: format!("{} is {what}: make a new draft", row.id) })
 }
 
 pub(crate) fn changed(id: RecordId) -> AppError {
     AppError::Conflict {
-        reason: "VERSION_CHANGED",
+        reason: Reason::VersionChanged,
         problem: format!("{id} has changed since you looked: see what it says now, then try again"),
     }
 }
@@ -398,12 +415,11 @@ impl From<RecordError> for AppError {
             RecordError::NotFound { id } | RecordError::NotOurs { id, .. } => Self::NotFound(id.kind().as_str()),
             RecordError::Conflict { id, .. } => changed(id),
             RecordError::WrongState { .. } | RecordError::Kind { .. } => {
-                Self::Precondition { reason: "RECORD_STATE", problem }
+                Self::Precondition { reason: Reason::RecordState, problem }
             }
-            RecordError::Recalled { .. } => Self::Precondition { reason: "RECORD_RECALLED", problem },
-            RecordError::NotAppended { .. } => Self::Precondition { reason: "NOT_APPENDED", problem },
-            RecordError::RequestIdReused { .. } => Self::Conflict { reason: "REQUEST_ID_REUSED", problem },
-            RecordError::IdTaken { .. } => Self::Conflict { reason: "ID_TAKEN", problem },
+            RecordError::Recalled { .. } => Self::Precondition { reason: Reason::RecordRecalled, problem },
+            RecordError::NotAppended { .. } => Self::Precondition { reason: Reason::NotAppended, problem },
+            RecordError::IdTaken { .. } => Self::Conflict { reason: Reason::IdTaken, problem },
             RecordError::Store(error) => Self::Internal(InternalError::Store(error)),
         }
     }

@@ -6,7 +6,6 @@ pub(crate) mod fetches;
 pub(crate) mod greetings;
 mod list_time;
 pub(crate) mod quorum;
-pub(crate) mod warning;
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -14,6 +13,8 @@ use std::time::Duration;
 
 use comity_consensus::Detour;
 use comity_consensus::cosign::Agreed;
+use comity_core::code::Code as _;
+use comity_core::warning::Warning;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use tokio::sync::watch;
 use tokio::time::Instant;
@@ -25,7 +26,6 @@ use crate::upkeep::ends::{DAY_S, Ends, Expiries};
 use crate::upkeep::fetches::{FailingFetches, Fetch};
 use crate::upkeep::greetings::{CLOCKS_APART_MAX, Greeting, Greetings, Moment, PartnerConnection, Unanswered};
 use crate::upkeep::quorum::Quorum;
-use crate::upkeep::warning::Warning;
 
 room! {
     /// Collects the warnings for administrators.
@@ -122,7 +122,7 @@ impl Upkeep {
 
     /// The status of the connection to a partner's node.
     pub fn partner_connection(&self, member: MemberId) -> PartnerConnection {
-        self.greetings.line(member, Moment::now())
+        self.greetings.connection(member, Moment::now())
     }
 
     /// Forgets all partners except these.
@@ -139,14 +139,7 @@ impl Upkeep {
         warnings.extend(self.fetches.warnings(!self.members.roster_row().voting, Instant::now()));
         warnings.extend(self.quorum().and_then(|quorum| quorum.warning()));
         warnings.extend(list_time::warning(self.members.list_time(), fresh::now()));
-        warnings.extend(self.members.list_stopped().map(|why| Warning {
-            reason: "LIST_STOPPED",
-            message: format!(
-                "this node takes no part in the list until it is restarted: nothing can be decided here, and what it shows of the list gets \
-                 old. See to the cause, then restart it: {why}"
-            ),
-            within_days: None,
-        }));
+        warnings.extend(self.members.list_stopped().map(|cause| Warning::ListStopped { cause: cause.to_string() }));
         warnings
     }
 
@@ -165,10 +158,10 @@ impl Upkeep {
     pub(crate) fn own_ends_until(&self, until: Timestamp) -> Vec<(&'static str, Timestamp)> {
         let known = self.ends.known();
         let own = known.ends.iter().filter(|(ends, at)| ends.partner().is_none() && **at <= until);
-        own.map(|(ends, at)| (ends.reason(), *at)).collect()
+        own.map(|(ends, at)| (ends.warning(*at, 0).code(), *at)).collect()
     }
 
-    /// Notes when the authority of each member ends, as the roster has them now.
+    /// Notes when the authority of each member expires, as the roster has them now.
     pub fn note_authorities(&self, all: BTreeMap<MemberId, Timestamp>) {
         let mut known = self.ends.known();
         known.ends.retain(|ends, _| !matches!(ends, Ends::Authority | Ends::PartnerAuthority(_)));

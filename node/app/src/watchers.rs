@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_core::SpiffeId;
+use comity_core::reason::Reason;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, watch};
 
 use crate::error::AppError;
@@ -43,7 +44,7 @@ impl Readers {
     /// Too many exports are running.
     pub(crate) fn export(&self) -> Result<OwnedSemaphorePermit, AppError> {
         Arc::clone(&self.exports).try_acquire_owned().map_err(|_| AppError::Exhausted {
-            reason: "TOO_MANY_EXPORTS",
+            reason: Reason::TooManyExports,
             problem: "too many exports are being written: try again when one has ended".into(),
         })
     }
@@ -70,7 +71,7 @@ impl Watchers {
         let (all, own) = (counts.values().sum::<usize>(), counts.get(who).copied().unwrap_or_default());
         if all >= WATCHERS_MAX || own >= WATCHERS_MAX_PER_PERSON {
             return Err(AppError::Exhausted {
-                reason: "TOO_MANY_WATCHERS",
+                reason: Reason::TooManyWatchers,
                 problem: format!(
                     "{all} watch this node's list or its access log, {own} of them in your name: at most \
                      {WATCHERS_MAX}, and {WATCHERS_MAX_PER_PERSON} for one person; end one first"
@@ -103,7 +104,7 @@ mod tests {
         let watchers: Arc<Watchers> = Arc::default();
         let person = |n: usize| format!("spiffe://fr.comity.example/auditor/audit-{n}").parse::<SpiffeId>().unwrap();
         let own: Vec<WatchPermit> = (0..WATCHERS_MAX_PER_PERSON).map(|_| watchers.enter(&person(0)).unwrap()).collect();
-        assert!(matches!(watchers.enter(&person(0)), Err(AppError::Exhausted { reason: "TOO_MANY_WATCHERS", .. })));
+        assert!(matches!(watchers.enter(&person(0)), Err(AppError::Exhausted { reason: Reason::TooManyWatchers, .. })));
         let others: Vec<WatchPermit> =
             (WATCHERS_MAX_PER_PERSON..WATCHERS_MAX).map(|n| watchers.enter(&person(n)).unwrap()).collect();
         assert!(watchers.enter(&person(9_999)).is_err());

@@ -10,7 +10,7 @@ use comity_core::access::witness::{Offered, Opening, Unwitnessed};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use comity_core::genesis::Genesis;
-use comity_core::{KnownSync, MemberId, Timestamp, TrustDomain, Violations};
+use comity_core::{FieldProblem, KnownSync, MemberId, Timestamp, TrustDomain, Violations};
 use comity_store::NationalStore;
 use comity_store::witness::{Conflict, Witnessed, WitnessedLog};
 use tokio::sync::OwnedMutexGuard;
@@ -167,7 +167,11 @@ impl Witness {
     /// The trust domain of another member, whose log this node may cosign.
     fn trust_domain_of(&self, member: MemberId) -> Result<TrustDomain, AppError> {
         if member == self.members.member() {
-            return Err(Violations::one("note", "is of this node's own log: others cosign it").into());
+            return Err(Violations::one(
+                "note",
+                FieldProblem::Invalid.explained("is of this node's own log: others cosign it"),
+            )
+            .into());
         }
         let trust_domain =
             self.members.roster(|roster| roster.get(member).map(|standing| standing.row.trust_domain.clone()));

@@ -3,7 +3,8 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Node, Warning};
+use comity_app::Node;
+use comity_core::warning::Warning;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 
@@ -26,9 +27,9 @@ pub(crate) async fn follow(node: Arc<Node>, mut erasures: watch::Receiver<bool>,
             Ok(false) => prevented = prevented.saturating_add(1),
             Err(error) => tracing::error!(%error, "recalls of deleted copies are not answered yet"),
         }
-        let warning = (prevented >= QUIET_ATTEMPTS).then(still_in_log);
+        let warning = (prevented >= QUIET_ATTEMPTS).then_some(Warning::DeletedDataRemains);
         if let Some(warning) = warning.as_ref().filter(|_| prevented == QUIET_ATTEMPTS) {
-            tracing::warn!("{}", warning.message);
+            tracing::warn!("{warning}");
         }
         let pause = if warning.is_some() || done.is_err() { PAUSE_MAX } else { PAUSE };
         node.upkeep.note_setting("deleted", warning);
@@ -43,15 +44,5 @@ pub(crate) async fn follow(node: Arc<Node>, mut erasures: watch::Receiver<bool>,
             () = due => {}
             () = shutdown.cancelled() => return,
         }
-    }
-}
-
-fn still_in_log() -> Warning {
-    Warning {
-        reason: "DELETED_DATA_REMAINS",
-        message: "deleted or replaced keys are still in national.db-wal, because a program keeps reading national.db, for example a backup: \
-                  end it. Until then, no recall is answered with `destroyed`"
-            .to_owned(),
-        within_days: None,
     }
 }

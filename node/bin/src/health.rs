@@ -4,7 +4,7 @@ use std::future::Future;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Node, Standing};
+use comity_app::{Node, ServingState};
 use tokio_util::sync::CancellationToken;
 use tonic_health::ServingStatus;
 use tonic_health::server::HealthReporter;
@@ -39,8 +39,9 @@ const PARTNERS_LAST: &str = "partners-certificates";
 pub(crate) async fn report(node: Arc<Node>, reporter: HealthReporter, shutdown: CancellationToken) {
     let mut known = None;
     loop {
-        let log = node.access_log.can_record() && node.confirmation.standing() == Standing::Serving;
-        let confirmed = node.confirmation.standing() == Standing::Serving && node.confirmation.unconfirmed().is_none();
+        let log = node.access_log.can_record() && node.confirmation.serving_state() == ServingState::Serving;
+        let confirmed =
+            node.confirmation.serving_state() == ServingState::Serving && node.confirmation.unconfirmed().is_none();
         let is_led = node.agreed_list.list_view().leader.is_some() && node.members.list_stopped().is_none();
         let list = node.agreed_list.consensus().observes() || is_led;
         let agreed = node.upkeep.quorum().is_none_or(|quorum| !quorum.is_stalled());

@@ -24,12 +24,12 @@ pub(crate) fn read(data_dir: &Path, genesis: &Genesis) -> Option<KeptRoster> {
         Ok(bytes) => bytes,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return None,
         Err(error) => {
-            tracing::warn!(%error, "{} cannot be read: the members are known by the list alone", path.display());
+            tracing::warn!(%error, "{} cannot be read: the members are known only from the list", path.display());
             return None;
         }
     };
     let read = KeptRoster::from_bytes(&bytes, genesis);
-    read.inspect_err(|error| tracing::warn!(%error, "{} is passed over", path.display())).ok()
+    read.inspect_err(|error| tracing::warn!(%error, "{} is ignored", path.display())).ok()
 }
 
 /// Keeps the roster whenever it has changed.

@@ -18,6 +18,7 @@ mod run;
 mod shutdown;
 mod signing_keys;
 mod start_error;
+mod warnings;
 mod whole_databases;
 
 use std::ffi::OsString;
@@ -54,7 +55,7 @@ enum Command {
         /// The node's configuration
         #[arg(long, value_name = "FILE")]
         config: PathBuf,
-        /// Also stop when standard input is closed, so that the node ends with the program that started it
+        /// Also stop when standard input is closed, so that the node stops when the program that started it exits
         #[arg(long)]
         until_stdin_closes: bool,
     },
@@ -126,7 +127,7 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     match done {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
-            say(&mut std::io::stderr(), &format!("error: {}", with_causes(&error)));
+            print_line(&mut std::io::stderr(), &format!("error: {}", with_causes(&error)));
             ExitCode::FAILURE
         }
     }
@@ -156,7 +157,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
         _ => None,
     };
     let (mut out, credentials) = (std::io::stdout(), materials.credentials.load());
-    say(&mut out, &format!("{}: ok", path.display()));
+    print_line(&mut out, &format!("{}: ok", path.display()));
     for (what, value) in [
         ("member", materials.own.member.to_string()),
         ("federation", materials.genesis.federation().to_string()),
@@ -165,10 +166,10 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
         ("operator port", config.operator.listen.clone()),
         ("policies", config.policy_dir.display().to_string()),
     ] {
-        say(&mut out, &format!("  {what:<14} {value}"));
+        print_line(&mut out, &format!("  {what:<14} {value}"));
     }
     if let Some(dns) = dns {
-        say(&mut out, &format!("  {:<14} {dns}", "DNS names"));
+        print_line(&mut out, &format!("  {:<14} {dns}", "DNS names"));
     }
     Ok(())
 }
@@ -185,7 +186,7 @@ fn notify_test(path: &std::path::Path, to: &str) -> Result<(), StartError> {
     let settings = config.notify.as_ref().ok_or_else(|| notify::TestError::Nobody { path: path.to_owned() })?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().map_err(StartError::Runtime)?;
     let sent = runtime.block_on(notify::test(settings, to))?;
-    say(&mut std::io::stdout(), &sent);
+    print_line(&mut std::io::stdout(), &sent);
     Ok(())
 }
 
@@ -195,7 +196,7 @@ fn status(path: &std::path::Path, json: bool) -> Result<(), StartError> {
     let status = match runtime.block_on(local_status::ask::ask(&config)) {
         Ok(status) => status,
         Err(error @ AskError::NotRunning { .. }) => {
-            // Say why it cannot start, if that can be found out.
+            // Report why it cannot start, if that can be found out.
             Materials::load(&config)
                 .and_then(|materials| materials.ensure_fit_last(&config))
                 .map_err(|why| StartError::NotRunning { data_dir: config.data_dir.clone(), why: Box::new(why) })?;
@@ -205,9 +206,9 @@ fn status(path: &std::path::Path, json: bool) -> Result<(), StartError> {
     };
     let mut out = std::io::stdout();
     if json {
-        say(&mut out, &String::from_utf8_lossy(&comity_core::canonical::to_vec(&status)));
+        print_line(&mut out, &String::from_utf8_lossy(&comity_core::canonical::to_vec(&status)));
     } else {
-        status.lines().iter().for_each(|line| say(&mut out, line));
+        status.lines().iter().for_each(|line| print_line(&mut out, line));
     }
     Ok(())
 }
@@ -236,8 +237,8 @@ fn start(path: &std::path::Path, until_stdin_closes: bool) -> Result<(), StartEr
     });
     let result = loop {
         match run_on_new_runtime(&config, &stop) {
-            Err(error) if went_back(&error) && stop.is_cancelled() => break Ok(()),
-            Err(error) if went_back(&error) => tracing::info!("starting again"),
+            Err(error) if was_rolled_back(&error) && stop.is_cancelled() => break Ok(()),
+            Err(error) if was_rolled_back(&error) => tracing::info!("starting again"),
             result => break result,
         }
     };
@@ -245,8 +246,8 @@ fn start(path: &std::path::Path, until_stdin_closes: bool) -> Result<(), StartEr
     result
 }
 
-/// Whether the store went back in time, so that the node must forget what it has read from it.
-fn went_back(error: &StartError) -> bool {
+/// Whether the store was rolled back, so that the node must forget what it has read from it.
+fn was_rolled_back(error: &StartError) -> bool {
     matches!(error, StartError::Store(OpenError::Store(StoreError::WentBack)))
 }
 
@@ -257,11 +258,11 @@ fn run_on_new_runtime(config: &Config, stop: &CancellationToken) -> Result<(), S
     let deadline = std::time::Duration::from_millis(config.shutdown_deadline_ms);
     let result = runtime.block_on(run(config.clone(), stop.cancelled()));
     // After a failed start, nothing needs an orderly shutdown.
-    runtime.shutdown_timeout(if result.as_ref().err().is_none_or(went_back) { deadline } else { AFTER_FAILURE });
+    runtime.shutdown_timeout(if result.as_ref().err().is_none_or(was_rolled_back) { deadline } else { AFTER_FAILURE });
     result
 }
 
-fn say(to: &mut impl std::io::Write, text: &str) {
+fn print_line(to: &mut impl std::io::Write, text: &str) {
     // A closed output is not an error.
     let _ = writeln!(to, "{text}");
 }

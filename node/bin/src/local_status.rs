@@ -1,16 +1,18 @@
-//! The node's status for administrators on its own machine. It needs no certificate, which may have ended, and no room on the disk.
+//! The node's status for administrators on its own machine. It needs no certificate, which may have expired, and no room on the disk.
 //!
 //! INVARIANT: it contains nothing about records, approvals or the list, and only the node's own user and root are answered.
 
 pub(crate) mod ask;
 pub(crate) mod serve;
 
-use comity_app::{Node, Standing};
+use comity_app::{Node, ServingState};
 use comity_core::Timestamp;
+use comity_core::code::Code as _;
 use comity_core::sha256;
 use serde::{Deserialize, Serialize};
 
 use crate::config::Config;
+use crate::warnings::with_next_step;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -56,20 +58,27 @@ impl LocalStatus {
             leader: node.agreed_list.list_view().leader.map(|leader| leader.to_string()).unwrap_or_default(),
             recipient: node.agreed_list.consensus().observes(),
             certificate_ends: Some(certificate_ends),
-            warnings: node.upkeep.warnings().into_iter().map(|it| notice(it.reason.to_owned(), it.message)).collect(),
+            warnings: node
+                .upkeep
+                .warnings()
+                .iter()
+                .map(|it| notice(it.code().to_owned(), with_next_step(it)))
+                .collect(),
             unreachable: status.unreachable.into_iter().map(|(member, it)| notice(member.to_string(), it)).collect(),
-            ..Self::of(node.members.member().as_str(), node.confirmation.standing().as_str())
+            ..Self::of(node.members.member().as_str(), node.confirmation.serving_state().as_str())
         }
     }
 
     /// Why a node whose stores are open serves nothing, and what to do.
     fn why_held(&self) -> Option<&'static str> {
         match self.standing.as_str() {
-            "waiting" => Some("too few members have said how far they saw the access log: see comity node status"),
+            "waiting" => {
+                Some("too few members have reported how much of the access log they have seen: see comity node status")
+            }
             "behind" => Some(
-                "the national store lacks its last writes, for example after a restore or a failover, or is gone: see comity node restore --help",
+                "the national store lacks its last writes, for example after a restore or a failover, or is missing: see comity node restore --help",
             ),
-            "put-back" => Some("consensus.db came from a backup, or is gone: see comity node restore --help"),
+            "put-back" => Some("consensus.db came from a backup, or is missing: see comity node restore --help"),
             _ => None,
         }
     }
@@ -83,7 +92,7 @@ impl LocalStatus {
         }
         // Nothing else is known before the stores are open.
         if let Some(ends) = self.certificate_ends {
-            line("certificate", &format!("until {ends}"));
+            line("certificate", &format!("valid until {ends}"));
             match self.access_log_problem.as_str() {
                 "" => line("access log", "can be written"),
                 problem => line("access log", &format!("CANNOT BE WRITTEN, so that nobody is answered: {problem}")),
@@ -99,13 +108,13 @@ impl LocalStatus {
             line("serves nothing", why);
         }
         for Notice { about, message } in &self.unreachable {
-            line("not reached", &format!("{about}: {message}"));
+            line("unreachable", &format!("{about}: {message}"));
         }
         lines.extend(self.warnings.iter().map(|warning| format!("warning: {}", warning.message)));
         let is_connected = self.unreachable.is_empty() && (self.recipient || !self.leader.is_empty());
         let has_problems = !self.warnings.is_empty() || !self.access_log_problem.is_empty();
-        if self.standing == Standing::Serving.as_str() && is_connected && !has_problems {
-            lines.push("nothing to see to".to_owned());
+        if self.standing == ServingState::Serving.as_str() && is_connected && !has_problems {
+            lines.push("no problems".to_owned());
         }
         lines
     }
@@ -123,7 +132,7 @@ fn address(config: &Config) -> std::io::Result<std::os::unix::net::SocketAddr> {
 
 #[cfg(not(target_os = "linux"))]
 fn address(_: &Config) -> std::io::Result<std::os::unix::net::SocketAddr> {
-    Err(std::io::Error::new(std::io::ErrorKind::Unsupported, "a node is asked on its own machine on Linux alone"))
+    Err(std::io::Error::new(std::io::ErrorKind::Unsupported, "the local status is available only on Linux"))
 }
 
 fn own_user() -> std::io::Result<u32> {
@@ -145,11 +154,14 @@ mod tests {
         let behind = LocalStatus { standing: "behind".to_owned(), ..status.clone() }.lines().join("\n");
         assert!(behind.contains("failover") && !behind.contains("national.db"), "{behind}");
         status.leader = "DE".to_owned();
-        assert_eq!(status.lines().last().unwrap(), "nothing to see to");
+        assert_eq!(status.lines().last().unwrap(), "no problems");
         status.access_log_problem = "the disk is full".to_owned();
-        status.warnings = vec![Notice { about: "CERTIFICATE_ENDS".to_owned(), message: "it ends".to_owned() }];
+        status.warnings = vec![Notice { about: "CERTIFICATE_ENDS".to_owned(), message: "it expires".to_owned() }];
         let text = status.lines().join("\n");
-        assert!(text.contains("nobody is answered: the disk is full") && text.ends_with("warning: it ends"), "{text}");
+        assert!(
+            text.contains("nobody is answered: the disk is full") && text.ends_with("warning: it expires"),
+            "{text}"
+        );
         let written = comity_core::canonical::to_vec(&status);
         assert_eq!(comity_core::canonical::from_slice::<LocalStatus>(&written).unwrap(), status);
     }

@@ -9,8 +9,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Node, Reminder, Warning};
+use comity_app::{Node, Reminder};
 use comity_core::SpiffeId;
+use comity_core::warning::Warning;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
@@ -75,7 +76,7 @@ impl Notifier {
         let reminders = match self.node.reminders.due(&all).await {
             Ok(reminders) => reminders,
             Err(error) => {
-                tracing::error!(%error, "who is to be told that something waits is not known: tried again");
+                tracing::error!(%error, "cannot find out whom to notify: will retry");
                 return;
             }
         };
@@ -106,44 +107,31 @@ impl Notifier {
         let person = reminder.person.clone();
         let (role, name) = (person.role(), person.name());
         let Err(error) = taken else {
-            tracing::info!(%role, name, "told that something waits");
+            tracing::info!(%role, name, "notified");
             self.failures.remove(&person);
             if let Err(error) = self.node.reminders.note_told(reminder).await {
-                tracing::error!(%error, "who was told is not kept: they may be told again after the next start");
+                tracing::error!(%error, "cannot record who was notified: they may be notified again after the next start");
             }
             return;
         };
         let times = self.failures.get(&person).map_or(0, |failure| failure.times).saturating_add(1);
         let pause = Duration::from_secs(self.notify.interval_s).saturating_mul(1 << times.min(12)).min(PAUSE_MAX);
         let why = format!("{error}{}", error.hint());
-        tracing::warn!(%role, name, error = why, said = error.said(), again_in_s = pause.as_secs(), "not told that something waits");
+        tracing::warn!(%role, name, error = why, error_output = error.error_output(), again_in_s = pause.as_secs(), "could not be notified");
         self.failures.insert(person, Failure { times, again: Instant::now() + pause, why });
     }
 
     fn warning(&self) -> Option<Warning> {
         let (person, failure) = self.failures.iter().next()?;
-        let others = match self.failures.len() - 1 {
-            0 => String::new(),
-            others => format!(" and {others} more"),
-        };
-        Some(Warning {
-            reason: "NOT_TOLD",
-            message: format!(
-                "{}/{}{others} could not be told that something waits: {}. It is tried again, at least once an hour; when you have mended it, \
-                 try it with `comity-node notify test`",
-                person.role(),
-                person.name(),
-                failure.why
-            ),
-            within_days: None,
-        })
+        let person = format!("{}/{}", person.role(), person.name());
+        Some(Warning::NotNotified { person, others: self.failures.len() - 1, cause: failure.why.clone() })
     }
 }
 
 /// Sends somebody a test message. `to` is their name, or their role and name as `approver/desk-2`.
 ///
 /// # Errors
-/// There is nobody of that name, or the program did not take the message.
+/// There is nobody of that name, or the program did not accept the message.
 pub(crate) async fn test(notify: &Notify, to: &str) -> Result<String, TestError> {
     let person =
         notify.people.iter().find(|person| person.name == to || person.to_string() == to).ok_or_else(|| {
@@ -153,11 +141,11 @@ pub(crate) async fn test(notify: &Notify, to: &str) -> Result<String, TestError>
     let call = notify.call(person, &Message::test(person.language));
     let program = call.program.display().to_string();
     let taken = program::run(call, Duration::from_secs(notify.time_limit_s)).await;
-    taken.map_err(|error| match error.said() {
+    taken.map_err(|error| match error.error_output() {
         "" => TestError::NotTaken(format!("{error}{}", error.hint())),
-        said => TestError::NotTaken(format!("{error}: {said}{}", error.hint())),
+        error_output => TestError::NotTaken(format!("{error}: {error_output}{}", error.hint())),
     })?;
-    Ok(format!("{program} has taken a test message for {person}, {}", person.email))
+    Ok(format!("{program} has accepted a test message for {person}, {}", person.email))
 }
 
 /// Why no test message was sent.
@@ -165,7 +153,7 @@ pub(crate) async fn test(notify: &Notify, to: &str) -> Result<String, TestError>
 pub enum TestError {
     #[error("there is no [notify] in {}: deploy/node.toml shows one", path.display())]
     Nobody { path: std::path::PathBuf },
-    #[error("--to {to}: is nobody under [[notify.people]]: expected one of {known}")]
+    #[error("--to {to}: no such person under [[notify.people]]: expected one of {known}")]
     Unknown { to: String, known: String },
     #[error("{0}")]
     NotTaken(String),

@@ -110,6 +110,7 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
         policy_dir: config.policy_dir.clone(),
         keys,
     }));
+    node.exchange.load_document_versions().await.map_err(StartError::Anew)?;
     node.witness.restore_witnessed().await.map_err(StartError::Unconfirmed)?;
     Ok(Opened { materials, store, consensus, node })
 }
@@ -121,16 +122,16 @@ async fn open_store(
     waits: impl Fn(String),
 ) -> Result<NationalStore, StartError> {
     let location = materials.store_location(config)?;
-    let mut said = String::new();
+    let mut logged = String::new();
     let mut away = |why: &str| {
-        if said != why {
-            why.clone_into(&mut said);
+        if logged != why {
+            why.clone_into(&mut logged);
             tracing::warn!(
                 why,
-                "the national store's server (store.url) is away: waiting for it, and serving nothing until it is there"
+                "the national store's server (store.url) is unreachable: waiting for it, and serving nothing meanwhile"
             );
         }
-        waits(format!("the national store's server (store.url), which is away: {why}"));
+        waits(format!("the national store's server (store.url), which is unreachable: {why}"));
     };
     loop {
         location.wait_until_there(&mut away).await?;

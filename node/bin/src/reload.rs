@@ -7,8 +7,9 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Ends, FILE_REFUSED, Node, PolicyFilesError, Warning};
+use comity_app::{Ends, Node, PolicyFilesError};
 use comity_consensus::RosterRefused;
+use comity_core::warning::Warning;
 use comity_core::{SpiffeId, Timestamp};
 use comity_identity::{
     Credentials, CredentialsError, DnsCredentials, RefusedCertificate, SharedCredentials, SharedDnsCredentials,
@@ -55,8 +56,8 @@ enum NotReloaded {
     #[error(transparent)]
     Credentials(#[from] CredentialsError),
     #[error(
-        "{}: it is the certificate of {found}, and this node is {expected}: put this node's own there; one that is to have another name is \
-         started again",
+        "{}: it is the certificate of {found}, and this node is {expected}: put this node's own certificate there, or restart the node to \
+         change its name",
         path.display()
     )]
     OtherNode { path: PathBuf, found: Box<SpiffeId>, expected: Box<SpiffeId> },
@@ -86,7 +87,7 @@ pub(crate) struct InForce {
 pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: CancellationToken) {
     in_force.note_ends();
     // The start reads the other files, but not these.
-    in_force.take_up(Part::Policies, false).await;
+    in_force.reload(Part::Policies, false).await;
     // Each file's metadata at the last check and at the last read. Empty at first, because a file may have changed since the start.
     let mut looked: [(State, State); Part::ALL.len()] = Default::default();
     loop {
@@ -102,37 +103,35 @@ pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: Cance
             seen.clone_from(&now);
             if at_once || is_due {
                 *read = now;
-                in_force.take_up(part, at_once).await;
+                in_force.reload(part, at_once).await;
             }
         }
     }
 }
 
 impl InForce {
-    async fn take_up(&self, part: Part, asked: bool) {
-        let taken = match part {
+    async fn reload(&self, part: Part, asked: bool) {
+        let reloaded = match part {
             Part::Certificate => self.reading(Self::certificate).await,
             Part::DnsCertificate => self.reading(Self::dns_certificate).await,
             Part::Roster => self.reading(Self::roster).await,
             Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotReloaded::from),
         };
         let setting = part.setting();
-        match taken {
+        match reloaded {
             Ok(news) => {
                 self.node.upkeep.note_setting(setting, None);
                 match news {
-                    Some(news) => tracing::info!(setting, "taken up: {news}"),
-                    None if asked => tracing::info!(setting, "read again: as before"),
+                    Some(news) => tracing::info!(setting, "reloaded: {news}"),
+                    None if asked => tracing::info!(setting, "read again: unchanged"),
                     None => {}
                 }
             }
             Err(NotReloaded::Stopping) => {}
             Err(error) => {
-                let message = format!("{}. It is not taken up: what was in force before stays so", with_causes(&error));
-                tracing::error!(setting, "{message}");
-                self.node
-                    .upkeep
-                    .note_setting(setting, Some(Warning { reason: FILE_REFUSED, message, within_days: None }));
+                let warning = Warning::FileRefused { setting: setting.to_owned(), cause: with_causes(&error) };
+                tracing::error!(setting, "{warning}");
+                self.node.upkeep.note_setting(setting, Some(warning));
             }
         }
         self.note_ends();

@@ -10,7 +10,8 @@ use comity_api::{
     follow_recalls, follow_roster, greet_forever, offer_head_with_timeout, receive_from_partners, trust_roster,
     witness_forever,
 };
-use comity_app::{AppError, InternalError, Node, Standing, Warning};
+use comity_app::{AppError, InternalError, Node, ServingState};
+use comity_core::warning::Warning;
 use comity_identity::AcceptorLimits;
 use comity_store::{AccessLogError, LeaseEnd, StoreError};
 use tokio::net::TcpListener;
@@ -26,13 +27,14 @@ use crate::local_status::serve::{Phase, serve as serve_local_status};
 use crate::open::{Opened, create_private, open_with_progress};
 use crate::reload::{self, InForce};
 use crate::start_error::StartError;
+use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_serving_state};
 use crate::{destroying, health, kept_roster, notify, signing_keys};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);
 /// The pause before the access log is read again at the start, while the store's server cannot be used.
 const READ_AGAIN_AFTER: Duration = Duration::from_secs(1);
-/// How often to check for shares and policies that have ended.
+/// How often to check for shares and policies that have expired.
 const VALIDITY_EVERY: Duration = Duration::from_millis(500);
 
 /// Runs a node until `stop` resolves.
@@ -67,7 +69,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         tracing::warn!(%refused, "standard clients will refuse operator.dns.certificate");
     }
     if let Some((key, problem)) = config.unfit(materials.own.voting) {
-        let warning = Warning { reason: "TIMING_UNFIT", message: format!("{key}: {problem}"), within_days: None };
+        let warning = Warning::TimingUnfit { setting: key.to_string(), cause: problem };
         node.upkeep.note_setting("timing", Some(warning));
     }
     let shutdown = CancellationToken::new();
@@ -97,7 +99,10 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     tasks.spawn(health::report(Arc::clone(&node), reporter, shutdown.clone()));
     tasks.spawn(health::try_log_again(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(health::write_unwritten(Arc::clone(&node), shutdown.clone()));
-    tasks.spawn(greet_forever(Arc::clone(&node), shutdown.clone()));
+    let mut warning_log = WarningLog::default();
+    let log_warnings = move |node: &Node| warning_log.update(node.upkeep.warnings());
+    tasks.spawn(greet_forever(Arc::clone(&node), log_warnings, shutdown.clone()));
+    tasks.spawn(follow_serving_state(Arc::clone(&node), shutdown.clone()));
     let in_force = InForce {
         config: Arc::clone(&config),
         credentials: listeners.credentials.clone(),
@@ -177,7 +182,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     if tokio::time::timeout(deadline, orderly).await.is_err() {
         tracing::warn!(
             deadline_ms = config.shutdown_deadline_ms,
-            "not everything ended in time: what was open is cut off"
+            "the shutdown deadline has passed: open connections and tasks are aborted"
         );
     }
     tracing::info!("stopped");
@@ -193,15 +198,14 @@ fn without_store(end: LeaseEnd) -> Result<(), StartError> {
         }
         LeaseEnd::WentBack | LeaseEnd::WentBackUnnoted => {
             tracing::error!(
-                "the national store went back in time, as after a failover to a standby that lacks the last commits: nothing is served \
-                 until the newer store is back, or the loss is declared with `comity node restore --declare-loss`"
+                "the national store was rolled back, as after a failover to a standby that lacks the last commits. {STORE_ROLLED_BACK_ADVICE}"
             );
             Err(StartError::Store(StoreError::from(end).into()))
         }
     }
 }
 
-/// The wait can last for hours, and the store's server may be away meanwhile.
+/// The wait can last for hours, and the store's server may be unreachable meanwhile.
 async fn confirm_despite_outages(node: &Arc<Node>) -> Result<(), AppError> {
     loop {
         match confirm_log(node).await {
@@ -237,7 +241,7 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
     tasks.spawn(witness_forever(Arc::clone(node), node.access_log.checkpoint_interval(), shutdown.clone()));
 }
 
-/// Decides releases again when a share or a policy ends.
+/// Decides releases again when a share or a policy expires.
 async fn requeue_expired(node: Arc<Node>, shutdown: CancellationToken) {
     let mut looked = node.exchange.expiry_scan_start();
     loop {
@@ -248,7 +252,7 @@ async fn requeue_expired(node: Arc<Node>, shutdown: CancellationToken) {
                 pause
             }
             Err(error) => {
-                tracing::error!(%error, "what has ended was not decided again");
+                tracing::error!(%error, "cannot withdraw what has expired: will retry");
                 Duration::from_secs(1)
             }
         };
@@ -283,9 +287,11 @@ async fn attest_forever(node: Arc<Node>, every: Duration, shutdown: Cancellation
 
 /// Returns once a member is known to have seen more of the access log than there is, or than `consensus.db` remembers.
 async fn fell_behind(node: &Node) {
-    let mut standing = node.confirmation.watch_standing();
+    let mut state = node.confirmation.watch_serving_state();
     // The sender belongs to the node, so it is not dropped meanwhile.
-    let _ = standing.wait_for(|standing| matches!(standing, Standing::Behind { .. } | Standing::PutBack { .. })).await;
+    let _ = state
+        .wait_for(|state| matches!(state, ServingState::Behind { .. } | ServingState::ConsensusRolledBack { .. }))
+        .await;
 }
 
 async fn bind(setting: &'static str, address: &str) -> Result<TcpListener, StartError> {

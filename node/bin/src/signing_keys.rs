@@ -5,11 +5,12 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{Keys, Node, Warning};
+use comity_app::{Keys, Node};
 use comity_consensus::Consensus;
 use comity_core::canonical;
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
+use comity_core::warning::Warning;
 use comity_core::{KeyId, MemberId};
 use tokio_util::sync::CancellationToken;
 
@@ -25,7 +26,7 @@ const AGAIN_AFTER: Duration = Duration::from_secs(60);
 
 /// A key is not the one of the roster.
 #[derive(Debug, thiserror::Error)]
-#[error("{setting} {}: it is {what}; the roster names key {expected} of {member} there: put the file with that key in its place{hint}", path.display())]
+#[error("{setting} {}: it is {what}; the roster names key {expected} of {member} there: replace the file by the one with that key{hint}", path.display())]
 pub struct UnfitKey {
     setting: &'static str,
     path: PathBuf,
@@ -37,22 +38,15 @@ pub struct UnfitKey {
 
 /// The members have replaced this node, and refuse it.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error(
-    "node {next} of {member} has taken the place of this one, node {number}: the members refuse whatever this one signs. Stop it and start that one; \
-     what was shared here since then has reached nobody"
-)]
-pub struct ReplacedNode {
-    member: MemberId,
-    number: u32,
-    next: u32,
-}
+#[error("{0}")]
+pub struct ReplacedNode(Box<Warning>);
 
 impl ReplacedNode {
     /// `None` if this node was not replaced.
     fn of(config: &Config, consensus: &Consensus) -> Option<Self> {
-        let next = consensus.roster(|roster| roster.get(config.member).map(|standing| standing.incarnation))?;
-        let (member, number) = (config.member, config.incarnation);
-        (next > number).then_some(Self { member, number, next })
+        let replaced_by = consensus.roster(|roster| roster.get(config.member).map(|standing| standing.incarnation))?;
+        let (member, incarnation) = (config.member, config.incarnation);
+        (replaced_by > incarnation).then(|| Self(Box::new(Warning::NodeReplaced { member, incarnation, replaced_by })))
     }
 }
 
@@ -182,7 +176,7 @@ pub(crate) fn row_of(config: &Config, consensus: &Consensus) -> Option<RosterMem
     })
 }
 
-/// The row of the member's own file, whose keys the members may have agreed on while this node was away.
+/// The row of the member's own file, whose keys the members may have agreed on while this node was down.
 pub(crate) fn awaited(config: &Config) -> Option<RosterMember> {
     let bytes = std::fs::read(config.member_file.as_ref()?).ok()?;
     canonical::from_slice::<RosterMember>(&bytes).ok().filter(|row| row.member == config.member)
@@ -197,7 +191,7 @@ fn keep(data_dir: &Path, row: &RosterMember) -> bool {
     let partial = file.with_extension("new");
     let written = std::fs::write(&partial, &bytes).and_then(|()| std::fs::rename(&partial, &file));
     if let Err(error) = &written {
-        tracing::warn!(%error, "{} could not be written: `config check` goes by an older roster", file.display());
+        tracing::warn!(%error, "{} could not be written: `config check` uses an older roster", file.display());
     }
     written.is_ok()
 }
@@ -213,20 +207,12 @@ pub(crate) async fn follow(node: Arc<Node>, config: Arc<Config>, shutdown: Cance
         if known != Some(version) {
             let row = row_of(&config, node.agreed_list.consensus());
             known = row.as_ref().is_none_or(|row| keep(&config.data_dir, row)).then_some(version);
-            let replaced = row.filter(|row| !node.members.signs_as(row)).map(|row| Warning {
-                reason: "KEYS_REPLACED",
-                message: format!(
-                    "the members have agreed on other keys for this node ({} under keys.node, {} under keys.decision), and refuse what it signs: \
-                     name the new files in its configuration and start it again",
-                    KeyId::of(&row.node_key.0),
-                    KeyId::of(&row.decision_key.0)
-                ),
-                within_days: None,
+            let keys_replaced = row.filter(|row| !node.members.signs_as(row)).map(|row| Warning::KeysReplaced {
+                node_key: KeyId::of(&row.node_key.0),
+                decision_key: KeyId::of(&row.decision_key.0),
             });
-            let taken = ReplacedNode::of(&config, node.agreed_list.consensus());
-            let taken =
-                taken.map(|taken| Warning { reason: "NODE_REPLACED", message: taken.to_string(), within_days: None });
-            node.upkeep.note_setting(SETTING, taken.or(replaced));
+            let node_replaced = ReplacedNode::of(&config, node.agreed_list.consensus()).map(|replaced| *replaced.0);
+            node.upkeep.note_setting(SETTING, node_replaced.or(keys_replaced));
         }
         tokio::select! {
             changed = news.changed() => if changed.is_err() { return },

@@ -34,7 +34,7 @@ pub enum StartError {
     Root { member: MemberId },
     #[error("genesis: {0}")]
     Trust(#[from] InvalidTrust),
-    #[error(transparent)]
+    #[error("{}", with_issue_command(.0))]
     Credentials(#[from] CredentialsError),
     #[error("tls.certificate {path}: it is {found}; expected {expected}: issue it with `comity pki issue --role node`")]
     WrongCertificate { path: PathBuf, found: String, expected: String },
@@ -45,7 +45,7 @@ pub enum StartError {
          list export --commands -O list.json`"
     )]
     WrongAuthority { path: PathBuf, member: MemberId },
-    #[error("tls.certificate {path}: it ended at {ended}: issue a new one with `comity pki issue --role node`")]
+    #[error("tls.certificate {path}: it expired at {ended}: issue a new one with `comity pki issue --role node`")]
     CertificateEnded { path: PathBuf, ended: comity_core::Timestamp },
     #[error(
         "operator.dns.certificate {path}: {source}. Such a certificate is made with `comity pki issue --role node --dns NAME`"
@@ -65,7 +65,7 @@ pub enum StartError {
     DataDir { path: PathBuf, source: std::io::Error },
     #[error(transparent)]
     HalfCopied(#[from] HalfCopied),
-    #[error(transparent)]
+    #[error("{0}{next}", next = next_for_store(.0))]
     Store(#[from] comity_store::OpenError),
     #[error(transparent)]
     Consensus(#[from] comity_consensus::OpenError),
@@ -86,12 +86,32 @@ pub enum StartError {
     #[error(transparent)]
     Unconfirmed(AppError),
     #[error(
-        "the access log was rolled back or rewritten, or consensus.db was put back: other members cosigned more than is known here. Start \
-         the node again: it says what is missing, and serves nothing until that is back or, of the access log, declared as lost"
+        "the access log was rolled back or rewritten, or consensus.db was rolled back: other members cosigned more than is known here. Start \
+         the node again: it reports what is missing, and serves nothing until that is restored or, for the access log, declared lost"
     )]
     Behind,
     #[error(transparent)]
     AccessLog(#[from] InternalError),
     #[error("the runtime cannot be started: {0}")]
     Runtime(#[source] std::io::Error),
+}
+
+/// Adds the command to errors that a new certificate fixes.
+fn with_issue_command(error: &CredentialsError) -> String {
+    match error {
+        CredentialsError::NoCertificate { .. }
+        | CredentialsError::NoKey { .. }
+        | CredentialsError::Leaf { .. }
+        | CredentialsError::KeyMismatch { .. } => {
+            format!("{error}. `comity pki issue --role node` issues a certificate with its key")
+        }
+        _ => error.to_string(),
+    }
+}
+
+fn next_for_store(error: &comity_store::OpenError) -> &'static str {
+    match error {
+        comity_store::OpenError::OtherMember { .. } => ": `comity node restore --help` says how to continue",
+        _ => "",
+    }
 }

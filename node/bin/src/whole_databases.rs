@@ -12,8 +12,8 @@ const MAGIC: &[u8] = b"SQLite format 3\0";
 
 #[derive(Debug, thiserror::Error)]
 #[error(
-    "{}: {found} of its {expected} bytes are there: it was copied in part. Stop the node that it comes from and copy the whole folder again. Where \
-     no whole copy is left, move the file away: `comity node restore --help` says how to go on",
+    "{}: {found} of its {expected} bytes are present: the copy is incomplete. Stop the node that it comes from and copy the whole folder again. Where \
+     no whole copy is left, move the file away: `comity node restore --help` says how to continue",
     path.display()
 )]
 pub struct HalfCopied {

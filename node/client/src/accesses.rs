@@ -1,16 +1,22 @@
 //! Reads access records from a node, checks them, and counts them: who did what to which record, how often, and when first and last.
 
 mod access;
+mod calls;
+mod filter;
 mod in_file;
 mod leaf;
 mod logged;
 mod tally;
 
-use comity_proto::v1;
-
 pub use self::access::{Access, InvalidAccess, Part, Touch};
+pub use self::calls::{
+    AccessBatch, AccessExport, AccessWatch, ExportChunk, ExportSelection, IndexCheck, IndexProgress, NewestAccesses,
+    WatchRange,
+};
+pub use self::filter::AccessFilter;
 pub use self::in_file::search;
-pub use self::leaf::{InvalidLeaf, SentLeaf};
+pub use self::leaf::InvalidLeaf;
+pub(crate) use self::leaf::SentLeaf;
 pub use self::logged::{LoggedAccess, LoggedResource};
 pub use self::tally::{Seen, Tally};
 use crate::connection::Node;
@@ -63,8 +69,8 @@ impl InOrder {
 pub enum NotRead {
     #[error(transparent)]
     Call(#[from] CallError),
-    #[error("the node ended its answer before it was done")]
-    Cut,
+    #[error("the node's answer is truncated")]
+    Truncated,
     #[error(transparent)]
     Invalid(#[from] InvalidAccess),
 }
@@ -74,23 +80,21 @@ pub enum NotRead {
 ///
 /// # Errors
 /// The log was not read completely.
-pub async fn each(node: &Node, filter: v1::AccessRecordFilter, mut take: impl FnMut(&Access)) -> Result<u64, NotRead> {
-    let request = v1::WatchAccessRecordsRequest { filter: Some(filter), ..Default::default() };
-    let refused = |status| NotRead::Call(CallError::from(status));
-    let mut answers = node.audit().watch_access_records(request).await.map_err(refused)?.into_inner();
+pub async fn each(node: &Node, filter: &AccessFilter, mut take: impl FnMut(&Access)) -> Result<u64, NotRead> {
+    let mut watch = AccessWatch::open(node, filter, WatchRange::ToPresent { from: 0 }).await?;
     let (mut order, mut archived) = (InOrder::default(), 0);
-    while let Some(answer) = answers.message().await.map_err(refused)? {
-        archived = archived.max(answer.archived);
-        for record in answer.records {
-            order.take(record.leaf)?;
-            take(&Access::read(record.into())?);
+    while let Some(batch) = watch.next().await? {
+        archived = archived.max(batch.archived);
+        for access in batch.accesses {
+            order.take(access.leaf)?;
+            take(&Access::read(access)?);
         }
-        order.skip_to(answer.next)?;
-        if answer.done {
+        order.skip_to(batch.next)?;
+        if batch.is_last {
             return Ok(archived);
         }
     }
-    Err(NotRead::Cut)
+    Err(NotRead::Truncated)
 }
 
 #[cfg(test)]

@@ -1,16 +1,19 @@
-//! The answers of a node as types: times are parsed, enum values are the words that documents use, and documents are JSON.
+//! The answers of a node as types: ids and times are parsed, and states are enums.
 //!
 //! They are serialized as `comity -o json` prints them. Texts are as the node sent them, so whoever shows one must escape it.
-//! Functions that call the node return its status unchanged; `CallError` reads it.
+//! Each call of the node is a function of its answer's type.
 
+mod access_level;
 mod access_log;
 mod approval;
 mod ballot;
 mod delisting;
 mod entry;
 mod gaps;
+mod list_import;
 mod list_status;
 mod lost_records;
+mod maintenance;
 mod matching;
 mod measure;
 mod member;
@@ -18,6 +21,7 @@ mod node_status;
 mod official_list;
 mod policy;
 mod policy_trial;
+mod proposal_status;
 mod publication;
 mod quorum;
 mod reached;
@@ -25,26 +29,37 @@ mod recall;
 mod record;
 mod release;
 
-pub use self::access_log::{ArchivedSegment, WitnessConflict};
-pub use self::approval::{Act, Approval, ListedAlready};
-pub use self::ballot::{Ballot, Equivocation, Hold, Notice, Silence, Vote, WrongBallot};
-pub use self::delisting::{DelistingAnswer, DelistingRequest};
-pub use self::entry::Entry;
-pub use self::gaps::{Drafted, Gap, GapDraft, GapJudgement, Gaps, ScopeVersion};
+pub use self::access_level::AccessLevel;
+pub use self::access_log::{ArchivedSegment, ConflictKind, WitnessConflict};
+pub use self::approval::{Approval, ApprovalFilter, ApprovalState, ListedAlready};
+pub use self::ballot::{
+    Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Notice, Silence, Vote,
+    WrongBallot,
+};
+pub use self::delisting::{DelistingAnswer, DelistingRequest, DelistingState, NewDelistingRequest, PendingDelivery};
+pub use self::entry::{Entry, EntryFilter, EntryStatus};
+pub use self::gaps::{Drafted, Gap, GapDraft, GapDrafts, GapFilter, GapJudgement, Gaps, NewDraft, ScopeVersion};
+pub use self::list_import::{ImportOptions, Imported, ListImport};
 pub use self::list_status::ListStatus;
 pub use self::lost_records::{LostRecord, LostRecords, WithheldShare};
-pub use self::matching::{Candidate, MatchDecision, MatchJoin, MatchedRecord, MatchedSubject};
+pub use self::maintenance::{Archived, StoreKeyRotation, declare_loss, start_unconfirmed};
+pub use self::matching::{Candidate, MatchDecision, MatchJoin, MatchedRecord, MatchedSubject, NewMatchDecision};
 pub use self::measure::Measure;
-pub use self::member::{KindRule, Member, Person, Roster};
-pub use self::node_status::{LostLeaves, NodeStatus, Partner, Warning, Witness, WitnessedLog};
+pub use self::member::{KindRule, Member, MemberStatus, Person, Roster};
+pub use self::node_status::{
+    ConnectionState, LostLeaves, NodeStatus, NodeWarning, Partner, ServingState, Witness, WitnessedLog,
+};
 pub use self::official_list::{ChangedRecord, ImportedRecord, ListChanges, NamedRecord, RecordVersion, Snapshot};
 pub use self::policy::{Policy, PolicyCheck};
 pub use self::policy_trial::{
-    ActionDecision, CaseOutcome, Condition, Conjunct, Explanation, HardRule, PolicyState, SimulatedChange, Simulation,
+    ActionDecision, CaseOutcome, Condition, Conjunct, Explanation, HardRule, PolicyState, PolicyTest, SimulatedChange,
+    Simulation, Truth,
 };
-pub use self::publication::{InvalidPublication, Publication, PublicationJson};
+pub use self::proposal_status::ProposalStatus;
+pub use self::publication::{InvalidPublication, ListWatch, ListWatchEvent, PublicLeaf, Publication, PublicationJson};
 pub use self::quorum::Quorum;
-pub use self::reached::Reached;
-pub use self::recall::{Recall, RecallParty, ReceivedRecall};
-pub use self::record::{Record, Released, Share, ViewDocument, Withdrawal};
-pub use self::release::OnwardRelease;
+pub use self::reached::{Reached, ShareRequest};
+pub use self::recall::{ListedRecall, Recall, RecallAnswer, RecallParty, RecallPartyState, ReceivedRecall};
+pub use self::record::calls::{RecordChange, RecordFilter};
+pub use self::record::{Record, RecordState, Released, Share, ViewDocument};
+pub use self::release::{NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};

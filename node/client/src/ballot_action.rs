@@ -1,11 +1,12 @@
 //! What a member asks to do on a ballot, and the check that the command to sign says the same.
 
-use comity_core::list::{Choice, Command};
+use comity_core::MemberId;
+use comity_core::list::{BallotId, Choice, Command};
 use comity_proto::v1;
-use tonic::Status;
 
 use crate::answer::Approval;
 use crate::connection::Node;
+use crate::refusal::CallError;
 
 /// An action on a ballot that needs a second person.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -20,7 +21,7 @@ pub enum BallotAction {
         reason: String,
     },
     ExtendHold {
-        holder: String,
+        holder: MemberId,
     },
     LiftHold,
     Object {
@@ -30,9 +31,9 @@ pub enum BallotAction {
 }
 
 impl BallotAction {
-    /// Asks for approval. `request_id` may be empty.
-    pub async fn ask(&self, node: &Node, ballot: &str, request_id: String) -> Result<Approval, Status> {
-        let (mut client, ballot) = (node.ballots(), ballot.to_owned());
+    /// Requests approval.
+    pub async fn ask(&self, node: &Node, ballot: BallotId) -> Result<Approval, CallError> {
+        let (mut client, ballot, request_id) = (node.ballots(), ballot.to_string(), node.request_id());
         let answer = match self.clone() {
             Self::Vote { choice, reason, correct } => {
                 let choice = match choice {
@@ -46,17 +47,17 @@ impl BallotAction {
             }
             Self::Hold { reason } => client.place_hold(v1::PlaceHoldRequest { ballot, reason, request_id }).await,
             Self::ExtendHold { holder } => {
-                client.extend_hold(v1::ExtendHoldRequest { ballot, holder, request_id }).await
+                client.extend_hold(v1::ExtendHoldRequest { ballot, holder: holder.to_string(), request_id }).await
             }
             Self::LiftHold => client.lift_hold(v1::LiftHoldRequest { ballot, request_id }).await,
             Self::Object { reason } => client.object(v1::ObjectRequest { ballot, reason, request_id }).await,
             Self::Withdraw => client.withdraw_ballot(v1::WithdrawBallotRequest { ballot, request_id }).await,
         };
-        Ok(answer?.into_inner().into())
+        Approval::try_from(answer?.into_inner())
     }
 
-    /// Whether a command is this action, on the ballot with this full id.
-    pub fn matches(&self, command: &Command, ballot: &str) -> bool {
+    /// Whether a command is this action, on this ballot.
+    pub fn matches(&self, command: &Command, ballot: BallotId) -> bool {
         let is_same = match (self, command) {
             (Self::Vote { choice, reason, correct }, Command::Vote(vote)) => {
                 vote.choice == *choice
@@ -64,12 +65,12 @@ impl BallotAction {
                     && (*correct || vote.replaces.is_none())
             }
             (Self::Hold { reason }, Command::Hold(hold)) => hold.reason == *reason,
-            (Self::ExtendHold { holder }, Command::ExtendHold(extend)) => extend.holder.as_str() == holder,
+            (Self::ExtendHold { holder }, Command::ExtendHold(extend)) => extend.holder == *holder,
             (Self::Object { reason }, Command::Object(object)) => object.reason == *reason,
             (Self::LiftHold, Command::LiftHold(_)) | (Self::Withdraw, Command::Withdraw(_)) => true,
             _ => false,
         };
-        is_same && command.ballot().is_some_and(|id| id.to_string() == ballot)
+        is_same && command.ballot() == Some(ballot)
     }
 }
 
@@ -93,7 +94,7 @@ mod tests {
         };
         let matches = |vote: Vote, correct| {
             let action = BallotAction::Vote { choice: Choice::Yes, reason: String::new(), correct };
-            action.matches(&Command::Vote(vote), &Hex32([9; 32]).to_string())
+            action.matches(&Command::Vote(vote), Hex32([9; 32]))
         };
         assert!(matches(asked.clone(), false));
         assert!(!matches(Vote { ballot: Hex32([8; 32]), ..asked.clone() }, false));

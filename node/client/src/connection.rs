@@ -1,8 +1,10 @@
 //! A connection to a node. Both sides are authenticated, and each call has a time limit.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
+use comity_core::canonical::Hex32;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_identity::tls::TlsSetupError;
@@ -18,7 +20,7 @@ use tonic::{Request, Status};
 
 use crate::contexts::Context;
 use crate::ending::{CertificateEnding, ends_soon};
-use crate::freshness::{Freshness, Observed};
+use crate::freshness::{Freshness, IgnoreAge, Observed};
 use crate::refusal::Unreachable;
 use crate::roster_files::{InvalidRow, RosterFileError, WrongRow, anchors, own_member, own_row, read_genesis};
 
@@ -32,13 +34,15 @@ pub type Calls = Observed<InterceptedService<Channel, Calling>>;
 const READ_HEADER: &str = "comity-read";
 
 /// A connection to one node as one person.
+#[derive(Clone)]
 pub struct Node {
     calls: Calls,
-    genesis: Genesis,
+    genesis: Arc<Genesis>,
     row: RosterMember,
     caller: SpiffeId,
     ending: Option<CertificateEnding>,
     signing_key: Option<PathBuf>,
+    request_id: Option<String>,
 }
 
 /// Settings for each call.
@@ -52,11 +56,21 @@ pub struct Calling {
 impl tonic::service::Interceptor for Calling {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
         request.set_timeout(self.timeout);
-        if self.stale_ok {
-            request.metadata_mut().insert(READ_HEADER, MetadataValue::from_static("stale"));
-        }
-        Ok(request)
+        Ok(if self.stale_ok { stale(request) } else { request })
     }
+}
+
+/// A request that adds details of the list to data that is local anyway. It needs no quorum, and its age is not reported.
+pub(crate) fn local_read<T>(message: T) -> Request<T> {
+    let mut request = stale(Request::new(message));
+    request.extensions_mut().insert(IgnoreAge);
+    request
+}
+
+/// Lets the node answer from its own copy of the list.
+fn stale<T>(mut request: Request<T>) -> Request<T> {
+    request.metadata_mut().insert(READ_HEADER, MetadataValue::from_static("stale"));
+    request
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -65,7 +79,7 @@ pub enum NotConnected {
     Genesis(#[from] RosterFileError),
     #[error(transparent)]
     Credentials(#[from] CredentialsError),
-    #[error("{}: the certificate ended at {at}", path.display())]
+    #[error("{}: the certificate expired at {at}", path.display())]
     CertificateEnded { path: PathBuf, at: Timestamp, holder: SpiffeId, member: Option<MemberId> },
     #[error(transparent)]
     Row(#[from] WrongRow),
@@ -123,7 +137,22 @@ impl Node {
                 }
             })?;
         let calls = Observed::new(InterceptedService::new(channel, calling), freshness, first_failure);
-        Ok(Self { calls, genesis, row, caller, ending, signing_key: context.signing_key.clone() })
+        let signing_key = context.signing_key.clone();
+        Ok(Self { calls, genesis: Arc::new(genesis), row, caller, ending, signing_key, request_id: None })
+    }
+
+    /// The same connection, whose calls carry this request id. The node carries out a repeated request once.
+    #[must_use]
+    pub fn with_request_id(&self, id: impl Into<String>) -> Self {
+        Self { request_id: Some(id.into()), ..self.clone() }
+    }
+
+    /// The id for a call that changes something: the chosen one, or a new one. Empty if the system has no random source.
+    pub(crate) fn request_id(&self) -> String {
+        self.request_id.clone().unwrap_or_else(|| {
+            let mut random = [0; 32];
+            getrandom::fill(&mut random).map(|()| Hex32(random).to_string()).unwrap_or_default()
+        })
     }
 
     pub fn genesis(&self) -> &Genesis {

@@ -21,18 +21,16 @@ pub struct Continued {
 pub enum NotContinued {
     #[error(transparent)]
     Tampering(#[from] Tampering),
-    #[error("the bundle is of {origin}; {source_name} is of another log, {other}")]
+    #[error("the bundle is from {origin}; {source_name} is from another log, {other}")]
     OtherLog { origin: String, source_name: String, other: String },
-    #[error(
-        "it holds, and does not tell what the log was at {size} leaves: whether it continues {source_name} is open"
-    )]
+    #[error("it is valid, but has no root for {size} leaves: its consistency with {source_name} cannot be verified")]
     NotInFile { source_name: String, size: u64 },
     #[error(
-        "{source_name}: is of {size} leaves, and enough other members have cosigned {cosigned} so far: the bundle cannot show that it \
-         continues it"
+        "{source_name}: has {size} leaves, and enough other members have cosigned {cosigned} so far: the bundle cannot show that it \
+         is consistent with it"
     )]
     NotCosignedYet { source_name: String, size: u64, cosigned: u64 },
-    #[error("the node left out how it continues {source_name}")]
+    #[error("the node left out the consistency proof for {source_name}")]
     LeftOut { source_name: String },
 }
 

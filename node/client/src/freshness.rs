@@ -14,6 +14,10 @@ use tonic::codegen::{Service, StdError, http};
 /// How long ago the node last knew that its list was up to date.
 const AGE_HEADER: &str = "comity-list-age-ms";
 
+/// Marks a request whose answer's age is not noted.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct IgnoreAge;
+
 /// The greatest age of several answers.
 #[derive(Debug, Clone, Default)]
 pub struct Freshness(Arc<AtomicU64>);
@@ -60,11 +64,14 @@ where
     }
 
     fn call(&mut self, request: http::Request<B>) -> Self::Future {
+        let is_noted = request.extensions().get::<IgnoreAge>().is_none();
         let (answer, freshness) = (self.calls.call(request), self.freshness.clone());
         let first_failure = self.first_failure.clone();
         Box::pin(async move {
             let response = answer.await.map_err(|error| first_failure.tls_error_or(error.into()))?;
-            freshness.note(response.headers());
+            if is_noted {
+                freshness.note(response.headers());
+            }
             Ok(response)
         })
     }

@@ -6,13 +6,14 @@ use comity_core::MemberId;
 use comity_core::access::{Attested, LogRoster, Unattested};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::export::{ListExport, UnprovenExport, VerifiedList};
+use comity_core::reason::Reason;
 use comity_proto::v1;
 
 use crate::bundle::Trust;
 use crate::connection::Node;
 use crate::list_export::{NoList, exported_list};
 use crate::log_proof::{LogProof, Losses, Older, Tampering};
-use crate::refusal::Refusal;
+use crate::refusal::CallError;
 
 /// The signed checkpoints of a node's access log. They are not verified yet.
 #[derive(Debug, Clone)]
@@ -47,8 +48,8 @@ pub struct Cosigned {
 /// Why there are no checkpoints.
 #[derive(Debug, thiserror::Error)]
 pub enum NoHeads {
-    #[error("{0}")]
-    Status(#[from] tonic::Status),
+    #[error(transparent)]
+    Call(#[from] CallError),
     #[error("the node's checkpoint: {0}")]
     Invalid(#[from] InvalidCheckpoint),
 }
@@ -68,7 +69,7 @@ pub enum UnverifiedHeads {
 pub enum WrongSignatures {
     #[error(transparent)]
     Unattested(#[from] Unattested),
-    #[error("it is not by the present node key of {0}")]
+    #[error("it is not signed with the current node key of {0}")]
     NotPresentKey(MemberId),
     #[error("too few other members cosigned it")]
     TooFewCosigners(Box<Attested>),
@@ -77,7 +78,8 @@ pub enum WrongSignatures {
 impl Heads {
     /// Gets the node's newest checkpoints.
     pub async fn fetch(node: &Node) -> Result<Self, NoHeads> {
-        let answer = node.audit().get_access_checkpoint(v1::GetAccessCheckpointRequest {}).await?.into_inner();
+        let answer = node.audit().get_access_checkpoint(v1::GetAccessCheckpointRequest {}).await;
+        let answer = answer.map_err(CallError::from)?.into_inner();
         let witnessed = Some(&answer.witnessed).filter(|note| !note.is_empty());
         Ok(Self {
             witnessed: witnessed.map(|note| SignedCheckpoint::from_bytes(note)).transpose()?,
@@ -148,7 +150,7 @@ impl Heads {
 
 /// Whether there is no list yet. Then nobody has joined, left or changed keys since the genesis.
 fn is_nothing_agreed(error: &NoList) -> bool {
-    matches!(error, NoList::Status(status) if Refusal::from(status).reason == "NOTHING_AGREED")
+    matches!(error, NoList::Call(error) if error.reason() == Some(Reason::NothingAgreed))
 }
 
 impl VerifiedHeads {

@@ -60,10 +60,12 @@ fn the_genesis_replaces_the_list_only_if_nothing_is_agreed() {
     let refused = |reason: &str| {
         let mut details = ErrorDetails::new();
         details.set_error_info(reason, "comity", HashMap::<String, String>::new());
-        NoList::Status(Status::with_error_details(Code::FailedPrecondition, "refused", details))
+        NoList::Call(Status::with_error_details(Code::FailedPrecondition, "refused", details).into())
     };
     assert!(is_nothing_agreed(&refused("NOTHING_AGREED")));
-    for error in [refused("NO_QUORUM"), NoList::Status(Status::unavailable("")), NoList::TooLarge, NoList::TimedOut] {
+    for error in
+        [refused("NO_QUORUM"), NoList::Call(Status::unavailable("").into()), NoList::TooLarge, NoList::TimedOut]
+    {
         assert!(!is_nothing_agreed(&error), "{error}");
     }
 }

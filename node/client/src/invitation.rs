@@ -9,6 +9,7 @@ use comity_proto::v1::invite_response::Part;
 
 use crate::connection::Node;
 use crate::list_export::LIST_MAX_BYTES;
+use crate::refusal::CallError;
 
 /// The genesis of the context, and a list that was replayed from it.
 #[derive(Debug)]
@@ -29,15 +30,15 @@ pub struct Invitation {
 
 #[derive(Debug, thiserror::Error)]
 pub enum NoInvitation {
-    #[error("{0}")]
-    Status(#[from] tonic::Status),
+    #[error(transparent)]
+    Call(#[from] CallError),
     #[error("the invitation is larger than {LIST_MAX_BYTES} bytes")]
     TooLarge,
     #[error("the node sent another genesis than that of this context")]
     OtherGenesis,
     #[error(transparent)]
     Unproven(#[from] UnprovenExport),
-    #[error("it is no UTF-8")]
+    #[error("it is not valid UTF-8")]
     NotText,
 }
 
@@ -47,9 +48,9 @@ impl Invitation {
     /// # Errors
     /// The node refused, or its answer does not follow from the genesis of the context.
     pub async fn fetch(node: &Node) -> Result<Self, NoInvitation> {
-        let mut parts = node.members().invite(v1::InviteRequest {}).await?.into_inner();
+        let mut parts = node.members().invite(v1::InviteRequest {}).await.map_err(CallError::from)?.into_inner();
         let (mut genesis, mut export) = (Vec::new(), Vec::new());
-        while let Some(answer) = parts.message().await? {
+        while let Some(answer) = parts.message().await.map_err(CallError::from)? {
             match answer.part {
                 Some(Part::Genesis(bytes)) => genesis = bytes,
                 Some(Part::ExportChunk(bytes)) => export.extend_from_slice(&bytes),
@@ -64,8 +65,8 @@ impl Invitation {
         }
         let ReplayedList { state, agreed_commands, .. } =
             ListExport::replay(&export, &Arc::new(node.genesis().clone()))?;
-        let standing = state.roster().get(node.member());
-        let endpoint = standing.map_or_else(|| node.row().endpoint.clone(), |standing| standing.row.endpoint.clone());
+        let own = state.roster().get(node.member());
+        let endpoint = own.map_or_else(|| node.row().endpoint.clone(), |own| own.row.endpoint.clone());
         Ok(Self {
             genesis: String::from_utf8(genesis).map_err(|_| NoInvitation::NotText)?,
             export: String::from_utf8(export).map_err(|_| NoInvitation::NotText)?,

@@ -101,11 +101,11 @@ pub enum Tampering {
     #[error("REMOVAL: the log was {had} by {source_name}; the node now signs for {has}, which came before it")]
     ClosedAgain { had: String, source_name: String, has: String },
     #[error(
-        "UNDECLARED LOSS: the node now signs for {has}; it does not continue {source_name}, {size} leaves of {had}, and no leaf of it \
+        "UNDECLARED LOSS: the node now signs for {has}; it is not consistent with {source_name}, {size} leaves of {had}, and no leaf of it \
          declares them as lost"
     )]
     Undeclared { had: String, source_name: String, size: u64, has: String },
-    #[error("REMOVAL: leaf {expected} is missing{}; the signed checkpoint covers {size} leaves", found.map(|f| format!(" (leaf {f} comes in its place)")).unwrap_or_default())]
+    #[error("REMOVAL: leaf {expected} is missing{}; the signed checkpoint covers {size} leaves", found.map(|f| format!(" (leaf {f} comes instead)")).unwrap_or_default())]
     Missing { expected: u64, found: Option<u64>, size: u64 },
     #[error("REMOVAL: leaves {first} to {last} are withheld: no leaf of the log says that they were archived")]
     Withheld { first: u64, last: u64 },
@@ -114,7 +114,7 @@ pub enum Tampering {
     )]
     Edited { first: u64, last: u64, size: u64, found: Hex32, signed: Hex32 },
     #[error(
-        "REWRITE: the log is signed anew and does not continue {source_name}: its first {size} leaves give root {found}, that checkpoint says {expected}"
+        "REWRITE: the log was signed again and is not consistent with {source_name}: its first {size} leaves give root {found}, that checkpoint says {expected}"
     )]
     Rewritten { source_name: String, size: u64, found: Hex32, expected: Hex32 },
 }

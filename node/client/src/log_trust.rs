@@ -4,7 +4,7 @@ use comity_core::access::Attested;
 use comity_core::checkpoint::InvalidCheckpoint;
 use comity_proto::v1;
 
-use crate::accesses::{Access, InvalidLeaf, SentLeaf};
+use crate::accesses::{Access, AccessExport, ExportSelection, InvalidLeaf, SentLeaf};
 use crate::bundle::{Checker, Trust, Unverified};
 use crate::connection::Node;
 use crate::heads::{Cosigned, Heads, NoHeads, UnverifiedHeads, VerifiedHeads};
@@ -19,8 +19,8 @@ const LEAVES_MAX_BYTES: usize = 256 * 1024 * 1024;
 
 #[derive(Debug, thiserror::Error)]
 pub enum UnprovenLog {
-    #[error("{0}")]
-    Status(#[from] tonic::Status),
+    #[error(transparent)]
+    Call(#[from] CallError),
     #[error(transparent)]
     Leaf(#[from] InvalidLeaf),
     #[error(transparent)]
@@ -43,7 +43,7 @@ pub async fn prove_whole_log(
     let mut client = node.audit();
     while let Some(first) = proof.wanted() {
         let request = v1::ReadAccessLeavesRequest { first, limit: PAGE_LEAVES };
-        let page = client.read_access_leaves(request).await?.into_inner();
+        let page = client.read_access_leaves(request).await.map_err(CallError::from)?.into_inner();
         if page.leaves.is_empty() {
             break;
         }
@@ -93,12 +93,10 @@ pub enum NotProven {
 /// # Errors
 /// They could not be proved.
 pub async fn prove(node: &Node, leaves: Vec<u64>) -> Result<ProvenLeaves, NotProven> {
-    let refused = |status: tonic::Status| NotProven::Call(status.into());
-    let request = v1::ExportAccessLogRequest { leaves: leaves.clone(), ..Default::default() };
-    let mut chunks = node.audit().export_access_log(request).await.map_err(refused)?.into_inner();
+    let mut export = AccessExport::open(node, ExportSelection::Leaves(leaves.clone()), Vec::new()).await?;
     let mut bundle = Vec::new();
-    while let Some(part) = chunks.message().await.map_err(refused)? {
-        bundle.extend(part.chunk);
+    while let Some(chunk) = export.next().await? {
+        bundle.extend(chunk.bytes);
         if bundle.len() > LEAVES_MAX_BYTES {
             return Err(NotProven::Others);
         }
@@ -126,11 +124,11 @@ pub async fn cosigned_checkpoint(node: &Node) -> Result<Cosigned, NotProven> {
 /// Too few cosignatures are accepted, because the caller shows how many there are.
 async fn verified_heads(node: &Node) -> Result<VerifiedHeads, NotProven> {
     let heads = Heads::fetch(node).await.map_err(|error| match error {
-        NoHeads::Status(status) => NotProven::Call(status.into()),
+        NoHeads::Call(error) => NotProven::Call(error),
         NoHeads::Invalid(error) => NotProven::Checkpoint(error),
     })?;
     heads.verify(node, None, &[], true).await.map_err(|error| match error {
-        UnverifiedHeads::NoList(NoList::Status(status)) => NotProven::Call(status.into()),
+        UnverifiedHeads::NoList(NoList::Call(error)) => NotProven::Call(error),
         error => NotProven::Heads(error),
     })
 }

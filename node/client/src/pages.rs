@@ -2,7 +2,7 @@
 
 use std::future::Future;
 
-use tonic::Status;
+use crate::refusal::CallError;
 
 /// The most items that one call asks for.
 const PAGE_MAX: usize = 200;
@@ -15,10 +15,10 @@ const EMPTY_PAGES_MAX: usize = 10_000;
 ///
 /// # Errors
 /// The errors of `page`.
-pub async fn collect<T, F, Fut>(limit: usize, mut page: F) -> Result<(Vec<T>, bool), Status>
+pub async fn collect<T, F, Fut>(limit: usize, mut page: F) -> Result<(Vec<T>, bool), CallError>
 where
     F: FnMut(i32, String) -> Fut,
-    Fut: Future<Output = Result<(Vec<T>, String), Status>>,
+    Fut: Future<Output = Result<(Vec<T>, String), CallError>>,
 {
     let (mut items, mut token) = (Vec::new(), String::new());
     // Stops if a node never stops sending empty pages.
@@ -48,10 +48,10 @@ where
 ///
 /// # Errors
 /// The errors of `page`, which is as in [`collect`].
-pub async fn full_page<T, F, Fut>(size: usize, token: &str, mut page: F) -> Result<(Vec<T>, String), Status>
+pub async fn full_page<T, F, Fut>(size: usize, token: &str, mut page: F) -> Result<(Vec<T>, String), CallError>
 where
     F: FnMut(i32, String) -> Fut,
-    Fut: Future<Output = Result<(Vec<T>, String), Status>>,
+    Fut: Future<Output = Result<(Vec<T>, String), CallError>>,
 {
     let (mut items, mut token) = (Vec::new(), token.to_owned());
     for _ in 0..EMPTY_PAGES_MAX {

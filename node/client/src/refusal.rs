@@ -3,15 +3,18 @@
 use std::error::Error as StdError;
 use std::io;
 
-use comity_core::{FieldViolation, Violations};
+use comity_core::code::{Code as _, RawCode};
+use comity_core::reason::Reason;
+use comity_core::violation;
+use comity_core::{FieldProblem, FieldViolation, Violations};
 use comity_identity::{ConnectError, causes, explain_tls_error, far_certificate_has_expired};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
+use crate::coded::Coded;
+
 /// Longer messages are cut, so that a malicious node cannot fill the screen.
 const MESSAGE_MAX_CHARS: usize = 2_000;
-/// The field of an error that says how many further fields are wrong.
-const MORE_VIOLATIONS: &str = "more_violations";
 
 /// Why a call failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -20,6 +23,28 @@ pub enum CallError {
     Unreachable(#[from] Unreachable),
     #[error(transparent)]
     Refused(#[from] Refusal),
+    #[error("the node's answer has an invalid `{field}`")]
+    InvalidAnswer { field: &'static str },
+}
+
+impl CallError {
+    /// The node's refusal, if that is why the call failed.
+    pub fn refusal(&self) -> Option<&Refusal> {
+        match self {
+            Self::Refused(refusal) => Some(refusal),
+            Self::Unreachable(_) | Self::InvalidAnswer { .. } => None,
+        }
+    }
+
+    /// The node's reason, if it refused with one that this client knows.
+    pub fn reason(&self) -> Option<Reason> {
+        self.refusal()?.reason
+    }
+
+    /// The gRPC code, if the node refused.
+    pub fn code(&self) -> Option<Code> {
+        self.refusal().map(|refusal| refusal.code)
+    }
 }
 
 impl From<Status> for CallError {
@@ -35,39 +60,64 @@ impl From<Status> for CallError {
 #[error("{message}")]
 pub struct Refusal {
     pub code: Code,
-    /// The node's name for the reason, such as `NO_QUORUM`. Empty if there is none.
-    pub reason: String,
+    /// `None` if the node named no reason, or one that this client does not know.
+    pub reason: Option<Reason>,
+    /// The reason as the node sent it, such as `NO_QUORUM`. Empty if there is none.
+    pub raw_reason: String,
+    /// In English.
     pub message: String,
     /// The invalid fields of the request.
-    pub fields: Vec<FieldViolation>,
+    pub fields: Vec<InvalidField>,
     /// The number of further invalid fields.
     pub more: u64,
+}
+
+/// A field of a request that the node did not accept.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct InvalidField {
+    /// Such as `document.subject.names[0].full`.
+    pub field: String,
+    pub problem: Coded<FieldProblem>,
+}
+
+impl From<FieldViolation> for InvalidField {
+    fn from(FieldViolation { field, problem, description }: FieldViolation) -> Self {
+        Self { field, problem: Coded { code: Some(problem), english: description } }
+    }
 }
 
 impl From<&Status> for Refusal {
     fn from(status: &Status) -> Self {
         let fields = status.get_details_bad_request().map(|request| request.field_violations).unwrap_or_default();
-        let fields = fields.into_iter().take(Violations::MAX);
-        let info = status.get_details_error_info();
+        let (raw_reason, metadata) =
+            status.get_details_error_info().map(|info| (info.reason, info.metadata)).unwrap_or_default();
+        let fields = fields.into_iter().take(Violations::MAX).enumerate().map(|(index, violation)| {
+            let prefix = violation::argument_prefix(index);
+            let arguments =
+                metadata.iter().filter_map(|(key, value)| Some((key.strip_prefix(&prefix)?.to_owned(), value.clone())));
+            let code = FieldProblem::from_raw(&RawCode { code: violation.reason, arguments: arguments.collect() });
+            InvalidField { field: violation.field, problem: Coded { code, english: violation.description } }
+        });
         Self {
             code: status.code(),
-            more: info.as_ref().and_then(|info| info.metadata.get(MORE_VIOLATIONS)?.parse().ok()).unwrap_or_default(),
-            reason: info.map(|info| info.reason).unwrap_or_default(),
+            fields: fields.collect(),
+            more: metadata.get(violation::MORE_VIOLATIONS).and_then(|more| more.parse().ok()).unwrap_or_default(),
+            reason: Reason::from_code(&raw_reason),
+            raw_reason,
             message: match status.message() {
                 "" => status.code().description().to_owned(),
                 message => message.chars().take(MESSAGE_MAX_CHARS).collect(),
             },
-            fields: fields.map(|f| FieldViolation { field: f.field, description: f.description }).collect(),
         }
     }
 }
 
 /// The node was not reached, or has a wrong identity.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{said}")]
+#[error("{message}")]
 pub struct Unreachable {
     pub cause: UnreachableCause,
-    said: String,
+    message: String,
 }
 
 /// What prevented the connection.
@@ -86,7 +136,7 @@ pub enum UnreachableCause {
 impl Unreachable {
     /// Finds out whether an error was caused by TLS, the address or the network.
     pub fn from_error(error: &(dyn StdError + 'static)) -> Option<Self> {
-        if let Some(said) = explain_tls_error(error) {
+        if let Some(message) = explain_tls_error(error) {
             let cause = if causes(error).any(is_cut_short) {
                 UnreachableCause::CutShort
             } else if far_certificate_has_expired(error) {
@@ -94,10 +144,10 @@ impl Unreachable {
             } else {
                 UnreachableCause::Untrusted
             };
-            return Some(Self { cause, said: said.to_string() });
+            return Some(Self { cause, message: message.to_string() });
         }
         let connect = causes(error).find_map(|cause| cause.downcast_ref::<ConnectError>())?;
-        Some(Self { cause: UnreachableCause::Network, said: connect.to_string() })
+        Some(Self { cause: UnreachableCause::Network, message: connect.to_string() })
     }
 }
 
@@ -121,9 +171,29 @@ mod tests {
         details.add_bad_request_violation("title", "expected 1 to 200 characters");
         let status = Status::with_error_details(Code::InvalidArgument, "x".repeat(9_000), details);
         let CallError::Refused(refusal) = CallError::from(status) else { panic!("the node was reached") };
-        assert_eq!((refusal.code, refusal.reason.as_str()), (Code::InvalidArgument, "INVALID_DOCUMENT"));
+        assert_eq!((refusal.code, refusal.raw_reason.as_str()), (Code::InvalidArgument, "INVALID_DOCUMENT"));
         assert_eq!(refusal.message.len(), MESSAGE_MAX_CHARS);
-        assert_eq!(refusal.fields[0].field, "title");
+        assert_eq!((refusal.reason, refusal.fields[0].field.as_str()), (None, "title"));
+        assert_eq!(refusal.fields[0].problem, Coded { code: None, english: "expected 1 to 200 characters".into() });
+    }
+
+    #[test]
+    fn each_field_has_its_own_code_and_arguments() {
+        let metadata =
+            [("violation-0-max", "200"), ("violation-1-max", "7")].map(|(key, value)| (key.into(), value.into()));
+        let mut details = ErrorDetails::with_error_info("FIELD_INVALID", "comity", metadata);
+        details.set_bad_request(["TOO_LONG", "TOO_MANY", "FROM_A_NEWER_NODE"].map(|reason| {
+            tonic_types::FieldViolation {
+                reason: reason.to_owned(),
+                ..tonic_types::FieldViolation::new("title", "in English")
+            }
+        }));
+        let refusal = Refusal::from(&Status::with_error_details(Code::InvalidArgument, "", details));
+        assert_eq!(refusal.reason, Some(Reason::FieldInvalid));
+        assert_eq!(
+            refusal.fields.into_iter().map(|field| field.problem.code).collect::<Vec<_>>(),
+            [Some(FieldProblem::TooLong { max: 200 }), Some(FieldProblem::TooMany { max: 7 }), None]
+        );
     }
 
     #[test]

@@ -4,7 +4,8 @@
 use std::path::Path;
 
 use comity_core::canonical::{Hex32, InvalidJson};
-use comity_core::list::{Acknowledge, BallotId, Choice, Command, CommandId};
+use comity_core::dsse::EnvelopeSignature;
+use comity_core::list::{Choice, Command, CommandId};
 use comity_core::{KeyId, MemberId};
 use comity_identity::SigningKeyError;
 pub use comity_identity::SigningKeyFile;
@@ -59,11 +60,11 @@ pub enum InvalidToSign {
 /// What is wrong with a command that a node wants a person to sign.
 #[derive(Debug, thiserror::Error)]
 pub enum WrongCommand {
-    #[error("is no command that this version knows")]
+    #[error("is not a command that this version knows")]
     Unknown,
-    #[error("is no command: {0}")]
+    #[error("is not a valid command: {0}")]
     Malformed(InvalidJson),
-    #[error("is not in its one text form")]
+    #[error("is not in canonical form")]
     OtherForm,
     #[error("is for another federation, {0}")]
     OtherFederation(Hex32),
@@ -110,26 +111,17 @@ pub fn key_id(key: &SigningKeyFile) -> KeyId {
 }
 
 /// Signs a command with one key.
-pub fn sign(command: &Command, key: &SigningKeyFile) -> v1::PersonalSignature {
+pub fn sign(command: &Command, key: &SigningKeyFile) -> EnvelopeSignature {
     let signature = command.sign(key.signing_key()).signatures.pop();
     // INVARIANT: an envelope that was just signed has exactly one signature.
-    let sig = signature.map(|signature| signature.sig.to_vec()).unwrap_or_default();
-    v1::PersonalSignature { keyid: key_id(key).to_string(), sig }
+    signature.unwrap_or_else(|| EnvelopeSignature { keyid: key_id(key), sig: [0; 64] })
 }
 
-/// Adds a new acknowledgement of a ballot, signed with this key, to a request.
-pub fn sign_notice(
-    node: &Node,
-    ballot: BallotId,
-    key: &SigningKeyFile,
-    request: v1::AcknowledgeBallotRequest,
-) -> Result<v1::AcknowledgeBallotRequest, NoRandomBytes> {
-    let (federation, command_id, member) = (node.genesis().federation(), command_id()?, node.member());
-    let signature = Some(sign(&Command::Acknowledge(Acknowledge { federation, command_id, member, ballot }), key));
-    Ok(v1::AcknowledgeBallotRequest { command_id: command_id.to_string(), signature, ..request })
+pub(crate) fn signature_to_proto(signature: &EnvelopeSignature) -> v1::PersonalSignature {
+    v1::PersonalSignature { keyid: signature.keyid.to_string(), sig: signature.sig.to_vec() }
 }
 
-pub fn to_proto(command: &Command) -> v1::SignedCommand {
+pub(crate) fn to_proto(command: &Command) -> v1::SignedCommand {
     v1::SignedCommand { payload_type: command.payload_type().to_owned(), payload: command.to_payload() }
 }
 
@@ -150,7 +142,7 @@ pub fn in_words(command: &Command) -> String {
     match command {
         Command::Table(c) => format!("table for decision: {} (text {})", c.motion, digits(&c.public_part.to_string())),
         Command::Vote(c) => {
-            let correcting = c.replaces.map(|_| ", correcting the vote that stands").unwrap_or_default();
+            let correcting = c.replaces.map(|_| ", correcting the current vote").unwrap_or_default();
             let reason = c.reason.as_ref().map(|reason| format!(": {reason}")).unwrap_or_default();
             let word = match c.choice {
                 Choice::Abstain => "abstain",
@@ -206,7 +198,7 @@ pub fn in_words(command: &Command) -> String {
         }
         Command::RevokePerson(c) => format!("revoke the person's key {}", KeyId::of(&c.key.0)),
         Command::RequireSignatures(c) if c.required => "require two people's signatures from now on".into(),
-        Command::RequireSignatures(_) => "require people's signatures no more".into(),
+        Command::RequireSignatures(_) => "no longer require people's signatures".into(),
     }
 }
 

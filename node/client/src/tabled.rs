@@ -38,9 +38,9 @@ pub struct InvalidTabled {
 /// How it differs.
 #[derive(Debug, thiserror::Error)]
 pub enum NotTabled {
-    #[error("the node does not say what was tabled")]
-    Unsaid,
-    #[error("what the node says was tabled is not what this id stands for")]
+    #[error("the node did not send what was tabled")]
+    NotSent,
+    #[error("what the node sent as tabled does not match this id")]
     OtherBallot,
     #[error("what was tabled: {0}")]
     Malformed(InvalidJson),
@@ -56,7 +56,7 @@ pub enum NotTabled {
 
 /// The text of a ballot is missing, so nobody can consent.
 #[derive(Debug, thiserror::Error)]
-#[error("ballot {ballot}: its text is not there, it was erased or has not come; nothing was signed")]
+#[error("ballot {ballot}: its text is missing: it was erased or has not arrived; nothing was signed")]
 pub struct MissingText {
     pub ballot: BallotId,
 }
@@ -66,12 +66,12 @@ impl Tabled {
     ///
     /// # Errors
     /// They do not match.
-    pub fn read(node: &Node, ballot: BallotId, wire: Option<&v1::Tabled>) -> Result<Self, InvalidTabled> {
+    pub(crate) fn read(node: &Node, ballot: BallotId, wire: Option<&v1::Tabled>) -> Result<Self, InvalidTabled> {
         Self::check(node.genesis().federation(), ballot, wire).map_err(|problem| InvalidTabled { ballot, problem })
     }
 
     fn check(federation: Hex32, ballot: BallotId, wire: Option<&v1::Tabled>) -> Result<Self, NotTabled> {
-        let wire = wire.ok_or(NotTabled::Unsaid)?;
+        let wire = wire.ok_or(NotTabled::NotSent)?;
         if Hex32(sha256(&wire.payload)) != ballot {
             return Err(NotTabled::OtherBallot);
         }
@@ -121,15 +121,8 @@ impl Tabled {
         match &self.text {
             TabledText::Subject(part) => format!("{}: {}", self.table.motion, part.subject.primary_name()),
             TabledText::Statement(_) => self.table.motion.to_string(),
-            TabledText::Missing => format!("{} (its text is not there)", self.table.motion),
+            TabledText::Missing => format!("{} (its text is missing)", self.table.motion),
         }
-    }
-
-    /// Whether the other fields of a node's answer match what was tabled.
-    pub fn matches_answer(&self, ballot: &v1::Ballot) -> bool {
-        ballot.motion == self.table.motion.to_string()
-            && ballot.proposer == self.table.member.to_string()
-            && ballot.motion_json == canonical::to_vec(&self.table.motion)
     }
 }
 
@@ -156,8 +149,15 @@ mod tests {
         let (federation, salt) = (Hex32([7; 32]), Hex32([9; 32]));
         let public_part = PublicText { salt, bytes: text.to_vec() }.digest();
         let (command_id, member) = (CommandId::new([1; 16]), "FR".parse().unwrap());
-        let payload =
-            canonical::to_vec(&Table { federation, command_id, member, motion, public_part, commitments: Vec::new() });
+        let payload = canonical::to_vec(&Table {
+            federation,
+            command_id,
+            member,
+            motion,
+            public_part,
+            commitments: Vec::new(),
+            text_version: None,
+        });
         let text = Some(v1::PublicText { salt: salt.0.to_vec(), text: text.to_vec() });
         (federation, Hex32(sha256(&payload)), v1::Tabled { payload, text })
     }
@@ -173,10 +173,10 @@ mod tests {
             let refused = Tabled::check(federation, id, wire).unwrap_err().to_string();
             assert!(refused.contains(problem), "{refused}");
         };
-        is_refused(None, id, "does not say what was tabled");
-        is_refused(Some(&wire), Hex32([0; 32]), "not what this id stands for");
+        is_refused(None, id, "did not send what was tabled");
+        is_refused(Some(&wire), Hex32([0; 32]), "does not match this id");
         let bare = Tabled::check(federation, id, Some(&v1::Tabled { text: None, ..wire.clone() })).unwrap();
-        assert!(bare.in_words().contains("its text is not there") && bare.ensure_text(id).is_err());
+        assert!(bare.in_words().contains("its text is missing") && bare.ensure_text(id).is_err());
         let mut other = wire.clone();
         other.text.as_mut().unwrap().text = br#"{"statement":"It paid."}"#.to_vec();
         is_refused(Some(&other), id, "not the one that was tabled");
@@ -186,7 +186,7 @@ mod tests {
         for at in 0..wire.payload.len() {
             let mut other = wire.clone();
             other.payload[at] ^= 1;
-            is_refused(Some(&other), id, "not what this id stands for");
+            is_refused(Some(&other), id, "does not match this id");
         }
         let (_, id, wire) = tabled(Motion::Suspend { target: "DE".parse().unwrap() }, b"no statement");
         is_refused(Some(&wire), id, "the text that was tabled");

@@ -1,7 +1,119 @@
 //! Conversions from and to protobuf.
 
+use std::fmt::Display;
+use std::str::FromStr;
+
 use jiff::Timestamp;
+use serde::Serializer;
 use serde_json::Value;
+
+use crate::refusal::CallError;
+
+/// Defines an enum of states or kinds, each with its word in `-o json`. `Unknown` is added for what a newer node sends.
+///
+/// ```text
+/// states! {
+///     pub enum ApprovalState from v1::ApprovalState { Pending = "pending", Done = "done" }
+/// }
+/// ```
+///
+/// With `from`, the variants have the names of the wire enum's, and a missing one does not compile: read it with `approval.state().into()`.
+/// Without `from`, it travels as its word: read it with `from_word`.
+macro_rules! states {
+    (
+        $(#[$attribute:meta])*
+        pub enum $name:ident from $wire:ty { $($(#[$variant_attribute:meta])* $variant:ident = $word:literal),+ $(,)? }
+    ) => {
+        $crate::wire::states! {
+            $(#[$attribute])*
+            pub enum $name { $($(#[$variant_attribute])* $variant = $word),+ }
+        }
+
+        impl From<$wire> for $name {
+            fn from(wire: $wire) -> Self {
+                type Wire = $wire;
+                match wire {
+                    Wire::Unspecified => Self::Unknown,
+                    $(Wire::$variant => Self::$variant),+
+                }
+            }
+        }
+
+        impl From<$name> for $wire {
+            fn from(state: $name) -> Self {
+                match state {
+                    $name::Unknown => Self::Unspecified,
+                    $($name::$variant => Self::$variant),+
+                }
+            }
+        }
+    };
+    (
+        $(#[$attribute:meta])*
+        pub enum $name:ident { $($(#[$variant_attribute:meta])* $variant:ident = $word:literal),+ $(,)? }
+    ) => {
+        $(#[$attribute])*
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        pub enum $name {
+            $($(#[$variant_attribute])* $variant,)+
+            /// The node sent none, or one that this client does not know.
+            Unknown,
+        }
+
+        impl $name {
+            /// Without `Unknown`.
+            pub const ALL: &[Self] = &[$(Self::$variant),+];
+
+            pub const fn as_str(self) -> &'static str {
+                match self {
+                    $(Self::$variant => $word,)+
+                    Self::Unknown => "unspecified",
+                }
+            }
+
+            pub fn from_word(word: &str) -> Self {
+                Self::ALL.iter().copied().find(|known| known.as_str() == word).unwrap_or(Self::Unknown)
+            }
+        }
+
+        impl std::fmt::Display for $name {
+            fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+                f.pad(self.as_str())
+            }
+        }
+
+        impl serde::Serialize for $name {
+            fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+                serializer.serialize_str(self.as_str())
+            }
+        }
+    };
+}
+pub(crate) use states;
+
+/// Parses a field of an answer.
+pub(crate) fn parse<T: FromStr>(field: &'static str, text: &str) -> Result<T, CallError> {
+    text.parse().map_err(|_| CallError::InvalidAnswer { field })
+}
+
+/// Like [`parse`], but an empty field is `None`.
+pub(crate) fn parse_optional<T: FromStr>(field: &'static str, text: &str) -> Result<Option<T>, CallError> {
+    (!text.is_empty()).then(|| parse(field, text)).transpose()
+}
+
+/// Like [`parse`], for a repeated field.
+pub(crate) fn parse_all<T: FromStr>(field: &'static str, texts: &[String]) -> Result<Vec<T>, CallError> {
+    texts.iter().map(|text| parse(field, text)).collect()
+}
+
+/// Serializes a value as its text, and `None` as `""`.
+pub fn or_empty<T: Display, S: Serializer>(value: &Option<T>, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&text_or_empty(value.as_ref()))
+}
+
+pub fn text_or_empty(value: Option<impl Display>) -> String {
+    value.map(|value| value.to_string()).unwrap_or_default()
+}
 
 /// The word for an enum value in documents: `PROPOSAL_STATE_DRAFT` becomes `draft`.
 pub fn lower(name: &str, prefix: &str) -> String {

@@ -14,7 +14,7 @@ use crate::person::Person;
 use crate::problem::Problem;
 use crate::shared::Shared;
 use crate::sign_in::Session;
-use crate::visit::Visit;
+use crate::visit::{REQUEST_ID, Visit};
 
 /// Answers one request for a page, with or without a form.
 pub(crate) async fn answer(
@@ -31,6 +31,10 @@ pub(crate) async fn answer(
     };
     let CheckedRequest { language, path, query, form, .. } = asked;
     let is_sent = form.is_some();
+    let node = match &form {
+        Some(form) => Arc::new(node.with_request_id(form.get(REQUEST_ID))),
+        None => node,
+    };
     let mut visit = Visit {
         language,
         person,
@@ -53,8 +57,8 @@ pub(crate) async fn answer(
         };
         match sent {
             Ok(done) => {
-                if !done.said.is_empty() {
-                    visit.shared.sign_in.set_result(&visit.session.id, done.said, done.marking);
+                if !done.message.is_empty() {
+                    visit.shared.sign_in.set_result(&visit.session.id, done.message, done.marking);
                 }
                 return Redirect::to(&done.to).into_response();
             }
@@ -73,10 +77,10 @@ fn who(shared: &Shared, asked: &CheckedRequest) -> Option<(Session, Person)> {
 
 async fn show(page: &'static Page, visit: Visit, frame: Frame) -> Response {
     let shown = match (page.show)(&visit).await {
-        // Pages without a call to the node refuse other roles here, as the node would.
-        Ok(_) if !page.roles.contains(&visit.person.role) => Err(Problem::OtherRole),
+        // Without a call to the node, other roles are refused here, as the node would.
+        Ok(_) | Err(Problem::Missing) if !page.call.roles.contains(&visit.person.role) => Err(Problem::OtherRole),
         // The id in the address has the wrong form.
-        Err(problem) if matches!(problem.fields().as_slice(), [("id", _)]) => Err(Problem::Missing),
+        Err(problem) if matches!(problem.fields(visit.language).as_slice(), [("id", _)]) => Err(Problem::Missing),
         shown => shown,
     };
     if let Err(Problem::Call(comity_client::CallError::Unreachable(_))) = &shown {

@@ -10,8 +10,8 @@ use crate::word_runs::WordRuns;
 
 texts! { pub(crate) struct Words {
     who: "Who it is", "De qui il s’agit";
-    why: "Reasons for the listing", "Motifs de l’inscription";
-    to_be_completed: "To be completed before tabling:", "À compléter avant de soumettre :";
+    why: "Statement of case", "Exposé des motifs";
+    to_be_completed: "To be completed before tabling:", "À compléter avant le dépôt :";
     kind: "Kind", "Catégorie";
     names: "Names", "Noms";
     born: "Born", "Naissance";
@@ -27,14 +27,14 @@ texts! { pub(crate) struct Words {
     link: "Linked with", "Liens";
     other_lists: "On other lists", "Sur d’autres listes";
     notes: "Remarks", "Remarques";
-    involvement: "Part in chemical weapons", "Rôle en matière d’armes chimiques";
+    involvement: "Involvement with chemical weapons", "Implication en matière d’armes chimiques";
     measures: "What the states are asked to impose", "Mesures demandées aux États";
     assessment: "Assessment, never published", "Évaluation, jamais publiée";
     sources: "Sources, never published", "Sources, jamais publiées";
     reliability: "reliability {}", "fiabilité {}";
     credibility: "credibility {}", "crédibilité {}";
     kept: "kept at: {}", "conservé : {}";
-    incidents: "Attacks", "Attaques";
+    incidents: "Incidents", "Incidents";
     labelled: "{}: {}", "{} : {}";
     record: "{}, no. {}", "{}, nº {}";
 } }
@@ -146,12 +146,12 @@ impl Case {
 fn source_cell(language: Language, source: &Source) -> Cell {
     let words = Words::of(language);
     let graded = |group: &str, grade: String| format!("{grade} ({})", language.term(group, &grade));
-    let said = [
+    let details = [
         source.reliability.map(|grade| fill(words.reliability, &[&graded("reliability", format!("{grade:?}"))])),
         source.credibility.map(|grade| fill(words.credibility, &[&graded("credibility", grade.to_string())])),
         source.locator.as_ref().map(|place| fill(words.kept, &[place])),
     ];
-    Cell::from(&source.description).note(said.into_iter().flatten().collect::<Vec<_>>().join(", "))
+    Cell::from(&source.description).note(details.into_iter().flatten().collect::<Vec<_>>().join(", "))
 }
 
 fn incident_cell(language: Language, incident: &IncidentMention) -> Cell {
@@ -225,11 +225,11 @@ fn name_cell(language: Language, name: &Name) -> Cell {
         NameKind::Former => "former",
         NameKind::Current => "current",
     };
-    let mut said = vec![language.term("name", kind)];
+    let mut details = vec![language.term("name", kind)];
     if name.quality == NameQuality::Weak {
-        said.push(language.term("quality", "weak"));
+        details.push(language.term("quality", "weak"));
     }
-    Cell::from(&name.full).note(said.join(", "))
+    Cell::from(&name.full).note(details.join(", "))
 }
 
 fn identifier(language: Language, number: &Identifier) -> Cell {
@@ -274,7 +274,7 @@ mod tests {
         let (old, new) = (part(&["A", "B"], "He signed."), part(&["A", "C"], "He signed twice."));
         let change = Case::change(Language::French, "x", &old, &new);
         let rows: Vec<&str> = change.rows.iter().map(|row| row.field.as_str()).collect();
-        assert_eq!(rows, ["Noms", "Motifs de l’inscription"]);
+        assert_eq!(rows, ["Noms", "Exposé des motifs"]);
         let differing: Vec<bool> = change.rows[0].before.iter().map(|value| value.differs).collect();
         assert_eq!(differing, [false, true]);
         assert!(Case::change(Language::English, "x", &old, &old).rows.is_empty());

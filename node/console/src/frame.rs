@@ -36,7 +36,7 @@ texts! { pub(crate) struct Words {
     again: "Try again with what I typed", "Réessayer avec ce que j’ai saisi";
     undecided: "A second person still has to decide", "Une seconde personne doit encore décider";
     next_step: "The next step of the story", "La prochaine étape de l’histoire";
-    act_as: "Go on as", "Continuer en tant que";
+    act_as: "Continue as", "Continuer en tant que";
 } }
 
 /// The pages below these addresses have titles that anybody may read.
@@ -172,16 +172,16 @@ impl Frame {
     /// An error page, if the page itself could not be made. The text that was typed into its form can be sent again from here.
     pub(crate) fn problem(&self, problem: &Problem, typed: Option<&Fields>) -> Response {
         let words = Words::of(self.language);
-        let [what, next] = problem.said(self.language);
+        let [what, next] = problem.explain(self.language);
         let (title, marking) = (words.wrong.to_owned(), Default::default());
         let shown =
             PageContent { title, marking, content: String::new(), waiting: 0, undecided: Vec::new(), file: None };
         let kept = typed.map(|typed| (self.path.as_str(), typed));
         // This page has no form, so the fields have no labels.
-        let fields = problem.fields().into_iter().map(|(field, description)| WrongField {
+        let fields = problem.fields(self.language).into_iter().map(|(field, description)| WrongField {
             id: String::new(),
             label: self.field_name(field),
-            description: problem.described(self.language, description),
+            description,
         });
         let wrong = Some(Wrong { what, next, fields: fields.collect() });
         self.render(problem.status(), Page { wrong, kept, ..self.empty(&shown) })
@@ -189,7 +189,7 @@ impl Frame {
 
     fn wrong(&self, problem: &Problem, visit: &Visit) -> Wrong {
         let labels = visit.labels.lock().unwrap_or_else(PoisonError::into_inner);
-        let mut fields = problem.fields();
+        let mut fields = problem.fields(self.language);
         // The title of a proposal is the name of its subject. The field of the name has the error already.
         if fields.iter().any(|(field, _)| *field == "primary_name") {
             fields.retain(|(field, _)| *field != "title");
@@ -199,10 +199,10 @@ impl Frame {
             WrongField {
                 id: here.map(|(name, _)| field_id(name)).unwrap_or_default(),
                 label: here.map_or_else(|| self.field_name(field), |(_, label)| label.clone()),
-                description: problem.described(self.language, description),
+                description,
             }
         });
-        let [what, next] = problem.said(self.language);
+        let [what, next] = problem.explain(self.language);
         Wrong { what, next, fields: fields.collect() }
     }
 
@@ -233,7 +233,7 @@ impl Frame {
     fn empty<'a>(&'a self, shown: &'a PageContent) -> Page<'a> {
         let (language, words) = (self.language, Words::of(self.language));
         let role = self.person.as_ref().map(|person| person.role);
-        let in_navigation = pages::all().filter(|page| role.is_some_and(|role| page.roles.contains(&role)));
+        let in_navigation = pages::all().filter(|page| role.is_some_and(|role| page.call.roles.contains(&role)));
         let navigation = in_navigation.filter_map(|page| {
             let is_here =
                 self.path == page.path || (page.path != "/" && self.path.starts_with(&format!("{}/", page.path)));
@@ -263,7 +263,7 @@ impl Frame {
             is_demonstration: self.shared.is_demonstration(),
             navigation: navigation.collect(),
             languages: languages.collect(),
-            done: done.map(|(said, _)| said),
+            done: done.map(|(message, _)| message),
             wrong: None,
             step: None,
             undecided: &shown.undecided,

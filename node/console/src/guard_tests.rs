@@ -76,7 +76,7 @@ async fn a_link_signs_in_one_browser_until_it_signs_out() {
     // The node is not running, and the page explains that.
     let page = ask(&shared, "GET", "/", &[("cookie", &cookie)], "").await;
     assert_eq!(page.status, StatusCode::SERVICE_UNAVAILABLE);
-    assert!(page.text.contains("cannot be reached") && page.text.contains("France"), "{}", page.text);
+    assert!(page.text.contains("cannot connect") && page.text.contains("France"), "{}", page.text);
 
     let own = [("origin", origin.as_str()), ("cookie", cookie.as_str())];
     let without_token = ask(&shared, "POST", "/sign-out", &own, "").await;

@@ -15,13 +15,14 @@ use crate::texts::{fill, texts};
 texts! { struct Words {
     operator: "operator", "opérateur";
     approver: "approver", "approbateur";
-    policy: "policy officer", "responsable des règles";
+    policy: "policy officer", "responsable des politiques";
     auditor: "auditor", "auditeur";
     admin: "administrator", "administrateur";
     node: "node", "nœud";
     zone: "{} time", "heure de {}";
     zone_of_vowel: "{} time", "heure d’{}";
     unknown_time: "at no known time", "à une date inconnue";
+    in_english: "{}", "« {} » (en anglais)";
 } }
 
 /// The names of states and bodies by code, the same as on the public site.
@@ -73,6 +74,21 @@ const MONTHS: [[&str; 2]; 12] = [
 ];
 
 impl Language {
+    /// A message that came without a code that this console knows.
+    pub(crate) fn in_english(self, text: &str) -> String {
+        fill(Words::of(self).in_english, &[text])
+    }
+
+    /// A sentence of the page. An English page adds the technical detail, which exists only in English.
+    pub(crate) fn with_detail(self, sentence: &str, detail: &str) -> String {
+        match self {
+            Self::English if !detail.is_empty() => {
+                format!("{}: {}.", sentence.trim_end_matches('.'), detail.trim_end_matches('.'))
+            }
+            Self::English | Self::French => sentence.to_owned(),
+        }
+    }
+
     /// Every language.
     pub const ALL: [Self; 2] = [Self::English, Self::French];
 

@@ -1,12 +1,12 @@
 //! The console: pages in which the people of a ministry propose, approve, vote and audit, over their own connection to their node.
 //!
-//! It is a client like the command line, based on `comity-client` and the types of core and proto. It has no rules and no store: the node
+//! It is a client like the command line, based on `comity-client` and the types of core. It has no rules and no store: the node
 //! decides who may do what. Nothing of a page is kept after it was shown.
 //!
 //! # How to add a page
 //!
 //! 1. Open the file of its subject in `src/pages/`. `pages/approvals.rs` has a list, a page and a form to copy. Add a row to `PAGES`: address,
-//!    roles, the call that the page always needs, and its functions. No other file changes.
+//!    the call that the page always needs (`Rpc::named`), which decides its roles, and its functions. No other file changes.
 //! 2. `show` receives a [`Visit`](visit::Visit). `visit.node()` is the connection as this person. Use `?` after each call: errors are shown in
 //!    words. Return `PageContent::new(title, marking, &template)`. The template only has the content; `frame.rs` adds the rest.
 //! 3. Put texts into `texts!` in the same file, English and French on one line. `{{ }}` escapes everything and makes invisible characters
@@ -14,7 +14,7 @@
 //! 4. Use the parts in `parts.rs`: `{% let table = &approvals %}{% include "parts/table.html" %}`.
 //! 5. A form begins with `{% include "parts/form.html" %}` and ends with `</form>`. Make its fields with `visit.field(…)` and
 //!    `visit.choices(…)`, and give them the names of the request's fields. Then typed text and errors are shown again without further code.
-//! 6. `send` reads `visit.typed(…)`, makes its call with `visit.request_id()`, and returns `Done::new(address, sentence)`. It only runs for a
+//! 6. `send` reads `visit.typed(…)`, makes its call on `visit.node()`, which carries the form's request id, and returns `Done::new(address, sentence)`. It only runs for a
 //!    form that was made for this page, session and person. A form that is sent twice is carried out once.
 //! 7. For a table that can be saved, `show` first returns `table.saved(visit, "name")` if that is something, and shows `table.save(visit)`.
 //! 8. `waiting` of the subject returns tasks for the start page.
@@ -23,10 +23,12 @@
 
 mod act;
 mod answer;
+mod ballot_outcome;
 mod case;
 mod console;
 mod dates;
 mod escape;
+mod field_problem;
 mod fields;
 mod frame;
 mod guard;
@@ -35,7 +37,9 @@ mod language;
 mod link_file;
 mod marking;
 mod motion;
+mod node_warning;
 mod notices;
+mod obstacle;
 mod own_user;
 mod page;
 mod pages;
@@ -46,6 +50,8 @@ mod permission;
 mod person;
 mod problem;
 mod read_date;
+mod record_words;
+mod refusals;
 mod roster;
 mod routes;
 mod saved_table;
@@ -56,9 +62,9 @@ mod signatures;
 mod story;
 mod terms;
 mod texts;
+mod unverified;
 mod visit;
 mod word_runs;
-mod wrong_field;
 
 pub use crate::console::{Console, LinkFiles};
 pub use crate::language::Language;

@@ -1,5 +1,6 @@
 //! Says in one sentence what a ballot decides.
 
+use comity_client::answer::BallotKind;
 use comity_core::list::Motion;
 use comity_core::rule::Rule;
 
@@ -7,23 +8,54 @@ use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    list: "Put {} on the agreed list", "Inscrire {} sur la liste commune";
-    amend: "Change entry {} of the agreed list: {}", "Modifier l’inscription {} de la liste commune : {}";
-    delist: "Take {} off the agreed list: {}", "Retirer {} de la liste commune : {}";
-    merge: "Make entry {} one with entry {}", "Réunir l’inscription {} à l’inscription {}";
+    list: "Designate {}", "Désigner {}";
+    amend: "Amend entry {} of the agreed list: {}", "Modifier l’inscription {} de la liste commune : {}";
+    delist: "Delist {}: {}", "Radier {} : {}";
+    merge: "Merge entry {} into entry {}", "Fusionner l’inscription {} avec l’inscription {}";
     admit: "Admit {} as a member state, with a vote", "Admettre {} comme État membre, avec droit de vote";
     admit_recipient: "Admit {} as a recipient, without a vote", "Admettre {} comme destinataire, sans droit de vote";
     suspend: "Suspend {} from the coalition", "Suspendre {} de la coalition";
-    readmit: "Let {} take part again", "Laisser {} participer de nouveau";
+    readmit: "Readmit {}", "Réadmettre {}";
     expel: "Expel {} from the coalition", "Exclure {} de la coalition";
     replace_keys: "Replace the lost keys of {}", "Remplacer les clés perdues de {}";
     change_rule: "Decide ballots of the kind “{}” by another rule: {}", "Décider les scrutins du type « {} » selon une autre règle : {}";
-    unanimity: "all states must say yes", "tous les États doivent dire oui";
-    quorum: "{} of the states must say yes", "{} des États doivent dire oui";
-    silence: "silence for {} working days; {} of the states must take notice within {} working days; days end at {}:00 UTC; a hold lasts {} months and can be extended by {}", "silence de {} jours ouvrables ; {} des États doivent prendre acte sous {} jours ouvrables ; les jours finissent à {} h UTC ; une suspension dure {} mois, prolongeable de {}";
+    unanimity: "all states must vote yes", "tous les États doivent voter pour";
+    quorum: "{} of the states must vote yes", "{} des États doivent voter pour";
+    silence: "silence period of {} working days; {} of the states must acknowledge within {} working days; days end at {}:00 UTC; a hold lasts {} months and can be extended by {}", "délai d’opposition de {} jours ouvrables ; {} des États doivent accuser réception sous {} jours ouvrables ; les jours finissent à {} h UTC ; une mise en attente dure {} mois, prolongeable de {}";
     days_off: "{}; days off: {}", "{} ; jours chômés : {}";
     raise_version: "Raise the version of the rules to {}", "Relever la version des règles à {}";
 } }
+
+texts! { struct Kinds {
+    list: "Designate", "Désigner";
+    amend: "Amend an entry", "Modifier une inscription";
+    delist: "Delist", "Radier";
+    merge: "Merge two entries", "Fusionner deux inscriptions";
+    admit: "Admit to the coalition", "Admettre dans la coalition";
+    suspend: "Suspend from the coalition", "Suspendre de la coalition";
+    expel: "Expel from the coalition", "Exclure de la coalition";
+    replace_keys: "Replace lost keys", "Remplacer des clés perdues";
+    change_rule: "Change a rule of decision", "Modifier une règle de décision";
+    raise_version: "Raise the version of the rules", "Relever la version des règles";
+    unknown: "A kind of ballot that this version does not know", "Type de scrutin inconnu de cette version";
+} }
+
+pub(crate) fn kind_name(language: Language, kind: BallotKind) -> &'static str {
+    let kinds = Kinds::of(language);
+    match kind {
+        BallotKind::List => kinds.list,
+        BallotKind::Amend => kinds.amend,
+        BallotKind::Delist => kinds.delist,
+        BallotKind::Merge => kinds.merge,
+        BallotKind::Admit => kinds.admit,
+        BallotKind::Suspend => kinds.suspend,
+        BallotKind::Expel => kinds.expel,
+        BallotKind::ReplaceKeys => kinds.replace_keys,
+        BallotKind::ChangeRule => kinds.change_rule,
+        BallotKind::RaiseVersion => kinds.raise_version,
+        BallotKind::Unknown => kinds.unknown,
+    }
+}
 
 /// `subject` is the name of the person or body. It may be empty.
 pub(crate) fn in_words(language: Language, motion: &Motion, subject: &str) -> String {
@@ -45,9 +77,10 @@ pub(crate) fn in_words(language: Language, motion: &Motion, subject: &str) -> St
         Motion::Readmit { target } => fill(words.readmit, &[&member(target.as_str())]),
         Motion::Expel { target } => fill(words.expel, &[&member(target.as_str())]),
         Motion::ReplaceKeys { target, .. } => fill(words.replace_keys, &[&member(target.as_str())]),
-        Motion::ChangeRule { kind, rule } => {
-            fill(words.change_rule, &[&language.term("ballot", kind.as_str()), &rule_in_words(language, rule)])
-        }
+        Motion::ChangeRule { kind, rule } => fill(
+            words.change_rule,
+            &[kind_name(language, BallotKind::from_word(kind.as_str())), &rule_in_words(language, rule)],
+        ),
         Motion::RaiseVersion { version } => fill(words.raise_version, &[&version.to_string()]),
     }
 }
@@ -60,9 +93,9 @@ fn rule_in_words(language: Language, rule: &Rule) -> String {
         Rule::NoObjection(it) => {
             let numbers = [it.period_days, it.notice_days, it.closing_hour, it.hold_months, it.extension_months];
             let [period, notice, hour, hold, extension] = numbers.map(|number| number.to_string());
-            let said = fill(words.silence, &[&period, &it.presence.to_string(), &notice, &hour, &hold, &extension]);
+            let rule = fill(words.silence, &[&period, &it.presence.to_string(), &notice, &hour, &hold, &extension]);
             let off: Vec<String> = it.days_off.iter().map(|day| language.written_date(&day.to_string())).collect();
-            if off.is_empty() { said } else { fill(words.days_off, &[&said, &off.join(", ")]) }
+            if off.is_empty() { rule } else { fill(words.days_off, &[&rule, &off.join(", ")]) }
         }
     }
 }
@@ -75,7 +108,7 @@ mod tests {
     fn the_description_of_a_rule_has_all_its_numbers() {
         assert_eq!(
             rule_in_words(Language::English, &"no_objection(off=2027-01-01)".parse().unwrap()),
-            "silence for 10 working days; 2/3 of the states must take notice within 5 working days; days end at 17:00 UTC; \
+            "silence period of 10 working days; 2/3 of the states must acknowledge within 5 working days; days end at 17:00 UTC; \
              a hold lasts 6 months and can be extended by 3; days off: 1 January 2027"
         );
     }

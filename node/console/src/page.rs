@@ -3,7 +3,7 @@
 use std::pin::Pin;
 
 use askama::Template;
-use comity_core::Role;
+use comity_core::rpc::Rpc;
 
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -16,10 +16,8 @@ use crate::visit::Visit;
 pub struct Page {
     /// Its address pattern for axum: `/approvals/{id}`.
     pub path: &'static str,
-    /// The roles that can use it. The node decides who may make `call`; a test checks that these are the same roles.
-    pub roles: &'static [Role],
-    /// The call to the node that the page always needs, such as `ApprovalService/GetApproval`.
-    pub call: &'static str,
+    /// The call to the node that the page always needs. The page is for the roles that may make it.
+    pub call: &'static Rpc,
     /// Its name in the navigation. `None` if it is not there.
     pub(crate) in_navigation: Option<fn(Language) -> &'static str>,
     /// Makes the page, including text that was typed into its form before.
@@ -86,19 +84,19 @@ impl PageContent {
     }
 }
 
-/// A form was carried out. The browser opens the page `to`, which shows the sentence `said`.
+/// A form was carried out. The browser opens the page `to`, which shows the sentence `message`.
 #[derive(Debug)]
 pub(crate) struct Done {
     pub(crate) to: String,
-    pub(crate) said: String,
+    pub(crate) message: String,
     /// The marking of the record that the sentence names.
     pub(crate) marking: HighestMarking,
 }
 
 impl Done {
     /// `to` is an address of the console.
-    pub(crate) fn new(to: impl Into<String>, said: impl Into<String>) -> Self {
-        Self { to: to.into(), said: said.into(), marking: HighestMarking::default() }
+    pub(crate) fn new(to: impl Into<String>, message: impl Into<String>) -> Self {
+        Self { to: to.into(), message: message.into(), marking: HighestMarking::default() }
     }
 
     /// Sets the marking of the record that the sentence names.

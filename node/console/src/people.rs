@@ -24,11 +24,11 @@ use crate::visit::{REQUEST_ID, TOKEN};
 
 texts! { struct Words {
     title: "Whom do you want to be?", "Qui voulez-vous être ?";
-    intro: "This is a demonstration: ministries of invented people, each with a node of its own on this machine. Act as one of them, then as another: what one person asks for, a second one approves.", "Ceci est une démonstration : des ministères aux personnes fictives, chacun avec son propre nœud sur cette machine. Agissez au nom de l’une d’elles, puis d’une autre : ce que l’une demande, une seconde l’approuve.";
-    operator: "writes proposals, shows them to partners, and votes", "rédige des propositions, les montre à des partenaires et vote";
-    approver: "decides what another person asked for", "décide de ce qu’une autre personne a demandé";
-    policy: "says what each partner may see", "dit ce que chaque partenaire peut voir";
-    auditor: "reads and proves the access log", "lit et prouve le journal des accès";
+    intro: "This is a demonstration: ministries of invented people, each with a node of its own on this machine. Act as one of them, then as another: what one person requests, a second one approves.", "Ceci est une démonstration : des ministères aux personnes fictives, chacun avec son propre nœud sur cette machine. Agissez au nom de l’une d’elles, puis d’une autre : ce que l’une demande, une seconde l’approuve.";
+    operator: "writes proposals, shares them with partners, and votes", "rédige des propositions, les partage avec des partenaires et vote";
+    approver: "approves or refuses what another person requested", "approuve ou refuse ce qu’une autre personne a demandé";
+    policy: "sets the sharing policy for each partner", "définit la politique de partage de chaque partenaire";
+    auditor: "reads and verifies the access log", "lit et vérifie le journal des accès";
     admin: "runs the node", "exploite le nœud";
 } }
 

@@ -8,12 +8,12 @@ use crate::texts::{fill, texts};
 
 texts! { struct Words {
     proposals: "our proposals", "à nos propositions";
-    incidents: "our reports of attacks", "à nos signalements d’attaques";
+    incidents: "our incident reports", "à nos rapports d’incident";
     evidence: "our references to evidence", "à nos références à des preuves";
     answers: "our answers to its own records", "à nos réponses à ses propres documents";
     and: " and ", " et ";
     nothing: "{} may see none of our records.", "{} : aucun accès à nos documents.";
-    over: "{} may see none of our records any more. What it was permitted ended on {}.", "{} : plus aucun accès à nos documents. Ce qui était permis a pris fin le {}.";
+    expired: "{} may no longer see any of our records. Its policy expired on {}.", "{} : plus aucun accès à nos documents. Sa politique a expiré le {}.";
     reads: "{} may read {}, marked “{}” at most, {}{}.", "{} : accès {}, au plus au niveau « {} », {}{}.";
     sources: "with their sources", "avec leurs sources";
     no_sources: "without their sources", "sans leurs sources";
@@ -75,7 +75,7 @@ pub(crate) struct Permission {
     pub(crate) records: Vec<Records>,
     pub(crate) up_to: Tier,
     pub(crate) has_sources: bool,
-    /// The end of the permissions.
+    /// When the permissions expire.
     pub(crate) until: Option<Timestamp>,
 }
 
@@ -136,7 +136,7 @@ impl Permission {
         let Some((last, others)) = self.records.split_last() else { return fill(words.nothing, &[party]) };
         let until = language.end(self.until.map(Timestamp::to_jiff));
         if self.until.is_some_and(|until| until.to_jiff() <= jiff::Timestamp::now()) {
-            return fill(words.over, &[party, &until]);
+            return fill(words.expired, &[party, &until]);
         }
         let mut records = others.iter().map(|records| records.named(language)).collect::<Vec<_>>().join(", ");
         if !others.is_empty() {
@@ -203,10 +203,10 @@ mod tests {
 
     #[test]
     fn a_permission_is_described_in_words() {
-        let said = whole().in_words(Language::English);
-        assert!(said.starts_with("Germany may read our proposals, our reports of attacks, our references to evidence and our answers to its own records, marked “Confidential” at most, with their sources, until "), "{said}");
-        let ended = Permission { until: "2001-01-01T00:00:00Z".parse().ok(), ..whole() };
-        assert!(ended.in_words(Language::French).contains("plus aucun accès"));
+        let sentence = whole().in_words(Language::English);
+        assert!(sentence.starts_with("Germany may read our proposals, our incident reports, our references to evidence and our answers to its own records, marked “Confidential” at most, with their sources, until "), "{sentence}");
+        let expired = Permission { until: "2001-01-01T00:00:00Z".parse().ok(), ..whole() };
+        assert!(expired.in_words(Language::French).contains("plus aucun accès"));
         let nothing = Permission::nothing("CA".parse().unwrap());
         assert_eq!(nothing.in_words(Language::English), "Canada may see none of our records.");
     }

@@ -3,8 +3,8 @@
 
 use comity_client::answer::Approval;
 use comity_client::signing::{self, SigningKeyFile, ToSign};
+use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
-use comity_proto::v1;
 
 use crate::page::Done;
 use crate::problem::Problem;
@@ -12,10 +12,10 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    waits: "Asked for: {}. Another person of your ministry decides it now.", "Demandé : {}. Une autre personne de votre ministère en décide maintenant.";
-    signed: "Asked for, and signed with your key: {}. Another person of your ministry decides it now.", "Demandé et signé avec votre clé : {}. Une autre personne de votre ministère en décide maintenant.";
-    no_key: "Asked for: {}. Your ministry needs your own signature too, and the console knows no signing key of yours. In a terminal: comity approve sign {}", "Demandé : {}. Votre ministère exige aussi votre propre signature, et la console ne connaît aucune clé de signature à vous. Dans un terminal : comity approve sign {}";
-    other: "it asks you to sign something else than what you asked for: {}", "il vous demande de signer autre chose que ce que vous avez demandé : {}";
+    waits: "Requested: {}. Another person of your ministry decides it now.", "Demandé : {}. Une autre personne de votre ministère en décide maintenant.";
+    signed: "Requested, and signed with your key: {}. Another person of your ministry decides it now.", "Demandé et signé avec votre clé : {}. Une autre personne de votre ministère en décide maintenant.";
+    no_key: "Requested: {}. Your ministry needs your own signature too, and the console knows no signing key of yours. In a terminal: comity approve sign {}", "Demandé : {}. Votre ministère exige aussi votre propre signature, et la console ne connaît aucune clé de signature à vous. Dans un terminal : comity approve sign {}";
+    other: "it asks you to sign something other than what you requested: {}", "il vous demande de signer autre chose que ce que vous avez demandé : {}";
 } }
 
 /// The result of a request that waits for another person. If the author must sign too, this signs the command, after `is_asked` has
@@ -23,30 +23,27 @@ texts! { struct Words {
 pub(crate) async fn deferred(
     visit: &Visit,
     to: String,
-    approval: impl Into<Approval> + Send,
+    approval: Approval,
     is_asked: impl Fn(&Command) -> bool + Send,
 ) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
-    let approval: Approval = approval.into();
     let what = visit.approval(&approval).await;
     if approval.needs_signature() && visit.node().signing_key().is_none() {
-        return Ok(Done::new(to, fill(words.no_key, &[&what, &approval.id])).marked(&approval.banner));
+        return Ok(Done::new(to, fill(words.no_key, &[&what, approval.id.as_str()])).marked(&approval.banner));
     }
     let Some(waiting) = approval.to_sign(visit.node())? else {
-        let said = [vec![fill(words.waits, &[&what])], visit.language.warnings(&approval)].concat().join(" ");
-        return Ok(Done::new(to, said).marked(&approval.banner));
+        let message = [vec![fill(words.waits, &[&what])], visit.language.warnings(&approval)].concat().join(" ");
+        return Ok(Done::new(to, message).marked(&approval.banner));
     };
     if !is_asked(&waiting.command) {
         return Err(Problem::NotProved(fill(words.other, &[&visit.language.signed(&waiting)])));
     }
-    let signature = Some(sign(visit, &waiting)?);
-    let request = v1::SignApprovalRequest { id: approval.id, signature, ..Default::default() };
-    visit.node().approvals().sign_approval(request).await?;
+    Approval::sign(visit.node(), &approval.id, &sign(visit, &waiting)?).await?;
     Ok(Done::new(to, fill(words.signed, &[&what])).marked(&approval.banner))
 }
 
 /// Signs a pending request. Its text must be known.
-pub(crate) fn sign(visit: &Visit, waiting: &ToSign) -> Result<v1::PersonalSignature, Problem> {
+pub(crate) fn sign(visit: &Visit, waiting: &ToSign) -> Result<EnvelopeSignature, Problem> {
     waiting.ensure_text()?;
     Ok(signing::sign(&waiting.command, &key(visit)?))
 }

@@ -2,12 +2,16 @@
 
 use std::sync::Arc;
 
-use comity_client::answer::{Approval, Ballot, Record};
-use comity_core::{Role, SpiffeId};
-use comity_proto::v1;
+use comity_client::answer::{
+    Approval, ApprovalFilter, ApprovalState, Ballot, BallotFilter, BallotKind, BallotState, Record, RecordFilter,
+    RecordState,
+};
+use comity_core::approval::ApprovalId;
+use comity_core::{RecordKind, Role};
 
 use crate::act::named;
 use crate::language::Language;
+use crate::motion::kind_name;
 use crate::pages;
 use crate::person::Person;
 use crate::problem::Problem;
@@ -15,12 +19,15 @@ use crate::shared::Shared;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    approve: "Somebody in {} asked for this, and a second person decides: {}", "{} : quelqu’un a demandé ceci, et une seconde personne en décide : {}";
+    approve: "Somebody in {} requested this, and a second person decides: {}", "{} : quelqu’un a demandé ceci, et une seconde personne en décide : {}";
     vote: "{} has not voted yet on this ballot: {}", "{} : pas encore de vote sur ce scrutin : {}";
-    table: "A draft of {} can be shown to partners and tabled: {}", "Un projet de {} peut être montré aux partenaires et soumis : {}";
-    listed: "The states have put {} on the agreed list, as {}. {}", "Les États ont inscrit {} sur la liste commune, sous le numéro {}. {}";
+    table: "A draft of {} can be shared with partners and tabled: {}", "Un projet de {} peut être partagé avec les partenaires et déposé : {}";
+    listed: "The states have designated {}, as {}. {}", "Les États ont désigné {}, sous le numéro {}. {}";
     draft: "Nothing waits anywhere. Draft a proposal to begin a new case.", "Rien n’attend nulle part. Rédigez une proposition pour commencer un nouveau dossier.";
 } }
+
+/// How many items of each list are looked at.
+const NEWEST_MAX: usize = 50;
 
 /// A step, and who can do it.
 #[derive(Debug)]
@@ -44,8 +51,8 @@ pub(crate) async fn next_step(shared: &Arc<Shared>, language: Language) -> Optio
         to,
     };
     for approver in shared.people.iter().filter(|person| person.role == Role::Approver) {
-        if let Ok(Some((id, said))) = to_approve(shared, language, approver).await {
-            let sentence = fill(words.approve, &[language.member(approver.member.as_str()), &said]);
+        if let Ok(Some((id, description))) = to_approve(shared, language, approver).await {
+            let sentence = fill(words.approve, &[language.member(approver.member.as_str()), &description]);
             return Some(step(approver, sentence, format!("/approvals/{id}")));
         }
     }
@@ -54,24 +61,26 @@ pub(crate) async fn next_step(shared: &Arc<Shared>, language: Language) -> Optio
     if pages::has("/ballots/{id}") {
         let ballots = ballots(shared, first, true).await.unwrap_or_default();
         for operator in operators() {
-            let member = operator.member.as_str();
+            let member = operator.member;
             if let Some(ballot) = ballots.iter().find(|ballot| ballot.silent().any(|silent| silent == member)) {
                 let about = Some(ballot.subject.clone()).filter(|subject| !subject.is_empty());
-                let about = about.unwrap_or_else(|| language.term("ballot", &ballot.kind));
-                let sentence = fill(words.vote, &[language.member(member), &about]);
+                let about = about.unwrap_or_else(|| kind_name(language, ballot.kind).to_owned());
+                let sentence = fill(words.vote, &[language.member(member.as_str()), &about]);
                 return Some(step(operator, sentence, format!("/ballots/{}", ballot.id)));
             }
         }
     }
     for operator in operators().filter(|_| pages::has("/proposals/{id}")) {
         if let Ok(Some(draft)) = draft(shared, operator).await {
-            let sentence = fill(words.table, &[language.member(operator.member.as_str()), &draft.title]);
+            let sentence =
+                fill(words.table, &[language.member(operator.member.as_str()), &language.record_title(&draft)]);
             return Some(step(operator, sentence, format!("/proposals/{}", draft.id)));
         }
     }
     let newest = ballots(shared, first, false).await.unwrap_or_default().into_iter().next();
-    let sentence = match newest.filter(|ballot| ballot.kind == "list" && ballot.state == "adopted") {
-        Some(ballot) => fill(words.listed, &[&ballot.subject, &ballot.entry, words.draft]),
+    let listing = newest.filter(|ballot| ballot.kind == BallotKind::List && ballot.state == BallotState::Adopted);
+    let sentence = match listing.and_then(|ballot| Some((ballot.subject, ballot.entry?))) {
+        Some((subject, entry)) => fill(words.listed, &[&subject, &entry.to_string(), words.draft]),
         None => words.draft.to_owned(),
     };
     pages::has("/proposals/new").then(|| step(first, sentence, "/proposals/new".to_owned()))
@@ -82,32 +91,25 @@ async fn to_approve(
     shared: &Shared,
     language: Language,
     approver: &Person,
-) -> Result<Option<(String, String)>, Problem> {
+) -> Result<Option<(ApprovalId, String)>, Problem> {
     let node = shared.connections.of(approver).await?;
-    let request = v1::ListApprovalsRequest { page_size: 50, ..Default::default() };
-    let approvals = node.approvals().list_approvals(request).await?.into_inner().approvals;
-    let is_own = |approval: &Approval| {
-        approval.author.parse::<SpiffeId>().is_ok_and(|author| author.is_same_person(node.caller()))
+    let (approvals, _) = Approval::list(&node, &ApprovalFilter::default(), NEWEST_MAX).await?;
+    let can_decide = |approval: &Approval| {
+        approval.state == ApprovalState::Pending && !approval.author.is_same_person(node.caller())
     };
-    let mut approvals = approvals.into_iter().map(Approval::from);
-    let Some(approval) = approvals.find(|approval| approval.state == "pending" && !is_own(approval)) else {
-        return Ok(None);
-    };
-    let said = named(language, &node, &approval).await;
-    Ok(Some((approval.id, said)))
+    let Some(approval) = approvals.into_iter().find(can_decide) else { return Ok(None) };
+    let description = named(language, &node, &approval).await;
+    Ok(Some((approval.id, description)))
 }
 
 /// The newest first.
 async fn ballots(shared: &Shared, operator: &Person, open_only: bool) -> Result<Vec<Ballot>, Problem> {
     let node = shared.connections.of(operator).await?;
-    let request = v1::ListBallotsRequest { open_only, ..Default::default() };
-    let ballots = node.ballots().list_ballots(request).await?.into_inner().ballots;
-    Ok(ballots.into_iter().map(Ballot::from).collect())
+    Ok(Ballot::list(&node, &BallotFilter { open_only, ..BallotFilter::default() }, NEWEST_MAX).await?.0)
 }
 
 async fn draft(shared: &Shared, operator: &Person) -> Result<Option<Record>, Problem> {
     let node = shared.connections.of(operator).await?;
-    let request = v1::ListRecordsRequest { kind: v1::RecordKind::Proposal.into(), ..Default::default() };
-    let records = node.records().list_records(request).await?.into_inner().records;
-    Ok(records.into_iter().map(Record::from).find(|record| matches!(record.state.as_str(), "draft" | "shared")))
+    let (records, _) = Record::list(&node, &RecordFilter::of_kind(RecordKind::Proposal), NEWEST_MAX).await?;
+    Ok(records.into_iter().find(|record| matches!(record.state, RecordState::Draft | RecordState::Shared)))
 }

@@ -13,7 +13,7 @@ static TERMS: LazyLock<Terms> = LazyLock::new(|| {
         let mut cells = line.split('\t');
         Some(((cells.next()?, cells.next()?), [cells.next()?, cells.next()?]))
     };
-    let files = [include_str!("terms.tsv"), include_str!("refusals.tsv"), include_str!("pages/audit/terms.tsv")];
+    let files = [include_str!("terms.tsv"), include_str!("pages/audit/terms.tsv")];
     files.into_iter().flat_map(str::lines).filter_map(row).collect()
 });
 
@@ -47,6 +47,38 @@ mod tests {
 
     use super::*;
 
+    /// The files of `comity-core` that define documents, measures and motions.
+    const WITH_FIELDS: [&str; 14] = [
+        "contact.rs",
+        "delisting.rs",
+        "document/evidence.rs",
+        "document/evidence_sources.rs",
+        "document/incident.rs",
+        "document/onward.rs",
+        "document/opinion.rs",
+        "document/recall.rs",
+        "list/command/measure.rs",
+        "list/command/motion.rs",
+        "marking.rs",
+        "proposal.rs",
+        "subject.rs",
+        "subject/source_record.rs",
+    ];
+
+    #[test]
+    fn every_field_of_documents_and_measures_has_a_translation() {
+        let core = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../core/src");
+        for file in WITH_FIELDS {
+            let source = std::fs::read_to_string(core.join(file)).unwrap();
+            let fields = source.lines().filter_map(|line| Some(line.strip_prefix("    pub ")?.split_once(": ")?.0));
+            let fields: Vec<&str> = fields.filter(|name| !name.contains([' ', '('])).collect();
+            assert!(!fields.is_empty(), "{file}");
+            for field in fields {
+                assert!(Language::French.known_term("field", field).is_some(), "{file}: {field}");
+            }
+        }
+    }
+
     #[test]
     fn every_known_code_has_a_translation() {
         let codes = [
@@ -54,6 +86,7 @@ mod tests {
             ("ground", Ground::ALL.map(Ground::as_str).to_vec()),
             ("involvement", Involvement::ALL.map(Involvement::as_str).to_vec()),
             ("ballot", BallotKind::ALL.iter().map(|kind| kind.as_str()).collect()),
+            ("record", comity_core::RecordKind::ALL.map(comity_core::RecordKind::as_str).to_vec()),
             ("tier", Tier::ALL.map(Tier::as_str).to_vec()),
         ];
         for (group, codes) in codes {

@@ -42,7 +42,7 @@ pub(crate) struct Visit {
 }
 
 impl Visit {
-    /// The connection to the node, as this person. Errors of its calls are converted by `?`.
+    /// The connection to the node, as this person and with the request id of the form. Errors of its calls are converted by `?`.
     pub(crate) fn node(&self) -> &Node {
         &self.node
     }
@@ -50,6 +50,11 @@ impl Visit {
     /// A part of the address: `id` of `/approvals/{id}`.
     pub(crate) fn id(&self, name: &str) -> &str {
         self.ids.get(name).map(String::as_str).unwrap_or_default()
+    }
+
+    /// An id in the address. One that is invalid names nothing.
+    pub(crate) fn parsed_id<T: std::str::FromStr>(&self, name: &str) -> Result<T, Problem> {
+        self.id(name).parse().map_err(|_| Problem::Missing)
     }
 
     /// A value after the `?` of the address. Empty if there is none.
@@ -110,8 +115,8 @@ impl Visit {
     fn error(&self, name: &str, label: &str) -> String {
         self.labels.lock().unwrap_or_else(PoisonError::into_inner).push((name.to_owned(), label.to_owned()));
         let Some(problem) = &self.problem else { return String::new() };
-        let wrong = problem.fields().into_iter().filter(|(field, _)| is_within(field, name));
-        wrong.map(|(_, said)| problem.described(self.language, said)).collect::<Vec<_>>().join(" ")
+        let wrong = problem.fields(self.language).into_iter().filter(|(field, _)| is_within(field, name));
+        wrong.map(|(_, description)| description).collect::<Vec<_>>().join(" ")
     }
 
     /// A field that searches the page's list.

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::marking::{Compartment, Marking, Tier};
 use crate::spiffe::SpiffeId;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -63,23 +63,35 @@ impl People {
     /// Every invalid field.
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("document", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one(
+                "document",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
+            ));
         }
         let people: Self = crate::canonical::from_slice(bytes)?;
         let mut violations = Violations::default();
         if people.people.len() > Self::MAX_PEOPLE {
-            violations.push("people", format!("{} people: at most {}", people.people.len(), Self::MAX_PEOPLE));
+            violations.push(
+                "people",
+                FieldProblem::TooMany { max: Self::MAX_PEOPLE }.explained(format!(
+                    "{} people: at most {}",
+                    people.people.len(),
+                    Self::MAX_PEOPLE
+                )),
+            );
         }
         for (name, clearance) in
             std::iter::once(("", &people.default)).chain(people.people.iter().map(|(n, c)| (n.as_str(), c)))
         {
             let field = if name.is_empty() { "default".to_owned() } else { format!("people.{name}") };
             if !name.is_empty() && format!("spiffe://a/operator/{name}").parse::<SpiffeId>().is_err() {
-                violations.push(&field, "expected the name in a certificate, such as desk-7");
+                violations.push(
+                    &field,
+                    FieldProblem::Invalid.explained("expected the name in a certificate, such as desk-7"),
+                );
             }
             if clearance.compartments.len() > Marking::MAX_ITEMS {
-                violations
-                    .push(format!("{field}.compartments"), format!("more than {} compartments", Marking::MAX_ITEMS));
+                violations.push(format!("{field}.compartments"), FieldProblem::TooMany { max: Marking::MAX_ITEMS });
             }
         }
         violations.into_result()?;

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::subject::check_text;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// At least one of the three must be given. The address is printed, used in links and copied by others. So it must not contain markup or
 /// line breaks, and links must be to `https` pages.
@@ -30,33 +30,33 @@ impl Contact {
     /// Adds every problem, and what is expected instead.
     pub fn check(&self, at: &str, v: &mut Violations) {
         if *self == Self::default() {
-            v.push(at, "names no address: give an e-mail address, a web page or a postal address");
+            v.push(
+                at,
+                FieldProblem::Required
+                    .explained("names no address: give an e-mail address, a web page or a postal address"),
+            );
         }
         if let Some(email) = &self.email
             && !is_email(email)
         {
             v.push(
-                format!("{at}.email"),
-                format!(
+                format!("{at}.email"),FieldProblem::Invalid.explained(format!(
                     "`{}`: expected one e-mail address of letters, digits and `.`, `_`, `+`, `-`, at most {} bytes, such as \
                      sanctions@ministry.example",
                     shown(email),
                     Self::EMAIL_MAX_BYTES
-                ),
-            );
+                )));
         }
         if let Some(web) = &self.web
             && !is_web(web)
         {
             v.push(
-                format!("{at}.web"),
-                format!(
+                format!("{at}.web"),FieldProblem::Invalid.explained(format!(
                     "`{}`: expected the address of a page that begins with https:// and a host's name, without spaces, quotes or angle \
                      brackets, at most {} bytes, such as https://ministry.example/sanctions",
                     shown(web),
                     Self::WEB_MAX_BYTES
-                ),
-            );
+                )));
         }
         if let Some(post) = &self.post {
             check_post(post, &format!("{at}.post"), v);
@@ -117,7 +117,10 @@ fn is_web(text: &str) -> bool {
 fn check_post(post: &str, at: &str, v: &mut Violations) {
     const EXAMPLE: &str = "such as 1 Example Street, 75007 Paris, France";
     if post.contains(['\n', '\r', '\u{0B}', '\u{0C}', '\u{85}', '\u{2028}', '\u{2029}']) {
-        return v.push(at, format!("holds a line break: write it in one line with commas, {EXAMPLE}"));
+        return v.push(
+            at,
+            FieldProblem::Invalid.explained(format!("holds a line break: write it in one line with commas, {EXAMPLE}")),
+        );
     }
     let before = v.as_slice().len();
     check_text(v, at, post, Contact::POST_MAX_CHARS);
@@ -125,15 +128,27 @@ fn check_post(post: &str, at: &str, v: &mut Violations) {
         return;
     }
     if post.chars().any(is_invisible) {
-        return v.push(at, format!("holds a character that nobody sees: type it anew, {EXAMPLE}"));
+        return v.push(
+            at,
+            FieldProblem::InvisibleCharacter
+                .explained(format!("contains an invisible character: type it again, {EXAMPLE}")),
+        );
     }
     if post.contains(['<', '>']) || has_character_reference(post) {
-        return v.push(at, format!("holds markup: write plain text without `<`, `>` and `&...;`, {EXAMPLE}"));
+        return v.push(
+            at,
+            FieldProblem::Invalid
+                .explained(format!("holds markup: write plain text without `<`, `>` and `&...;`, {EXAMPLE}")),
+        );
     }
     let lower = post.to_lowercase();
     let is_link = lower.contains("://") || ["javascript:", "data:", "vbscript:"].iter().any(|s| lower.contains(s));
     if is_link {
-        v.push(at, format!("holds a link: a page belongs under web, and here a postal address, {EXAMPLE}"));
+        v.push(
+            at,
+            FieldProblem::Invalid
+                .explained(format!("holds a link: a page belongs under web, and here a postal address, {EXAMPLE}")),
+        );
     }
 }
 
@@ -216,7 +231,7 @@ mod tests {
             ("post", "see javascript:alert(1)", "a postal address"),
             ("post", "see https://ministry.example", "a postal address"),
             ("post", "1 \u{202E}teertS", "remove it"),
-            ("post", "1\u{200B} Street", "type it anew"),
+            ("post", "1\u{200B} Street", "type it again"),
             ("post", &"x".repeat(301), "at most 300"),
         ] {
             let found = problem(&part(name, text)).unwrap_or_else(|| panic!("taken: {name} {text:?}"));

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::canonical;
 use crate::edtf::PartialDate;
 use crate::subject::{Slug, SourceRecord, Subject, check_prose, check_text};
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// A subject on an official list, as it was on one day.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -66,7 +66,10 @@ impl Designation {
     /// Every invalid field.
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("designation", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one(
+                "designation",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
+            ));
         }
         let designation: Self = canonical::from_slice(bytes)?;
         designation.check()?;
@@ -81,12 +84,19 @@ impl Designation {
         let mut violations = Violations::default();
         check_text(&mut violations, "record.id", &self.record.id, Subject::TEXT_MAX_CHARS);
         if self.subject.source_records.first() != Some(&self.record) {
-            violations.push("subject.source_records", "expected the designation's own record first");
+            violations.push(
+                "subject.source_records",
+                FieldProblem::Invalid.explained("expected the designation's own record first"),
+            );
         }
         self.subject.check("subject", &mut violations);
         for (field, items) in [("legal_basis", self.legal_basis.len()), ("reasons", self.reasons.len())] {
             if items > Subject::MAX_ITEMS {
-                violations.push(field, format!("{items} items: at most {}", Subject::MAX_ITEMS));
+                violations.push(
+                    field,
+                    FieldProblem::TooMany { max: Subject::MAX_ITEMS }
+                        .explained(format!("{items} items: at most {}", Subject::MAX_ITEMS)),
+                );
             }
         }
         for (i, act) in self.legal_basis.iter().take(Subject::MAX_ITEMS).enumerate() {

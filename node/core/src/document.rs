@@ -1,15 +1,20 @@
 //! The documents of records, one type for each kind. Each has a marking and is shown in three views.
 
+mod compatibility;
 mod content;
+mod delisting;
 mod evidence;
 mod evidence_sources;
 mod incident;
+mod known_fields;
 mod link_target;
 mod onward;
 mod opinion;
 mod proposal;
 mod purpose;
 mod recall;
+mod stance;
+mod title;
 
 use std::collections::BTreeSet;
 
@@ -21,17 +26,21 @@ pub use evidence_sources::{Collected, CustodyEvent, EvidenceSources};
 pub use incident::{Attribution, Incident, IncidentRead};
 pub use link_target::{InvalidLinkTarget, LinkTarget};
 pub use onward::{Grant, GrantDecision, Request};
-pub use opinion::{Opinion, Stance};
+pub use opinion::Opinion;
 pub use purpose::{IntendedUse, InvalidUse, Purpose};
 pub use recall::Recall;
+pub use stance::Stance;
+pub use title::Title;
 
 use crate::canonical::{self, InvalidJson};
+use crate::delisting::{DelistingRefusal, DelistingRequest};
+pub use crate::document_version::DocumentVersion;
 use crate::marking::Marking;
 use crate::member::MemberId;
 use crate::proposal::{Proposal, ProposalRead};
 use crate::record::{RecordId, RecordKind};
 use crate::record_kinds::record_kinds;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 use content::{Content, Named};
 
 macro_rules! documents {
@@ -109,7 +118,10 @@ impl Document {
     /// Every invalid field.
     pub fn from_json(kind: RecordKind, bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("document", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one(
+                "document",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
+            ));
         }
         let document = Self::read(kind, bytes)?;
         document.check()?;
@@ -134,8 +146,52 @@ impl Document {
         self.content().marking()
     }
 
+    /// The first version that has everything in it. A partner that reads an older one does not get it.
+    pub fn version(&self) -> DocumentVersion {
+        match self {
+            Self::Proposal(proposal) => proposal.public_part().document_version(),
+            Self::Opinion(_)
+            | Self::Incident(_)
+            | Self::Evidence(_)
+            | Self::Request(_)
+            | Self::Grant(_)
+            | Self::Recall(_) => DocumentVersion::FIRST,
+            Self::DelistingRequest(_) | Self::DelistingRefusal(_) => DocumentVersion::SECOND,
+        }
+    }
+
+    /// The document in a form that `version` has, if there is one. Otherwise it is unchanged.
+    #[must_use]
+    pub fn for_version(self, version: DocumentVersion) -> Self {
+        if self.version() <= version {
+            return self;
+        }
+        match self {
+            Self::DelistingRequest(request) => Self::Opinion(compatibility::request_as_opinion(request)),
+            Self::DelistingRefusal(refusal) => Self::Opinion(compatibility::refusal_as_opinion(refusal)),
+            other => other,
+        }
+    }
+
+    /// The document in its newest form, to be shown or interpreted: an opinion can be a request for delisting, or a refusal.
+    #[must_use]
+    pub fn upgraded(self) -> Self {
+        let Self::Opinion(opinion) = &self else { return self };
+        let request = compatibility::request_in(opinion).map(Self::DelistingRequest);
+        request.or_else(|| compatibility::refusal_in(opinion).map(Self::DelistingRefusal)).unwrap_or(self)
+    }
+
+    /// The English title of the form in which it is stored.
     pub fn title(&self) -> String {
-        self.content().title()
+        self.content().title().to_string()
+    }
+
+    /// The title of its newest form.
+    pub fn title_code(&self) -> Title {
+        match self {
+            Self::Opinion(_) => self.clone().upgraded().content().title(),
+            _ => self.content().title(),
+        }
     }
 
     /// The partner's record that it answers. It may only be sent to that record's originator.
@@ -155,8 +211,25 @@ impl Document {
 }
 
 impl ReadBody {
+    /// As [`Document::upgraded`].
+    #[must_use]
+    pub fn upgraded(self) -> Self {
+        let Self::Opinion(opinion) = &self else { return self };
+        let request = compatibility::request_in(opinion).map(Self::DelistingRequest);
+        request.or_else(|| compatibility::refusal_in(opinion).map(Self::DelistingRefusal)).unwrap_or(self)
+    }
+
+    /// As [`Document::title`].
     pub fn title(&self) -> String {
-        self.named().title()
+        self.named().title().to_string()
+    }
+
+    /// As [`Document::title_code`].
+    pub fn title_code(&self) -> Title {
+        match self {
+            Self::Opinion(_) => self.clone().upgraded().named().title(),
+            _ => self.named().title(),
+        }
     }
 
     /// The partner's record that it answers.
@@ -178,12 +251,17 @@ pub fn check_answer(own: MemberId, about: RecordId, of: &Marking, marking: &Mark
     }
     let strict = Marking { releasable_to: marking.releasable_to.clone(), ..of.clone() };
     if !marking.is_at_least(&strict) {
-        violations.push("marking", format!("expected at least as strict as what it answers, {}", strict));
+        violations.push(
+            "marking",
+            FieldProblem::MarkingTooWeak
+                .explained(format!("expected at least as strict as what it answers, {}", strict)),
+        );
     }
     if marking.releasable_to.iter().any(|party| *party != about.originator()) {
         violations.push(
             "marking.releasable_to",
-            format!("an answer goes to {} alone, whose record it is about", about.originator()),
+            FieldProblem::Invalid
+                .explained(format!("an answer goes only to {}, whose record it is about", about.originator())),
         );
     }
 }

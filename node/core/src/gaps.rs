@@ -7,6 +7,7 @@
 mod detail;
 mod draft;
 mod gap;
+mod missing_detail;
 mod normal;
 mod quote;
 mod survey;
@@ -17,6 +18,7 @@ use std::collections::BTreeSet;
 pub use self::detail::missing_details;
 pub use self::draft::{amend, draft};
 pub use self::gap::{Gap, GapId, GapKind, InvalidGapId, InvalidGapKind};
+pub use self::missing_detail::MissingDetail;
 pub use self::survey::{Contributor, Survey};
 
 /// The open gaps, and those that people have dismissed.

@@ -13,7 +13,7 @@ use crate::member::MemberId;
 use crate::rule::{self, Rules};
 use crate::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// A row of the roster: a member or a recipient.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -64,7 +64,10 @@ impl RosterMember {
         self.check_contact(at, v);
         let keys: BTreeSet<[u8; 32]> = self.keys().iter().map(|(_, key)| *key.0.as_bytes()).collect();
         if keys.len() < 3 {
-            v.push(format!("{at}.decision_key"), "the same key stands for two purposes: each key has one purpose");
+            v.push(
+                format!("{at}.decision_key"),
+                FieldProblem::Duplicate.explained("the same key stands for two purposes: each key has one purpose"),
+            );
         }
     }
 
@@ -73,7 +76,8 @@ impl RosterMember {
         if !self.voting {
             v.push(
                 format!("{at}.contact"),
-                format!("{} is a recipient, which has no say on the list: leave it out", self.member),
+                FieldProblem::NotAllowed
+                    .explained(format!("{} is a recipient, which has no say on the list: leave it out", self.member)),
             );
         }
         contact.check(&format!("{at}.contact"), v);
@@ -81,10 +85,17 @@ impl RosterMember {
 
     fn check_implements(&self, at: &str, v: &mut Violations) {
         if self.implements.contains(&self.member) {
-            v.push(format!("{at}.implements"), format!("{0} implements {0}: name other bodies alone", self.member));
+            v.push(
+                format!("{at}.implements"),
+                FieldProblem::Invalid.explained(format!("{0} implements {0}: name other bodies alone", self.member)),
+            );
         }
         if self.implements.len() > Self::MAX_IMPLEMENTS {
-            v.push(format!("{at}.implements"), format!("at most {} bodies", Self::MAX_IMPLEMENTS));
+            v.push(
+                format!("{at}.implements"),
+                FieldProblem::TooMany { max: Self::MAX_IMPLEMENTS }
+                    .explained(format!("at most {} bodies", Self::MAX_IMPLEMENTS)),
+            );
         }
     }
 }
@@ -92,11 +103,15 @@ impl RosterMember {
 /// Adds the problems of the certificates in a row.
 pub(crate) fn check_roots(roots_pem: &[String], at: &str, v: &mut Violations) {
     if roots_pem.is_empty() || roots_pem.len() > RosterMember::MAX_ROOTS {
-        v.push(format!("{at}.roots_pem"), format!("expected 1 to {} CA certificates", RosterMember::MAX_ROOTS));
+        v.push(
+            format!("{at}.roots_pem"),
+            FieldProblem::none_or_too_many(roots_pem.len(), RosterMember::MAX_ROOTS)
+                .explained(format!("expected 1 to {} CA certificates", RosterMember::MAX_ROOTS)),
+        );
     }
     if roots_pem.iter().any(|pem| pem.len() > RosterMember::ROOT_MAX_BYTES) {
         let problem = format!("a certificate is longer than {} bytes", RosterMember::ROOT_MAX_BYTES);
-        v.push(format!("{at}.roots_pem"), problem);
+        v.push(format!("{at}.roots_pem"), FieldProblem::Invalid.explained(problem));
     }
 }
 
@@ -104,7 +119,7 @@ pub(crate) fn check_roots(roots_pem: &[String], at: &str, v: &mut Violations) {
 pub(crate) fn check_endpoint(endpoint: &str, at: &str, v: &mut Violations) {
     if !is_endpoint(endpoint) {
         let shown: String = endpoint.chars().take(80).collect();
-        v.push(format!("{at}.endpoint"), format!("`{shown}`: expected host:port"));
+        v.push(format!("{at}.endpoint"), FieldProblem::Invalid.explained(format!("`{shown}`: expected host:port")));
     }
 }
 
@@ -159,7 +174,10 @@ impl Genesis {
     /// Every invalid field.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("genesis", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one(
+                "genesis",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
+            ));
         }
         let document: GenesisDocument = canonical::from_slice(bytes)?;
         check(&document)?;
@@ -216,44 +234,65 @@ impl Genesis {
 fn check(document: &GenesisDocument) -> Result<(), Violations> {
     let mut v = Violations::default();
     if document.format != Genesis::FORMAT {
-        v.push("format", format!("`{}`: this software reads {}", document.format, Genesis::FORMAT));
+        v.push(
+            "format",
+            FieldProblem::Invalid.explained(format!("`{}`: this software reads {}", document.format, Genesis::FORMAT)),
+        );
     }
     crate::subject::check_text(&mut v, "name", &document.name, 200);
     let prefix = &document.entry_prefix;
     if !(1..=8).contains(&prefix.len()) || !prefix.bytes().all(|b| b.is_ascii_uppercase()) {
-        v.push("entry_prefix", "expected 1 to 8 capitals, such as CW");
+        v.push("entry_prefix", FieldProblem::Invalid.explained("expected 1 to 8 capitals, such as CW"));
     }
     // Entry ids have a year of four digits, and times in cosignatures count from 1970.
     if !(1970..=9999).contains(&document.created.year()) {
-        v.push("created", format!("{}: expected a year from 1970 to 9999", document.created));
+        v.push(
+            "created",
+            FieldProblem::Invalid.explained(format!("{}: expected a year from 1970 to 9999", document.created)),
+        );
     }
     let known = 1..=rule::SUPPORTED_VERSION;
     if !known.contains(&document.rules_version) {
         let (found, last) = (document.rules_version, known.end());
         v.push(
             "rules_version",
-            format!("{found}: this software knows versions 1 to {last}; a later one needs newer software"),
+            FieldProblem::Invalid.explained(format!(
+                "{found}: this software knows versions 1 to {last}; a later one needs newer software"
+            )),
         );
     }
     if document.rules.needs_rules() > document.rules_version {
         let problem = format!("the rules leave out dates, which version {} knows first", document.rules.needs_rules());
-        v.push("rules_version", problem);
+        v.push("rules_version", FieldProblem::Invalid.explained(problem));
     }
     document.rules.check("rules", &mut v);
     if !(1..=Genesis::MAX_MEMBERS).contains(&document.members.len()) {
-        v.push("members", format!("{} members: expected 1 to {}", document.members.len(), Genesis::MAX_MEMBERS));
+        v.push(
+            "members",
+            FieldProblem::none_or_too_many(document.members.len(), Genesis::MAX_MEMBERS).explained(format!(
+                "{} members: expected 1 to {}",
+                document.members.len(),
+                Genesis::MAX_MEMBERS
+            )),
+        );
     }
     if !document.members.iter().any(|m| m.voting) {
-        v.push("members", "nobody votes: at least one member must");
+        v.push("members", FieldProblem::Invalid.explained("nobody votes: at least one member must"));
     }
     let (mut codes, mut domains, mut keys) = (BTreeSet::new(), BTreeSet::new(), BTreeMap::new());
     for (i, member) in document.members.iter().enumerate() {
         let at = format!("members[{i}]");
         if !codes.insert(member.member) {
-            v.push(format!("{at}.member"), format!("{} is there twice", member.member));
+            v.push(
+                format!("{at}.member"),
+                FieldProblem::Duplicate.explained(format!("{} is there twice", member.member)),
+            );
         }
         if !domains.insert(member.trust_domain.clone()) {
-            v.push(format!("{at}.trust_domain"), format!("{} belongs to another member", member.trust_domain));
+            v.push(
+                format!("{at}.trust_domain"),
+                FieldProblem::Duplicate.explained(format!("{} belongs to another member", member.trust_domain)),
+            );
         }
         check_roots(&member.roots_pem, &at, &mut v);
         check_endpoint(&member.endpoint, &at, &mut v);
@@ -262,14 +301,16 @@ fn check(document: &GenesisDocument) -> Result<(), Violations> {
         if document.rules_version < 2 && member.contact.is_some() {
             v.push(
                 format!("{at}.contact"),
-                "version 2 of the rules knows it first: set rules_version to 2, or leave it out",
+                FieldProblem::NotAllowed
+                    .explained("version 2 of the rules knows it first: set rules_version to 2, or leave it out"),
             );
         }
         for (name, key) in member.keys() {
             if let Some(other) = keys.insert(key.to_string(), format!("{at}.{name}")) {
                 v.push(
                     format!("{at}.{name}"),
-                    format!("the same key as {other}: each key has one purpose and one owner"),
+                    FieldProblem::Duplicate
+                        .explained(format!("the same key as {other}: each key has one purpose and one owner")),
                 );
             }
         }

@@ -5,12 +5,16 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod access;
+pub mod action;
 pub mod action_name;
 pub mod anomaly;
+pub mod approval;
+mod approval_kind;
 pub mod calendar;
 pub mod canonical;
 pub mod checkpoint;
 pub mod clearance;
+pub mod code;
 pub mod contact;
 mod count;
 pub mod csv;
@@ -18,6 +22,7 @@ pub mod delisting;
 pub mod designation;
 mod digest;
 pub mod document;
+mod document_version;
 pub mod dsse;
 pub mod edtf;
 pub mod export;
@@ -30,12 +35,18 @@ pub mod list;
 pub mod marking;
 pub mod member;
 pub mod merkle;
+pub mod obstacle;
+pub mod outcome;
+pub mod peer_problem;
 pub mod proposal;
+pub mod reached;
+pub mod reason;
 pub mod recall;
 pub mod record;
 mod record_kinds;
 pub mod release;
 pub mod roster;
+pub mod rpc;
 pub mod rule;
 pub mod same_subject;
 pub mod scope;
@@ -47,6 +58,7 @@ pub mod timestamp;
 pub mod unicode;
 pub mod view;
 pub mod violation;
+pub mod warning;
 
 #[cfg(test)]
 mod hostile_tests;
@@ -60,4 +72,4 @@ pub use member::MemberId;
 pub use record::{RecordId, RecordKind, VersionId};
 pub use spiffe::{Role, SpiffeId, TrustDomain};
 pub use timestamp::Timestamp;
-pub use violation::{FieldViolation, Violations};
+pub use violation::{FieldProblem, FieldViolation, Violations};

@@ -5,6 +5,7 @@
 
 mod apply;
 mod ballot;
+mod ballot_outcome;
 mod checked;
 pub(crate) mod command;
 mod entry;
@@ -18,6 +19,7 @@ mod state;
 mod verdict;
 
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
+pub use ballot_outcome::{BallotOutcome, MootReason};
 pub use checked::{Checked, check_accepted, check_own, check_submission};
 pub use command::{
     Acknowledge, AttachMeasure, AttestTime, BallotId, COMMAND_NAMES, ChangeContact, Choice, Command, CommandId,

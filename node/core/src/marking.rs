@@ -3,6 +3,7 @@
 //! A marking only restricts. [`Marking::combine`] gives a marking that is at least as strict as both.
 
 pub mod equivalence;
+pub(crate) mod tier;
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -10,68 +11,9 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+pub use self::tier::{InvalidTier, Tier};
 use crate::member::MemberId;
-use crate::violation::Violations;
-
-/// How much harm it would do if the record became known, the least first.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Tier {
-    /// For everybody.
-    Public,
-    /// For official use.
-    Official,
-    /// RESTRICTED and its national equivalents.
-    Restricted,
-    /// CONFIDENTIAL.
-    Confidential,
-    /// SECRET.
-    Secret,
-    /// TOP SECRET.
-    TopSecret,
-}
-
-impl Tier {
-    /// Every tier, lowest first.
-    pub const ALL: [Self; 6] =
-        [Self::Public, Self::Official, Self::Restricted, Self::Confidential, Self::Secret, Self::TopSecret];
-
-    /// The name in documents and policies.
-    pub const fn as_str(self) -> &'static str {
-        match self {
-            Self::Public => "public",
-            Self::Official => "official",
-            Self::Restricted => "restricted",
-            Self::Confidential => "confidential",
-            Self::Secret => "secret",
-            Self::TopSecret => "top_secret",
-        }
-    }
-
-    /// 0 for `public` to 5 for `top_secret`. Policies compare this number.
-    pub const fn level(self) -> u8 {
-        self as u8
-    }
-}
-
-impl fmt::Display for Tier {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.as_str())
-    }
-}
-
-/// The text is not a tier.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("expected public, official, restricted, confidential, secret or top_secret")]
-pub struct InvalidTier;
-
-impl FromStr for Tier {
-    type Err = InvalidTier;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        Self::ALL.into_iter().find(|tier| tier.as_str() == text).ok_or(InvalidTier)
-    }
-}
+use crate::violation::{FieldProblem, Violations};
 
 /// A restriction on what a receiver may do with a record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -223,14 +165,21 @@ impl Marking {
     /// Checks the limits that the types do not ensure.
     pub fn check(&self, field: &str, violations: &mut Violations) {
         if self.releasable_to.len() > Self::MAX_ITEMS {
-            violations.push(format!("{field}.releasable_to"), format!("more than {} parties", Self::MAX_ITEMS));
+            violations.push(
+                format!("{field}.releasable_to"),
+                FieldProblem::TooMany { max: Self::MAX_ITEMS }
+                    .explained(format!("more than {} parties", Self::MAX_ITEMS)),
+            );
         }
         if self.compartments.len() > Self::MAX_ITEMS {
-            violations.push(format!("{field}.compartments"), format!("more than {} compartments", Self::MAX_ITEMS));
+            violations.push(
+                format!("{field}.compartments"),
+                FieldProblem::TooMany { max: Self::MAX_ITEMS }
+                    .explained(format!("more than {} compartments", Self::MAX_ITEMS)),
+            );
         }
         if self.national.as_ref().is_some_and(|n| n.chars().count() > Self::NATIONAL_MAX_CHARS) {
-            violations
-                .push(format!("{field}.national"), format!("longer than {} characters", Self::NATIONAL_MAX_CHARS));
+            violations.push(format!("{field}.national"), FieldProblem::TooLong { max: Self::NATIONAL_MAX_CHARS });
         }
     }
 }

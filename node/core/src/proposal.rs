@@ -7,11 +7,12 @@ use std::collections::BTreeSet;
 use serde::{Deserialize, Serialize};
 
 pub use self::involvement::Involvement;
+use crate::document_version::DocumentVersion;
 use crate::edtf::DateRange;
 use crate::list::command::measure::Measure;
 use crate::marking::Marking;
 use crate::subject::{CountryCode, Slug, Subject, check_prose, check_text};
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// A complete proposal. When it is tabled, all members see its public part. Only those who may read the record see `assessment`, and only
 /// those who may read sources see `sources`.
@@ -149,7 +150,10 @@ impl Proposal {
     /// Every invalid field.
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("document", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one(
+                "document",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
+            ));
         }
         let proposal: Self = crate::canonical::from_slice(bytes)?;
         proposal.check()?;
@@ -211,13 +215,23 @@ impl PublicPart {
     /// Every invalid field.
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("public_part", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one(
+                "public_part",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
+            ));
         }
         let part: Self = crate::canonical::from_slice(bytes)?;
         let mut violations = Violations::default();
         part.check_into(&mut violations);
         violations.into_result()?;
         Ok(part)
+    }
+
+    /// The first version that has everything in it, both in a record and as a public text.
+    ///
+    /// A field or value of a later version needs that version if it is set. `document/known_fields.rs` lists them all.
+    pub fn document_version(&self) -> DocumentVersion {
+        DocumentVersion::FIRST
     }
 
     /// Checks whether it can be tabled. It must say what the subject has to do with chemical weapons, by an incident or by its
@@ -230,20 +244,28 @@ impl PublicPart {
         if self.incidents.is_empty() && self.involvement.is_empty() {
             violations.push(
                 "involvement",
-                format!("no chemical-weapons case: name an incident, or one or more of {}", Involvement::names()),
+                FieldProblem::NoCase.explained(format!(
+                    "no chemical-weapons case: name an incident, or one or more of {}",
+                    Involvement::names()
+                )),
             );
         }
         if self.statement_of_case.contains(Proposal::TO_BE_COMPLETED) {
             violations.push(
                 "statement_of_case",
-                format!("still says `{}`: write what it asks for, and take it out", Proposal::TO_BE_COMPLETED),
+                FieldProblem::Unfinished.explained(format!(
+                    "still says `{}`: write what it asks for, and take it out",
+                    Proposal::TO_BE_COMPLETED
+                )),
             );
         }
         for (i, kind) in self.measures.iter().map(|measure| &measure.kind).enumerate() {
             if !Measure::is_kind(kind) {
-                let known = "expected asset_freeze, travel_ban or another that `comity measure attach --help` names";
-                violations
-                    .push(format!("measures[{i}].kind"), format!("`{kind}` is no known kind of measure: {known}"));
+                let known = "expected one such as asset_freeze or travel_ban";
+                violations.push(
+                    format!("measures[{i}].kind"),
+                    FieldProblem::Invalid.explained(format!("`{kind}` is not a known kind of measure: {known}")),
+                );
             }
         }
         violations.into_result()
@@ -278,7 +300,10 @@ pub(crate) fn check_sources(violations: &mut Violations, sources: &[Source]) {
         let at = format!("sources[{i}]");
         check_prose(violations, &format!("{at}.description"), &source.description, Proposal::PROSE_MAX_CHARS);
         if source.credibility.is_some_and(|c| !(1..=6).contains(&c)) {
-            violations.push(format!("{at}.credibility"), "expected 1 (confirmed) to 6 (cannot be judged)");
+            violations.push(
+                format!("{at}.credibility"),
+                FieldProblem::between(1, 6u8).explained("expected 1 (confirmed) to 6 (cannot be judged)"),
+            );
         }
         if let Some(locator) = &source.locator {
             check_text(violations, &format!("{at}.locator"), locator, Subject::TEXT_MAX_CHARS);
@@ -288,7 +313,11 @@ pub(crate) fn check_sources(violations: &mut Violations, sources: &[Source]) {
 
 pub(crate) fn check_count(violations: &mut Violations, field: &str, count: usize) {
     if count > Proposal::MAX_ITEMS {
-        violations.push(field, format!("{count} items: at most {}", Proposal::MAX_ITEMS));
+        violations.push(
+            field,
+            FieldProblem::TooMany { max: Proposal::MAX_ITEMS }
+                .explained(format!("{count} items: at most {}", Proposal::MAX_ITEMS)),
+        );
     }
 }
 

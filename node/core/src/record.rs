@@ -38,6 +38,21 @@ macro_rules! record_kind {
 }
 record_kinds!(record_kind);
 
+impl RecordKind {
+    /// The kinds that ids, policies and the `discover` view tell apart.
+    pub const BASE: [Self; 7] =
+        [Self::Proposal, Self::Opinion, Self::Incident, Self::Evidence, Self::Request, Self::Grant, Self::Recall];
+
+    /// The kind whose letter it has in ids, and as which policies decide it.
+    ///
+    /// INVARIANT: no letter is ever added. So every node and client can read every id, and a retraction or recall reaches a partner
+    /// of any version.
+    #[must_use]
+    pub fn base(self) -> Self {
+        Self::BASE.into_iter().find(|base| base.letter() == self.letter()).unwrap_or(self)
+    }
+}
+
 impl fmt::Display for RecordKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(self.as_str())
@@ -64,7 +79,7 @@ impl FromStr for RecordKind {
     }
 }
 
-/// The id of a record, unique in the federation: `FR-P-8K3M9QXT2V4N6R7W`. The letter is that of its kind. The last part has 80 random
+/// The id of a record, unique in the federation: `FR-P-8K3M9QXT2V4N6R7W`. The letter is that of its base kind. The last part has 80 random
 /// bits in Crockford's base 32, so that nobody can count records by their ids.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RecordId {
@@ -76,7 +91,7 @@ pub struct RecordId {
 impl RecordId {
     /// `random` must be new random bytes.
     pub fn new(originator: MemberId, kind: RecordKind, random: [u8; 10]) -> Self {
-        Self { originator, kind, random }
+        Self { originator, kind: kind.base(), random }
     }
 
     /// The member that the record belongs to.
@@ -84,6 +99,7 @@ impl RecordId {
         self.originator
     }
 
+    /// The base kind. The document knows the exact one.
     pub fn kind(&self) -> RecordKind {
         self.kind
     }
@@ -118,7 +134,7 @@ impl FromStr for RecordId {
         else {
             return Err(InvalidRecordId);
         };
-        let kind = RecordKind::ALL.into_iter().find(|kind| kind.letter() == letter).ok_or(InvalidRecordId)?;
+        let kind = RecordKind::BASE.into_iter().find(|kind| kind.letter() == letter).ok_or(InvalidRecordId)?;
         if digits.len() != 16 {
             return Err(InvalidRecordId);
         }
@@ -212,9 +228,15 @@ mod tests {
 
     use super::*;
 
+    #[test]
+    fn every_kind_has_a_letter_that_released_versions_read() {
+        assert_eq!(RecordKind::BASE.map(RecordKind::letter).concat(), "POIEQGR");
+        assert!(RecordKind::ALL.iter().all(|kind| RecordKind::BASE.contains(&kind.base())));
+    }
+
     proptest! {
         #[test]
-        fn an_id_that_is_printed_and_parsed_is_the_same(kind in 0..7_usize, random in any::<[u8; 10]>(), version in any::<[u8; 16]>()) {
+        fn an_id_that_is_printed_and_parsed_is_the_same(kind in 0..RecordKind::ALL.len(), random in any::<[u8; 10]>(), version in any::<[u8; 16]>()) {
             let id = RecordId::new("FR".parse().unwrap(), RecordKind::ALL[kind], random);
             prop_assert_eq!(id.to_string().parse::<RecordId>().unwrap(), id);
             let version = VersionId::new(version);

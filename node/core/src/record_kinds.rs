@@ -1,7 +1,8 @@
 //! The kinds of records. New kinds are added here. The methods of each document are in its own file under `document/`.
 
 /// Passes all kinds to a macro: a description, the name in documents and policies, the letter in ids, the type of the document, and the
-/// type of what the `read` view shows.
+/// type of what the `read` view shows. A new kind takes the letter of the kind as which policies are to decide it
+/// ([`crate::RecordKind::base`]).
 macro_rules! record_kinds {
     ($write:ident) => {
         $write! {
@@ -19,6 +20,10 @@ macro_rules! record_kinds {
             Grant, "grant", "G", Grant, Grant;
             /// The originator wants a record to be deleted by everybody who received it.
             Recall, "recall", "R", Recall, Recall;
+            /// A request that an entry be removed from the list, for the member that proposed it.
+            DelistingRequest, "delisting_request", "O", DelistingRequest, DelistingRequest;
+            /// The answer that the entry stays on the list.
+            DelistingRefusal, "delisting_refusal", "O", DelistingRefusal, DelistingRefusal;
         }
     };
 }

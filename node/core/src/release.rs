@@ -1,12 +1,16 @@
 //! The hard rules of release. No policy can override them.
 
+use serde::{Deserialize, Serialize};
+
+use crate::document_version::DocumentVersion;
 use crate::marking::{Marking, Tier};
 use crate::member::MemberId;
 use crate::record::{RecordId, RecordKind};
 use crate::timestamp::Timestamp;
 
 /// How much of a record a party may have. Each level adds a document.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
 pub enum Action {
     /// That the record exists: its id, kind and marking, but no title.
     Discover,
@@ -48,12 +52,15 @@ pub struct Party {
     pub ceiling: Tier,
     /// False for recipients.
     pub voting: bool,
+    /// The newest version that its node reads.
+    pub document_version: DocumentVersion,
 }
 
 /// The data about a record that a release decision needs. The content is not part of it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RecordHeader {
     pub id: RecordId,
+    /// The base kind.
     pub kind: RecordKind,
     /// The member that the record belongs to.
     pub originator: MemberId,
@@ -62,12 +69,22 @@ pub struct RecordHeader {
     pub tier: Tier,
     /// The partner's record that it answers. An answer may only be released to that record's originator.
     pub about: Option<RecordId>,
+    /// The version that a node must read to get it.
+    pub document_version: DocumentVersion,
 }
 
 impl RecordHeader {
-    /// The header of a record without a national wording, or with one that means the same tier.
+    /// The header of a record of the first version, without a national wording, or with one that means the same tier.
     pub fn new(id: RecordId, marking: Marking) -> Self {
-        Self { kind: id.kind(), originator: id.originator(), tier: marking.tier, id, marking, about: None }
+        Self {
+            kind: id.kind(),
+            originator: id.originator(),
+            tier: marking.tier,
+            id,
+            marking,
+            about: None,
+            document_version: DocumentVersion::FIRST,
+        }
     }
 }
 
@@ -108,11 +125,13 @@ pub enum HardRule {
     NotShared,
     /// The decision to share it has ended.
     Ended,
+    /// The party's node cannot read the record. It is sent after the node is upgraded.
+    DocumentVersion,
 }
 
 impl HardRule {
     /// In the order in which they are checked.
-    pub const ALL: [Self; 7] = [
+    pub const ALL: [Self; 8] = [
         Self::NotOriginator,
         Self::NotActive,
         Self::AboveCeiling,
@@ -120,6 +139,7 @@ impl HardRule {
         Self::NotReleasable,
         Self::NotShared,
         Self::Ended,
+        Self::DocumentVersion,
     ];
 
     /// The text in the access log.
@@ -132,6 +152,7 @@ impl HardRule {
             Self::NotReleasable => "hard:not-releasable",
             Self::NotShared => "hard:not-shared",
             Self::Ended => "hard:ended",
+            Self::DocumentVersion => "hard:document-version",
         }
     }
 
@@ -157,6 +178,8 @@ impl HardRule {
             }
             Self::NotShared => share.is_none(),
             Self::Ended => share.is_some_and(|share| !share.holds(at)),
+            // INVARIANT: a partner is sent nothing that it cannot read, because it would refuse the page and all later ones.
+            Self::DocumentVersion => header.document_version > party.document_version,
         }
     }
 }
@@ -185,7 +208,13 @@ mod tests {
     #[test]
     fn each_rule_alone_forbids() {
         let (own, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());
-        let party = Party { member: de, status: PartyStatus::Active, ceiling: Tier::Secret, voting: true };
+        let party = Party {
+            member: de,
+            status: PartyStatus::Active,
+            ceiling: Tier::Secret,
+            voting: true,
+            document_version: DocumentVersion::FIRST,
+        };
         let mut marking = Marking::originator_only(Tier::Secret);
         marking.releasable_to.insert(de);
         let header = RecordHeader::new(RecordId::new(own, RecordKind::Proposal, [7; 10]), marking);
@@ -218,6 +247,12 @@ mod tests {
         );
         for code in ["DE", "FR"] {
             assert_eq!(ask(&party, &RecordHeader { about: about(code), ..header.clone() }, plain), Ok(()));
+        }
+        let newer = RecordHeader { document_version: DocumentVersion::SECOND, ..header.clone() };
+        assert_eq!(ask(&party, &newer, plain), Err(HardRule::DocumentVersion));
+        for version in [2, u32::MAX] {
+            let upgraded = Party { document_version: DocumentVersion::new(version).unwrap(), ..party.clone() };
+            assert_eq!((ask(&upgraded, &newer, plain), ask(&upgraded, &header, plain)), (Ok(()), Ok(())));
         }
         assert_eq!(hard_rules(de, &party, &header, plain, now), Err(HardRule::NotOriginator));
     }

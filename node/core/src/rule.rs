@@ -14,7 +14,7 @@ pub use self::ballot_kind::{BallotKind, InvalidBallotKind};
 pub use self::days_off::{DaysOff, InvalidDaysOff};
 pub use self::fraction::Fraction;
 pub use self::silence::Silence;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// The newest version of the rules that this software supports.
 pub(crate) const SUPPORTED_VERSION: u32 = 2;
@@ -54,7 +54,10 @@ impl Rule {
         match self {
             Self::Unanimity => {}
             Self::Quorum(fraction) if fraction.is_valid() => {}
-            Self::Quorum(_) => v.push(format!("{field}.quorum"), "expected 0 < numerator/denominator <= 1"),
+            Self::Quorum(_) => v.push(
+                format!("{field}.quorum"),
+                FieldProblem::Invalid.explained("expected 0 < numerator/denominator <= 1"),
+            ),
             Self::NoObjection(silence) => silence.check(&format!("{field}.no_objection"), v),
         }
     }
@@ -224,10 +227,18 @@ impl Rules {
             self.of(kind).check(&format!("{field}.{kind}"), v);
         }
         if !(1..=Self::MAX_REVERSE_DAYS).contains(&self.reverse_silence_days) {
-            v.push(format!("{field}.reverse_silence_days"), format!("expected 1 to {} days", Self::MAX_REVERSE_DAYS));
+            v.push(
+                format!("{field}.reverse_silence_days"),
+                FieldProblem::between(1, Self::MAX_REVERSE_DAYS)
+                    .explained(format!("expected 1 to {} days", Self::MAX_REVERSE_DAYS)),
+            );
         }
         if !(1..=Self::MAX_REVIEW_MONTHS).contains(&self.review_months) {
-            v.push(format!("{field}.review_months"), format!("expected 1 to {} months", Self::MAX_REVIEW_MONTHS));
+            v.push(
+                format!("{field}.review_months"),
+                FieldProblem::between(1, Self::MAX_REVIEW_MONTHS)
+                    .explained(format!("expected 1 to {} months", Self::MAX_REVIEW_MONTHS)),
+            );
         }
     }
 }

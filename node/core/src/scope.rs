@@ -11,7 +11,7 @@ pub use self::rules::{Concern, Exclude, Include};
 use crate::canonical;
 use crate::same_subject::{Group, Groups, Profile};
 use crate::subject::{Programme, SourceRecord, Subject, check_prose, check_text};
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// A subject is in scope if one of its records is included and none is excluded.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
@@ -55,7 +55,7 @@ impl Scope {
     /// Every invalid field.
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("scope", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one("scope", FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES }));
         }
         let scope: Self = canonical::from_slice(bytes)?;
         scope.check()?;
@@ -70,7 +70,11 @@ impl Scope {
         let mut violations = Violations::default();
         for (field, rules) in [("include", self.include.len()), ("exclude", self.exclude.len())] {
             if rules > Self::MAX_RULES {
-                violations.push(field, format!("{rules} rules: at most {}", Self::MAX_RULES));
+                violations.push(
+                    field,
+                    FieldProblem::TooMany { max: Self::MAX_RULES }
+                        .explained(format!("{rules} rules: at most {}", Self::MAX_RULES)),
+                );
             }
         }
         for (i, rule) in self.include.iter().take(Self::MAX_RULES).enumerate() {

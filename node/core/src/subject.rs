@@ -1,7 +1,7 @@
 //! Subjects: the people, organisations, ships, aircraft and government bodies that designations are about. The terms are those of
 //! FollowTheMoney if it has them.
 
-mod country;
+pub(crate) mod country;
 mod shared_numbers;
 mod slug;
 mod source_record;
@@ -19,7 +19,7 @@ pub use self::source_record::{InvalidSourceRecord, SourceRecord};
 pub(crate) use self::text::{check_prose, check_text};
 use self::text::{optional, short};
 use crate::edtf::DateRange;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// The kind of subject. In FollowTheMoney, this is the schema.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -336,7 +336,8 @@ impl Subject {
         if primaries != 1 {
             violations.push(
                 format!("{field}.names"),
-                format!("{primaries} names are primary: mark exactly one with `kind: primary`"),
+                FieldProblem::OnePrimaryName
+                    .explained(format!("{primaries} names are primary: mark exactly one with `kind: primary`")),
             );
         }
         let mut lists = Lists { field, violations };
@@ -388,7 +389,10 @@ impl Lists<'_> {
     fn check<T>(&mut self, name: &str, items: &[T], each: impl Fn(&T, &str, &mut Violations)) {
         if items.len() > Subject::MAX_ITEMS {
             let problem = format!("{} items: at most {}", items.len(), Subject::MAX_ITEMS);
-            self.violations.push(format!("{}.{name}", self.field), problem);
+            self.violations.push(
+                format!("{}.{name}", self.field),
+                FieldProblem::TooMany { max: Subject::MAX_ITEMS }.explained(problem),
+            );
         }
         for (i, item) in items.iter().take(Subject::MAX_ITEMS).enumerate() {
             each(item, &format!("{}.{name}[{i}]", self.field), self.violations);
@@ -405,7 +409,11 @@ fn check_address(address: &Address, at: &str, violations: &mut Violations) {
         ("remark", &address.remark),
     ];
     if parts.iter().all(|(_, text)| text.is_none()) && address.country.is_none() {
-        violations.push(at, "the address is empty: give street, city, region, postal_code or country, or leave it out");
+        violations.push(
+            at,
+            FieldProblem::Empty
+                .explained("the address is empty: give street, city, region, postal_code or country, or leave it out"),
+        );
     }
     for (part, text) in parts {
         optional(text.as_ref(), &format!("{at}.{part}"), violations);

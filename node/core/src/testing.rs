@@ -106,6 +106,7 @@ impl Federation {
             motion,
             public_part: text.digest(),
             commitments: vec![Hex32(crate::sha256(b"the rest"))],
+            text_version: None,
         })
     }
 

@@ -1,12 +1,25 @@
 //! Problems of an input, each with its field.
 
+mod problem;
+
 use std::fmt;
+
+pub use self::problem::{Explained, FieldProblem};
+
+/// The key in the metadata of an error that says how many further fields are invalid.
+pub const MORE_VIOLATIONS: &str = "more_violations";
+
+/// The beginning of the keys in the metadata of an error that have the arguments of one violation: `violation-0-max`.
+pub fn argument_prefix(index: usize) -> String {
+    format!("violation-{index}-")
+}
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct FieldViolation {
     /// Such as `subject.names[0].full`.
     pub field: String,
-    /// The problem, and what was expected.
+    pub problem: FieldProblem,
+    /// The problem and what was expected, in English.
     pub description: String,
 }
 
@@ -22,19 +35,28 @@ impl Violations {
     pub const MAX: usize = 50;
 
     /// Adds a problem, or counts it if there are too many.
-    pub fn push(&mut self, field: impl Into<String>, description: impl Into<String>) {
+    pub fn push(&mut self, field: impl Into<String>, problem: impl Into<Explained>) {
         if self.kept.len() < Self::MAX {
-            self.kept.push(FieldViolation { field: field.into(), description: description.into() });
+            let Explained { problem, description } = problem.into();
+            self.kept.push(FieldViolation { field: field.into(), problem, description });
         } else {
             self.left_out += 1;
         }
     }
 
     /// A single problem.
-    pub fn one(field: impl Into<String>, description: impl Into<String>) -> Self {
+    pub fn one(field: impl Into<String>, problem: impl Into<Explained>) -> Self {
         let mut violations = Self::default();
-        violations.push(field, description);
+        violations.push(field, problem);
         violations
+    }
+
+    /// Adds the problems of another input.
+    pub fn extend(&mut self, other: Self) {
+        for FieldViolation { field, problem, description } in other.kept {
+            self.push(field, problem.explained(description));
+        }
+        self.left_out += other.left_out;
     }
 
     /// In the order of the document.
@@ -80,7 +102,7 @@ impl Violations {
 
 impl From<crate::canonical::InvalidJson> for Violations {
     fn from(error: crate::canonical::InvalidJson) -> Self {
-        Self::one(error.path, error.problem)
+        Self::one(error.path, FieldProblem::Invalid.explained(error.problem))
     }
 }
 

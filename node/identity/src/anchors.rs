@@ -23,19 +23,17 @@ pub struct MemberAnchors {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum InvalidTrust {
-    #[error("{member}: no root certificate; add the one that `comity pki init` wrote to the roster")]
+    #[error("{member}: no root certificate; add its authority's certificate to the roster")]
     NoRoots { member: MemberId },
     #[error("{member}: {count} root certificates; expected at most {max}, remove those that are no longer used", max = TrustStore::MAX_ROOTS)]
     TooManyRoots { member: MemberId, count: usize },
     #[error("{member}: root {index} is not an X.509 certificate; expected the DER of a CA certificate")]
     NotACertificate { member: MemberId, index: usize },
-    #[error(
-        "{member}: root {index} is not the certificate of an authority (CA:TRUE); expected the one that `comity pki init` wrote"
-    )]
+    #[error("{member}: root {index} is not the certificate of an authority (CA:TRUE); expected the member's ca.pem")]
     NotAnAuthority { member: MemberId, index: usize },
     #[error("trust domain {trust_domain} is claimed by {first} and by {second}: give each member its own")]
     SharedTrustDomain { trust_domain: TrustDomain, first: MemberId, second: MemberId },
-    #[error("{member} stands twice, with {first} and {second}: a member has one trust domain")]
+    #[error("{member} appears twice, with {first} and {second}: a member has one trust domain")]
     SecondTrustDomain { member: MemberId, first: TrustDomain, second: TrustDomain },
     #[error("{first} and {second} share the key of a root: each member needs an authority of its own")]
     SharedRoot { first: MemberId, second: MemberId },

@@ -14,7 +14,7 @@ use tokio_rustls::client::TlsStream;
 use crate::certificate::Leaf;
 use crate::refusal::RefusedCertificate;
 
-/// A connection that its caller drops at the end of the far side's certificate. The far side alone would decide otherwise how long it may
+/// A connection that its caller drops at the end of the remote side's certificate. The remote side alone would decide otherwise how long it may
 /// go on with one that has ended.
 #[derive(Debug)]
 pub struct Bounded<S> {
@@ -25,7 +25,7 @@ pub struct Bounded<S> {
 
 impl<S> Bounded<S> {
     /// # Errors
-    /// The far side showed no certificate that can be read. The handshake of a [`MemberConnector`](crate::MemberConnector) refuses those.
+    /// The remote side showed no certificate that can be read. The handshake of a [`MemberConnector`](crate::MemberConnector) refuses those.
     pub fn new(stream: TlsStream<S>) -> io::Result<Self> {
         let (_, session) = stream.get_ref();
         let leaf = session.peer_certificates().and_then(<[_]>::first).ok_or(RefusedCertificate::Malformed);

@@ -32,7 +32,7 @@ pub enum CredentialsError {
     NoKey { path: PathBuf },
     #[error("{}: {source}", path.display())]
     Leaf { path: PathBuf, source: RefusedCertificate },
-    #[error("{}: is not the key of the certificate in {}; name the two files that `comity pki issue` wrote together", key.display(), chain.display())]
+    #[error("{}: is not the key of the certificate in {}; use the certificate and key that were issued together", key.display(), chain.display())]
     KeyMismatch { chain: PathBuf, key: PathBuf },
 }
 

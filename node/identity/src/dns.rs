@@ -26,7 +26,7 @@ pub struct DnsName(String);
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidDnsName {
     #[error(
-        "it is an IP address, and a client that dials one asks for no name: give a DNS name, which such a client is told apart from the address"
+        "it is an IP address, and a client that connects to one sends no server name: give a DNS name, and configure it in the client as the server name"
     )]
     Address,
     #[error(

@@ -37,7 +37,7 @@ pub fn own_certificate_was_out_of_date(error: &(dyn StdError + 'static)) -> bool
 /// does not speak TLS.
 pub fn explain_tls_error(error: &(dyn StdError + 'static)) -> Option<String> {
     if let Some(refusal) = refused_certificate(error) {
-        return Some(format!("the far side's certificate was refused: {refusal}"));
+        return Some(format!("the remote side's certificate was refused: {refusal}"));
     }
     causes(error).find_map(explain_cause)
 }
@@ -51,7 +51,7 @@ fn explain_cause(cause: &(dyn StdError + 'static)) -> Option<String> {
         && matches!(source.kind(), UnexpectedEof | ConnectionReset | ConnectionAborted | BrokenPipe)
     {
         return Some(
-            "the far side closed the connection during the TLS handshake: it may be shutting down or at its limits, or be no comity node; check the address, then try again".to_owned(),
+            "the remote side closed the connection during the TLS handshake: it may be shutting down or overloaded, or it is not a comity node; check the address, then try again".to_owned(),
         );
     }
     if let Some(timed_out) = cause.downcast_ref::<crate::handshake::HandshakeTimedOut>() {
@@ -85,38 +85,38 @@ fn explain_alert(alert: AlertDescription) -> String {
     use AlertDescription as A;
     let text = match alert {
         A::CertificateExpired => {
-            "the far side refused our certificate as expired or not yet valid: issue another with `comity pki issue`, and check the clocks on both sides"
+            "the remote side refused our certificate as expired or not yet valid: issue a new one, and check the clocks on both sides"
         }
         A::UnknownCA => {
-            "the far side refused our certificate, since no root that it holds for our trust domain vouches for it: check that our root stands in its roster, and that this certificate was issued by it"
+            "the remote side refused our certificate, because it was not issued by a root that it trusts for our trust domain: check that our root is in its roster, and that this certificate was issued by it"
         }
         A::CertificateRequired => {
-            "the far side asks for a certificate and got none: name one made by `comity pki issue` in the configuration or context"
+            "the remote side requires a certificate and got none: set one in the configuration or context"
         }
         A::BadCertificate | A::CertificateUnknown => {
-            "the far side refused our certificate for its form: it needs exactly one URI, a SPIFFE id; issue another with `comity pki issue`"
+            "the remote side refused our certificate as invalid: it needs exactly one URI, a SPIFFE id; issue a new one"
         }
         A::UnsupportedCertificate => {
-            "the far side refused our certificate for its purpose: a person's certificate cannot serve; issue one for a node with `comity pki issue`"
+            "the remote side refused our certificate for its key usage: a server cannot use a person's certificate; issue one for a node"
         }
         A::CertificateRevoked => {
-            "the far side refused our certificate as revoked: ask the administrator who issued it for another"
+            "the remote side refused our certificate as revoked: ask the administrator who issued it for a new one"
         }
         A::AccessDenied => {
-            "the far side knows us and does not admit us there: nodes use the peer port, and people the operator port of their own member's node; check address, role and member"
+            "the remote side recognizes us and denies access on this port: nodes use the peer port, and people the operator port of their own member's node; check address, role and member"
         }
-        A::ProtocolVersion => {
-            "the two sides share no TLS version: comity speaks TLS 1.3 only; bring the other side up to date"
-        }
+        A::ProtocolVersion => "the two sides share no TLS version: comity speaks TLS 1.3 only; upgrade the other side",
         A::HandshakeFailure => {
-            "the two sides share no way to encrypt: comity speaks TLS 1.3 only; check what stands between the two"
+            "the two sides share no cipher suite: comity speaks TLS 1.3 only; check for a proxy between them"
         }
-        A::NoApplicationProtocol => "the far side does not speak h2: check that the address is that of a comity node",
+        A::NoApplicationProtocol => {
+            "the remote side does not speak h2: check that the address is that of a comity node"
+        }
         A::DecryptError => {
-            "the far side could not verify our handshake: check that certificate and key belong together"
+            "the remote side could not verify our handshake: check that certificate and key belong together"
         }
         other => {
-            return format!("the far side ended the handshake with alert {other:?}: look into its log for the reason");
+            return format!("the remote side aborted the handshake with alert {other:?}: see its log for the reason");
         }
     };
     text.to_owned()
@@ -127,28 +127,28 @@ fn explain_rustls(error: &rustls::Error) -> String {
     match error {
         E::AlertReceived(alert) => explain_alert(*alert),
         E::InvalidMessage(InvalidMessage::InvalidContentType | InvalidMessage::UnknownProtocolVersion) => {
-            "the far side does not speak TLS: check the address and the port, and that no proxy stands between"
+            "the remote side does not speak TLS: check the address and the port, and that no proxy is in between"
                 .to_owned()
         }
         E::InvalidMessage(_) | E::InappropriateMessage { .. } | E::InappropriateHandshakeMessage { .. } => {
-            format!("what the far side sent is not a TLS handshake ({error}): check the address and the port")
+            format!("what the remote side sent is not a TLS handshake ({error}): check the address and the port")
         }
         E::NoCertificatesPresented => {
-            "the far side showed no certificate: it needs one made by `comity pki issue`".to_owned()
+            "the remote side presented no certificate: it needs one from its member's authority".to_owned()
         }
         E::PeerIncompatible(_) => {
             format!(
-                "the far side's TLS does not fit ({error}): comity speaks TLS 1.3 only; bring the other side up to date"
+                "the remote side's TLS is incompatible ({error}): comity speaks TLS 1.3 only; upgrade the other side"
             )
         }
         E::NoApplicationProtocol => explain_alert(AlertDescription::NoApplicationProtocol),
         E::InvalidCertificate(CertificateError::Expired | CertificateError::ExpiredContext { .. }) => {
-            format!("the far side's certificate was refused: {error}; it must be issued again, or check this clock")
+            format!("the remote side's certificate was refused: {error}; it must be issued again, or check this clock")
         }
         E::InvalidCertificate(_) => {
-            format!("the far side's certificate was refused: {error}; check the roster and who issued it")
+            format!("the remote side's certificate was refused: {error}; check the roster and who issued it")
         }
-        other => format!("TLS failed: {other}; look into the far side's log for the reason"),
+        other => format!("TLS failed: {other}; see the remote side's log for the reason"),
     }
 }
 

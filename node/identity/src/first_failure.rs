@@ -110,7 +110,7 @@ mod tests {
         assert_eq!(first_failure.tls_error_or(cancelled()).to_string(), "operation was canceled");
         first_failure.watch(Refusing(AlertDescription::UnknownCA)).read_u8().await.unwrap_err();
         let told = explain_tls_error(&*first_failure.tls_error_or(cancelled())).unwrap();
-        assert!(told.contains("no root that it holds for our trust domain vouches for it"), "{told}");
+        assert!(told.contains("not issued by a root that it trusts for our trust domain"), "{told}");
         // If the call's own error is a TLS error, it stays.
         let own = io::Error::other(rustls::Error::AlertReceived(AlertDescription::CertificateExpired));
         assert!(explain_tls_error(&*first_failure.tls_error_or(own.into())).unwrap().contains("expired"));

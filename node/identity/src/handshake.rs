@@ -15,7 +15,9 @@ tokio::task_local! {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
-#[error("no TLS handshake within {timeout_ms} ms: check that a comity node listens there and that the line is not cut")]
+#[error(
+    "no TLS handshake within {timeout_ms} ms: check that a comity node listens there and that the network connection works"
+)]
 pub(crate) struct HandshakeTimedOut {
     timeout_ms: u128,
 }

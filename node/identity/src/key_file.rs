@@ -13,17 +13,17 @@ pub const FILE_MAX_BYTES: u64 = 64 * 1024;
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 pub enum KeyFileError {
-    #[error("{}: no such file; make it with `comity pki`, or correct the path in the configuration", path.display())]
+    #[error("{}: no such file; create it, or correct the path in the configuration", path.display())]
     Missing { path: PathBuf },
     #[error("{}: cannot be read: {source}; check its owner and mode", path.display())]
     Read { path: PathBuf, source: io::Error },
-    #[error("{0}: mode {mode:03o} lets others at this private key; run `chmod 600 {0}`, and replace the key if it was exposed", path.display())]
+    #[error("{0}: mode {mode:03o} gives other users access to this private key; run `chmod 600 {0}`, and replace the key if it was exposed", path.display())]
     Exposed { path: PathBuf, mode: u32 },
-    #[error("{}: not a plain file; expected a PEM file", path.display())]
+    #[error("{}: not a regular file; expected a PEM file", path.display())]
     NotAFile { path: PathBuf },
     #[error("{}: larger than {FILE_MAX_BYTES} bytes; expected a PEM file", path.display())]
     TooLarge { path: PathBuf },
-    #[error("{}: exists already and is left as it is; remove it, or ask to overwrite with --force", path.display())]
+    #[error("{}: already exists and was not changed; remove it, or choose another path", path.display())]
     Exists { path: PathBuf },
     #[error("{}: cannot be written: {source}; check the folder's owner, mode and free space", path.display())]
     Write { path: PathBuf, source: io::Error },

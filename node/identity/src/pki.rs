@@ -62,23 +62,23 @@ pub const fn default_validity(role: Role) -> Duration {
 pub enum PkiError {
     #[error(transparent)]
     File(#[from] KeyFileError),
-    #[error("{0}; give another --name")]
+    #[error("{0}; choose another name")]
     Name(#[from] comity_core::spiffe::InvalidSpiffeId),
     #[error("expected 1 to {max} DNS names", max = MAX_DNS_NAMES)]
     DnsNames,
     #[error("validity: expected at least one second, ending before the year 9999")]
     Validity,
     #[error(
-        "the certificate would outlive its authority, which ends at {authority_ends}: ask for fewer days, or make a new authority with `comity pki new-authority`"
+        "the certificate would outlive its authority, which expires at {authority_ends}: choose fewer days, or create a new authority"
     )]
     OutlivesAuthority { authority_ends: Timestamp },
-    #[error("{}: not an authority made by `comity pki init`: expected a CA certificate that names its member and trust domain", path.display())]
+    #[error("{}: not a member's authority: expected a CA certificate that names its member and trust domain", path.display())]
     NotAnAuthority { path: PathBuf },
     #[error("{}: not the private key of the ca.pem beside it; restore the two files together", path.display())]
     Key { path: PathBuf },
     #[error("the system gave no random bytes: {0}; check the kernel's random source")]
     Random(#[from] getrandom::Error),
-    #[error("the certificate could not be made: {0}; this is a fault of the build, please report it")]
+    #[error("the certificate could not be made: {0}; this is a bug, please report it")]
     Generate(#[from] rcgen::Error),
 }
 

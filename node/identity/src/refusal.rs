@@ -7,30 +7,30 @@ use comity_core::{MemberId, Role, SpiffeId, Timestamp, TrustDomain};
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum RefusedCertificate {
-    #[error("the certificate is not readable X.509: issue another with `comity pki issue`")]
+    #[error("the certificate is not readable X.509: issue a new one")]
     Malformed,
-    #[error("the certificate holds no URI: expected exactly one, its SPIFFE id; issue another with `comity pki issue`")]
+    #[error("the certificate has no URI: expected exactly one, its SPIFFE id; issue a new one")]
     NoUri,
-    #[error(
-        "the certificate holds {count} URIs: expected exactly one, its SPIFFE id; issue another with `comity pki issue`"
-    )]
+    #[error("the certificate has {count} URIs: expected exactly one, its SPIFFE id; issue a new one")]
     TwoUris { count: usize },
     #[error(
-        "the certificate holds {count} names beside its URI: expected the SPIFFE id alone; issue another with `comity pki issue`, without --dns"
+        "the certificate has {count} names beside its URI: expected only the SPIFFE id; issue a new one without DNS names"
     )]
     OtherNames { count: usize },
-    #[error("the certificate has no DNS name: issue one with `comity pki issue --role node --dns NAME`")]
+    #[error("the certificate has no DNS name: issue a node certificate with a DNS name")]
     NoDnsName,
-    #[error("the certificate's URI is not a SPIFFE id: {0}; issue another with `comity pki issue`")]
+    #[error("the certificate's URI is not a SPIFFE id: {0}; issue a new one")]
     MalformedSpiffe(#[source] InvalidSpiffeId),
-    #[error("this is the certificate of an authority, not of a node or person: use one made by `comity pki issue`")]
+    #[error("this is the certificate of an authority, not of a node or person: use one that the authority issued")]
     IsCa,
-    #[error("the certificate's key usage lacks digitalSignature: issue another with `comity pki issue`")]
+    #[error("the certificate's key usage lacks digitalSignature: issue a new one")]
     WrongKeyUsage,
-    #[error("the certificate's extended key usage does not allow this side of a connection: a person's cannot serve")]
+    #[error(
+        "the certificate's extended key usage does not allow this side of a connection: a server cannot use a person's certificate"
+    )]
     WrongPurpose,
     #[error(
-        "trust domain {trust_domain} is not in the roster: check the certificate and that both nodes hold the same roster"
+        "trust domain {trust_domain} is not in the roster: check the certificate and that both nodes have the same roster"
     )]
     UnknownTrustDomain { trust_domain: TrustDomain },
     #[error(
@@ -45,15 +45,15 @@ pub enum RefusedCertificate {
         "no root of trust domain {trust_domain} is valid now: that member must publish a new root, or check this clock"
     )]
     RootNotValid { trust_domain: TrustDomain },
-    #[error("the certificate's chain does not hold: {0}; issue another with `comity pki issue`")]
+    #[error("the certificate's chain is invalid: {0}; issue a new one")]
     Chain(#[source] webpki::Error),
-    #[error("the certificate expired at {not_after}: issue another with `comity pki issue`, or check this clock")]
+    #[error("the certificate expired at {not_after}: issue a new one, or check this clock")]
     Expired { not_after: Timestamp },
     #[error("the certificate is not valid before {not_before}: check the clocks on both sides")]
     NotYetValid { not_before: Timestamp },
     #[error("{id} belongs to {actual}, and only {expected} is admitted here: check the address and the certificate")]
     WrongMember { id: SpiffeId, actual: MemberId, expected: MemberId },
-    #[error("{id} has a role that is not admitted here, where expected is {}: nodes use the peer port, people the operator port", list(.expected))]
+    #[error("{id} has a role that is not admitted here; expected {}: nodes use the peer port, people the operator port", list(.expected))]
     WrongRole { id: SpiffeId, expected: &'static [Role] },
 }
 

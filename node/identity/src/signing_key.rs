@@ -19,7 +19,7 @@ pub enum SigningKeyError {
     NotAKey { path: PathBuf },
     #[error("the system gave no random bytes: {0}; check the kernel's random source")]
     Random(#[from] getrandom::Error),
-    #[error("the signing key could not be encoded; this is a fault of the build, please report it")]
+    #[error("the signing key could not be encoded; this is a bug, please report it")]
     Encode,
 }
 

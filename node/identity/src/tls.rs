@@ -23,7 +23,7 @@ pub const ALPN: &[u8] = b"h2";
 
 /// The TLS settings are contradictory.
 #[derive(Debug, Clone, thiserror::Error)]
-#[error("TLS cannot be set up: {0}; this is a fault of the build, please report it")]
+#[error("TLS cannot be set up: {0}; this is a bug, please report it")]
 pub struct TlsSetupError(#[from] rustls::Error);
 
 /// The settings of a listener that admits `expectation`.

@@ -257,7 +257,7 @@ async fn each_bad_client_is_refused_with_its_reason() {
         (credentials(&stranger, node, "a"), "certificate_unknown_trust_domain", "roster"),
         (credentials_at(de, node, "a", days_from_now(-8)), "certificate_expired", "expired"),
         (credentials_at(de, node, "a", days_from_now(1)), "certificate_not_yet_valid", "not yet valid"),
-        (credentials(de, Role::Operator, "desk-7"), "certificate_wrong_role", "does not admit us"),
+        (credentials(de, Role::Operator, "desk-7"), "certificate_wrong_role", "denies access"),
     ] {
         let error = client_error(federation.connector(&shown).connect(&listener.address.to_string()).await).await;
         assert_eq!(listener.next_refusal().await, reason);

@@ -5,7 +5,7 @@ use std::fmt;
 
 use comity_core::marking::{Caveat, Compartment, Handling};
 use comity_core::release::{Action, Party, RecordHeader, Share};
-use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier, Timestamp, Violations, canonical};
+use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, Tier, Timestamp, Violations, canonical};
 use serde::Deserialize;
 
 use crate::decide::{Level, Policies};
@@ -107,17 +107,28 @@ impl Cases {
     /// Every field that is wrong.
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("document", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one(
+                "document",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
+            ));
         }
         let Document { cases } = canonical::from_slice(bytes)?;
         if cases.len() > Self::MAX_CASES {
-            return Err(Violations::one("cases", format!("{} cases: at most {}", cases.len(), Self::MAX_CASES)));
+            return Err(Violations::one(
+                "cases",
+                FieldProblem::TooMany { max: Self::MAX_CASES }.explained(format!(
+                    "{} cases: at most {}",
+                    cases.len(),
+                    Self::MAX_CASES
+                )),
+            ));
         }
         let (mut violations, mut names) = (Violations::default(), BTreeSet::new());
         for (n, case) in cases.iter().enumerate() {
             case.check(&format!("cases[{n}]"), &mut violations);
             if !names.insert(case.name.as_str()) {
-                violations.push(format!("cases[{n}].name"), "another case has this name");
+                violations
+                    .push(format!("cases[{n}].name"), FieldProblem::Duplicate.explained("another case has this name"));
             }
         }
         violations.into_result()?;
@@ -150,20 +161,30 @@ impl Case {
         let record = &self.record;
         let chars = self.name.chars().count();
         if !(1..=Cases::NAME_MAX_CHARS).contains(&chars) {
-            violations.push(format!("{field}.name"), format!("expected 1 to {} characters", Cases::NAME_MAX_CHARS));
+            violations.push(
+                format!("{field}.name"),
+                FieldProblem::Invalid.explained(format!("expected 1 to {} characters", Cases::NAME_MAX_CHARS)),
+            );
         }
         if self.onward && !self.shared {
-            violations
-                .push(format!("{field}.onward"), "what is released onward is shared: leave out \"shared\": false");
+            violations.push(
+                format!("{field}.onward"),
+                FieldProblem::NotAllowed.explained("what is released onward is shared: leave out \"shared\": false"),
+            );
         }
-        if record.id.is_some_and(|id| id.kind() != record.kind) {
-            violations
-                .push(format!("{field}.record.id"), format!("expected the id of a record of kind {}", record.kind));
+        if record.id.is_some_and(|id| id.kind() != record.kind.base()) {
+            violations.push(
+                format!("{field}.record.id"),
+                FieldProblem::Invalid.explained(format!("expected the id of a record of kind {}", record.kind)),
+            );
         }
         if let (Some(id), Some(originator)) = (record.id, record.originator)
             && id.originator() != originator
         {
-            violations.push(format!("{field}.record.id"), format!("expected the id of a record of {originator}"));
+            violations.push(
+                format!("{field}.record.id"),
+                FieldProblem::Invalid.explained(format!("expected the id of a record of {originator}")),
+            );
         }
         self.marking().check(&format!("{field}.record"), violations);
     }

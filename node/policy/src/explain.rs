@@ -47,7 +47,7 @@ impl Policies {
             actions: actions.into(),
             missing: Vec::new(),
         };
-        explanation.missing = missing::sentences(&explanation, self.get(party.member).is_some(), party, header, share);
+        explanation.missing = missing::obstacles(&explanation, self.get(party.member).is_some(), party, header, share);
         explanation
     }
 }

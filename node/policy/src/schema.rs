@@ -111,6 +111,7 @@ fn set<'a>(values: impl Iterator<Item = &'a str>) -> RestrictedExpression {
 
 #[cfg(test)]
 mod tests {
+    use comity_core::document::DocumentVersion;
     use comity_core::release::PartyStatus;
     use comity_core::{Marking, RecordId, RecordKind};
 
@@ -127,7 +128,7 @@ mod tests {
 
     #[test]
     fn the_schema_names_every_kind_of_record() {
-        for kind in RecordKind::ALL.map(RecordKind::as_str) {
+        for kind in RecordKind::BASE.map(RecordKind::as_str) {
             assert!(SCHEMA.contains(&format!("\"{kind}\"")), "the comment on `kind` does not name {kind}");
         }
     }
@@ -136,7 +137,13 @@ mod tests {
     fn what_is_decided_on_fits_the_schema() {
         let model = model().expect("the schema parses");
         let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());
-        let party = Party { member: de, status: PartyStatus::Active, ceiling: Tier::Secret, voting: true };
+        let party = Party {
+            member: de,
+            status: PartyStatus::Active,
+            ceiling: Tier::Secret,
+            voting: true,
+            document_version: DocumentVersion::CURRENT,
+        };
         let mut marking = Marking::originator_only(Tier::Secret);
         marking.caveats.insert(comity_core::marking::Caveat::Orcon);
         marking.compartments.insert("TIGER".parse().unwrap());

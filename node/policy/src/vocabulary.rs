@@ -60,7 +60,10 @@ fn literals(expression: &Value, found: &mut impl FnMut(&str)) {
 fn unexpected(party: MemberId, attribute: &str, value: &str) -> Option<String> {
     let named = || Value::String(value.to_owned());
     let (fits, expected) = match attribute {
-        "resource.kind" => (value.parse::<RecordKind>().is_ok(), one_of(&RecordKind::ALL.map(RecordKind::as_str))),
+        "resource.kind" => {
+            let kinds = RecordKind::BASE.map(RecordKind::as_str);
+            (kinds.contains(&value), one_of(&kinds))
+        }
         "resource.caveats" => (serde_json::from_value::<Caveat>(named()).is_ok(), "orcon".to_owned()),
         "resource.handling" => {
             (serde_json::from_value::<Handling>(named()).is_ok(), "free, with_consent or never".to_owned())

@@ -1,55 +1,110 @@
 //! The answers to calls, kept so that a repeated call gets the same answer. A caller repeats a call if it does not know whether the first
 //! one arrived.
 
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
 use comity_core::canonical::Hex32;
-use comity_core::{SpiffeId, Timestamp, sha256};
+use comity_core::{SpiffeId, Timestamp};
+use tokio::sync::Notify;
 
 use crate::boxed::boxed;
 use crate::columns;
-use crate::database::Database;
+use crate::database::{Connection, Database};
 use crate::error::StoreError;
+use crate::records::rows::first_of_request;
+use crate::request_id::{self, ANSWER, DIGEST, RequestId, RequestKind};
 use crate::seal::Sealer;
 use crate::sql::query;
-
-const ANSWER: &str = "answer";
 
 /// The answers, by caller and by the id that the caller gave the request. The store does not read their content.
 #[derive(Debug, Clone)]
 pub struct AnsweredCalls {
     database: Database,
     sealer: Sealer,
+    running: Arc<Running>,
 }
 
 /// A request that was answered.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AnsweredCall {
-    /// The digest of the whole request.
+    /// The digest of the request.
     pub digest: Hex32,
+    /// For a request that created an approval or a record, its id.
     pub answer: Vec<u8>,
+}
+
+/// Keeps the same request from running a second time until it is dropped.
+#[derive(Debug)]
+pub struct RequestLock {
+    running: Arc<Running>,
+    id: String,
+}
+
+/// The requests that are locked. Only one process writes to a store, so they are in memory.
+#[derive(Debug, Default)]
+struct Running {
+    ids: Mutex<BTreeSet<String>>,
+    unlocked: Notify,
+}
+
+impl Running {
+    fn ids(&self) -> MutexGuard<'_, BTreeSet<String>> {
+        self.ids.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Drop for RequestLock {
+    fn drop(&mut self) {
+        self.running.ids().remove(&self.id);
+        self.running.unlocked.notify_waiters();
+    }
 }
 
 impl AnsweredCalls {
     pub(crate) fn new(database: Database, sealer: Sealer) -> Self {
-        Self { database, sealer }
+        Self { database, sealer, running: Arc::default() }
+    }
+
+    /// Waits until no other call has locked this request.
+    #[boxed]
+    pub async fn lock(&self, author: &SpiffeId, kind: RequestKind, request_id: &str) -> RequestLock {
+        let id = kind.row_id(author, request_id);
+        loop {
+            let unlocked = self.running.unlocked.notified();
+            if self.running.ids().insert(id.clone()) {
+                return RequestLock { running: Arc::clone(&self.running), id };
+            }
+            unlocked.await;
+        }
     }
 
     /// The earlier answer to a request, if there is one and it was not deleted since.
     #[boxed]
-    pub async fn find(&self, author: &SpiffeId, request_id: &str) -> Result<Option<AnsweredCall>, StoreError> {
-        let id = call_id(author, request_id);
+    pub async fn find(
+        &self,
+        author: &SpiffeId,
+        kind: RequestKind,
+        request_id: &str,
+    ) -> Result<Option<AnsweredCall>, StoreError> {
+        let id = kind.row_id(author, request_id);
+        let mut connection = self.database.read().await?;
         let row = query("SELECT * FROM answered_call WHERE id = $1")
             .bind(id.as_str())
-            .fetch_optional(&mut self.database.read().await?)
+            .fetch_optional(&mut connection)
             .await?;
-        let Some(row) = row else { return Ok(None) };
+        let Some(row) = row else { return released(&mut connection, &self.sealer, author, kind, request_id).await };
         let key = self.sealer.key(&id, &columns::bytes(&row, "seal_key")?)?;
+        let digest = columns::bytes(&row, DIGEST)?;
+        // Version 0.2.0 stored the digest unencrypted. An encrypted one is longer.
+        let digest = if digest.len() == size_of::<Hex32>() { digest } else { key.open(DIGEST, &digest)? };
         Ok(Some(AnsweredCall {
-            digest: columns::digest(&row, "digest")?,
+            digest: columns::digest_of(&digest, DIGEST)?,
             answer: key.open(ANSWER, &columns::bytes(&row, ANSWER)?)?,
         }))
     }
 
-    /// Keeps the answer to a request, and deletes answers older than `oldest`.
+    /// Keeps the answer to a request of [`RequestKind::Other`], and deletes such answers that are older than `oldest`.
     ///
     /// # Errors
     /// The request was answered before, or the database failed.
@@ -62,7 +117,7 @@ impl AnsweredCalls {
         at: Timestamp,
         oldest: Timestamp,
     ) -> Result<(), StoreError> {
-        let (sealer, id) = (self.sealer.clone(), call_id(author, request_id));
+        let (sealer, id) = (self.sealer.clone(), RequestKind::Other.row_id(author, request_id));
         self.database
             .write(move |connection| {
                 Box::pin(async move {
@@ -70,47 +125,143 @@ impl AnsweredCalls {
                         .bind(oldest.as_micros())
                         .execute(&mut *connection)
                         .await?;
-                    let (key, wrapped) = sealer.new_key(&id)?;
-                    let answer = key.seal(ANSWER, &call.answer)?;
-                    query("INSERT INTO answered_call (id, digest, seal_key, answer, at) VALUES ($1, $2, $3, $4, $5)")
-                        .bind(id)
-                        .bind(call.digest.0.to_vec())
-                        .bind(wrapped)
-                        .bind(answer)
-                        .bind(at.as_micros())
-                        .execute(&mut *connection)
-                        .await?;
-                    Ok::<_, StoreError>(())
+                    request_id::insert(connection, &sealer, id, call.digest, &call.answer, at.as_micros()).await
                 })
             })
             .await
     }
 }
 
-/// A SPIFFE id contains no line end, so no two pairs give the same text.
-fn call_id(author: &SpiffeId, request_id: &str) -> String {
-    hex::encode(sha256(format!("{author}\n{request_id}").as_bytes()))
+/// Looks where versions up to 0.2.0 stored the request ids of approvals and records. Nothing is added there.
+async fn released(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    author: &SpiffeId,
+    kind: RequestKind,
+    request_id: &str,
+) -> Result<Option<AnsweredCall>, StoreError> {
+    match kind {
+        RequestKind::Approval => {
+            let row = query("SELECT digest, approval FROM approval_request WHERE author = $1 AND request_id = $2")
+                .bind(author.to_string())
+                .bind(request_id)
+                .fetch_optional(connection)
+                .await?;
+            let Some(row) = row else { return Ok(None) };
+            let answer = columns::text(&row, "approval")?.into_bytes();
+            Ok(Some(AnsweredCall { digest: columns::digest(&row, DIGEST)?, answer }))
+        }
+        RequestKind::Record => {
+            let found = first_of_request(connection, sealer, author, request_id).await?;
+            Ok(found.map(|(id, document)| AnsweredCall {
+                digest: RequestId::of_document(request_id.to_owned(), &document).digest,
+                answer: id.to_string().into_bytes(),
+            }))
+        }
+        RequestKind::Other => Ok(None),
+    }
 }
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
-    use crate::test_store::{TestStore, at, person};
+    use crate::records::NewRecord;
+    use crate::test_store::{TestStore, at, draft, person, revision};
+
+    fn call(answer: &str) -> AnsweredCall {
+        AnsweredCall { digest: Hex32([7; 32]), answer: answer.as_bytes().to_vec() }
+    }
 
     #[tokio::test]
     async fn an_answer_is_found_only_by_its_author_until_it_is_deleted() {
         let test = TestStore::new().await;
         let (desk, other) = (person("operator", "desk-7"), person("operator", "desk-8"));
-        let call = |says: &str| AnsweredCall { digest: Hex32([7; 32]), answer: says.as_bytes().to_vec() };
         let calls = test.store.answered_calls();
         calls.keep(&desk, "one", call("the first"), at(1), at(0)).await.unwrap();
         assert!(calls.keep(&desk, "one", call("another"), at(2), at(0)).await.is_err());
-        assert_eq!(calls.find(&other, "one").await.unwrap(), None);
+        assert_eq!(calls.find(&other, RequestKind::Other, "one").await.unwrap(), None);
+        assert_eq!(calls.find(&desk, RequestKind::Approval, "one").await.unwrap(), None);
         assert_eq!(test.store.rotate_key().await.unwrap(), 1);
         let test = test.reopen().await;
         let calls = test.store.answered_calls();
-        assert_eq!(calls.find(&desk, "one").await.unwrap(), Some(call("the first")));
+        assert_eq!(calls.find(&desk, RequestKind::Other, "one").await.unwrap(), Some(call("the first")));
         calls.keep(&desk, "two", call("the second"), at(9), at(2)).await.unwrap();
-        assert_eq!(calls.find(&desk, "one").await.unwrap(), None);
+        assert_eq!(calls.find(&desk, RequestKind::Other, "one").await.unwrap(), None);
+    }
+
+    #[tokio::test]
+    async fn a_record_and_its_request_are_stored_together_and_permanently() {
+        let test = TestStore::new().await;
+        let (records, calls, author) = (test.store.records(), test.store.answered_calls(), draft(1).author);
+        let request = RequestId { text: "one".to_owned(), digest: Hex32([7; 32]) };
+        let with_request = |n| NewRecord { request_id: Some(request.clone()), ..draft(n) };
+        let first = records.create(with_request(1)).await.unwrap();
+        assert!(records.create(with_request(2)).await.is_err());
+        assert_eq!(records.get(draft(2).id).await.unwrap(), None);
+        calls.keep(&author, "later", call("done"), at(1_000_000), at(1_000_000)).await.unwrap();
+        assert_eq!(calls.find(&author, RequestKind::Record, "one").await.unwrap(), Some(call(&first.id.to_string())));
+    }
+
+    #[tokio::test]
+    async fn the_digest_is_encrypted_and_an_unencrypted_one_is_still_read() {
+        let test = TestStore::new().await;
+        let (calls, desk) = (test.store.answered_calls(), person("operator", "desk-7"));
+        calls.keep(&desk, "one", call("done"), at(1), at(0)).await.unwrap();
+        let row = query("SELECT digest FROM answered_call")
+            .fetch_one(&mut calls.database.read().await.unwrap())
+            .await
+            .unwrap();
+        assert!(!columns::bytes(&row, DIGEST).unwrap().windows(32).any(|bytes| bytes == [7; 32]));
+        let unencrypted = calls.database.write(|connection| {
+            Box::pin(async move {
+                query("UPDATE answered_call SET digest = $1").bind(vec![7_u8; 32]).execute(connection).await?;
+                Ok::<_, StoreError>(())
+            })
+        });
+        unencrypted.await.unwrap();
+        assert_eq!(calls.find(&desk, RequestKind::Other, "one").await.unwrap(), Some(call("done")));
+    }
+
+    #[tokio::test]
+    async fn request_ids_that_a_released_version_stored_are_found() {
+        let test = TestStore::new().await;
+        let (calls, new) = (test.store.answered_calls(), draft(1));
+        let first = test.store.records().create(draft(1)).await.unwrap();
+        test.store.records().revise(first.id, first.version, revision(9, "Later")).await.unwrap();
+        let written = calls.database.write(|connection| {
+            Box::pin(async move {
+                query("UPDATE record SET request_id = 'one'").execute(&mut *connection).await?;
+                let approval = "INSERT INTO approval (id, position, kind, state, author, seal_key, payload, summary, resource, created_at, expires_at)
+                    SELECT 'A-00000001', 1, 'share', 'pending', author, seal_key, seal_key, seal_key, id, 0, 1 FROM record";
+                query(approval).execute(&mut *connection).await?;
+                query("INSERT INTO approval_request (author, request_id, digest, approval) SELECT author, 'one', $1, id FROM approval")
+                    .bind(vec![7_u8; 32])
+                    .execute(connection)
+                    .await?;
+                Ok::<_, StoreError>(())
+            })
+        });
+        written.await.unwrap();
+        assert_eq!(calls.find(&new.author, RequestKind::Approval, "one").await.unwrap(), Some(call("A-00000001")));
+        let digest = RequestId::of_document("one".to_owned(), &new.document).digest;
+        let expected = AnsweredCall { digest, ..call(&first.id.to_string()) };
+        assert_eq!(calls.find(&new.author, RequestKind::Record, "one").await.unwrap(), Some(expected));
+        assert_eq!(calls.find(&new.author, RequestKind::Other, "one").await.unwrap(), None);
+    }
+
+    #[tokio::test]
+    async fn a_request_is_locked_once_at_a_time_for_each_author() {
+        let test = TestStore::new().await;
+        let (calls, desk, other) =
+            (test.store.answered_calls(), person("operator", "desk-7"), person("operator", "desk-8"));
+        let first = calls.lock(&desk, RequestKind::Other, "a").await;
+        let _others =
+            (calls.lock(&desk, RequestKind::Other, "b").await, calls.lock(&other, RequestKind::Other, "a").await);
+        let mut second = Box::pin(calls.lock(&desk, RequestKind::Other, "a"));
+        assert!(tokio::time::timeout(Duration::ZERO, &mut second).await.is_err());
+        drop(first);
+        second.await;
     }
 }

@@ -4,20 +4,20 @@
 //! out. Carrying out an action twice has the same effect as once. So if a crash interrupts one, it becomes `pending` again when the store
 //! is opened, and a second approval completes it.
 
+mod outcome;
 mod types;
 
-use comity_core::canonical::Hex32;
+use comity_core::outcome::Outcome;
 use comity_core::{SpiffeId, Timestamp};
 
-pub use types::{
-    Approval, ApprovalError, ApprovalKind, ApprovalSignature, ApprovalState, InvalidApprovalWord, NewApproval,
-    NewRequest,
-};
+pub use outcome::StoredOutcome;
+pub use types::{Approval, ApprovalError, ApprovalSignature, ApprovalState, InvalidApprovalState, NewApproval};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
 use crate::database::{Connection, Database};
 use crate::error::StoreError;
+use crate::request_id::{self, RequestId, RequestKind};
 use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, query};
 
@@ -27,9 +27,6 @@ pub const PENDING_MAX_PER_AUTHOR: u64 = 1_000;
 const PAYLOAD: &str = "payload";
 const SUMMARY: &str = "summary";
 const OUTCOME: &str = "outcome";
-
-/// The outcome of an action that a crash interrupted.
-const CUT_SHORT: &str = "it was under way when this node stopped: approve it again to be sure";
 
 /// Actions that wait for a second person.
 #[derive(Debug, Clone)]
@@ -57,14 +54,22 @@ impl Approvals {
     /// # Errors
     /// As [`Self::create`], or the request created something before. Then nothing is stored.
     #[boxed]
-    pub async fn create_for(&self, new: NewApproval, request: Option<NewRequest>) -> Result<Approval, ApprovalError> {
+    pub async fn create_for(&self, new: NewApproval, request: Option<RequestId>) -> Result<Approval, ApprovalError> {
         let sealer = self.sealer.clone();
         self.database
             .write(move |connection| {
                 Box::pin(async move {
                     let made = create(connection, &sealer, new).await?;
                     if let Some(request) = request {
-                        note_request(connection, &made, request).await?;
+                        request_id::keep_created(
+                            connection,
+                            &sealer,
+                            &made.author,
+                            RequestKind::Approval,
+                            &request,
+                            made.id.to_string(),
+                        )
+                        .await?;
                     }
                     Ok(made)
                 })
@@ -119,17 +124,6 @@ impl Approvals {
                 })
             })
             .await
-    }
-
-    /// The digest of an author's request, and the id of what it created. `None` if it created nothing yet.
-    #[boxed]
-    pub async fn of_request(&self, author: &SpiffeId, request: &str) -> Result<Option<(Hex32, String)>, StoreError> {
-        let row = query("SELECT digest, approval FROM approval_request WHERE author = $1 AND request_id = $2")
-            .bind(author.to_string())
-            .bind(request)
-            .fetch_optional(&mut self.database.read().await?)
-            .await?;
-        row.map(|row| Ok((columns::digest(&row, "digest")?, columns::text(&row, "approval")?))).transpose()
     }
 
     /// Keeps a person's signature. It replaces an earlier one by the same person.
@@ -189,11 +183,8 @@ impl Approvals {
     /// # Errors
     /// There is no such approval, it is not running, or the database failed.
     #[boxed]
-    pub async fn finish(&self, id: &str, result: Result<String, String>) -> Result<Approval, ApprovalError> {
-        let (state, outcome) = match result {
-            Ok(outcome) => (ApprovalState::Done, outcome),
-            Err(outcome) => (ApprovalState::Failed, outcome),
-        };
+    pub async fn finish(&self, id: &str, outcome: Outcome) -> Result<Approval, ApprovalError> {
+        let state = if matches!(outcome, Outcome::Failed { .. }) { ApprovalState::Failed } else { ApprovalState::Done };
         self.end_running(id, state, Some(outcome)).await
     }
 
@@ -203,7 +194,7 @@ impl Approvals {
     /// # Errors
     /// There is no such approval, it is not running, or the database failed.
     #[boxed]
-    pub async fn put_back(&self, id: &str, underway: Option<String>) -> Result<Approval, ApprovalError> {
+    pub async fn put_back(&self, id: &str, underway: Option<Outcome>) -> Result<Approval, ApprovalError> {
         self.end_running(id, ApprovalState::Pending, underway).await
     }
 
@@ -211,7 +202,7 @@ impl Approvals {
         &self,
         id: &str,
         state: ApprovalState,
-        outcome: Option<String>,
+        outcome: Option<Outcome>,
     ) -> Result<Approval, ApprovalError> {
         let (id, sealer) = (id.to_owned(), self.sealer.clone());
         self.database
@@ -232,7 +223,7 @@ impl Approvals {
             .await
     }
 
-    /// Refuses an action, with a reason. The author may withdraw the request, even if it has expired.
+    /// Refuses an action. The author may withdraw the request, even if it has expired.
     ///
     /// # Errors
     /// There is no such approval, it was decided before, it is being carried out, or the database failed.
@@ -241,10 +232,10 @@ impl Approvals {
         &self,
         id: &str,
         approver: &SpiffeId,
-        reason: &str,
+        outcome: Outcome,
         at: Timestamp,
     ) -> Result<Approval, ApprovalError> {
-        let (id, approver, reason, sealer) = (id.to_owned(), approver.clone(), reason.to_owned(), self.sealer.clone());
+        let (id, approver, sealer) = (id.to_owned(), approver.clone(), self.sealer.clone());
         self.database
             .write(move |connection| {
                 Box::pin(async move {
@@ -253,7 +244,7 @@ impl Approvals {
                     if found.outcome.is_some() {
                         return Err(ApprovalError::Underway { id });
                     }
-                    decide(connection, &sealer, &id, ApprovalState::Refused, Some((&approver, at)), Some(reason))
+                    decide(connection, &sealer, &id, ApprovalState::Refused, Some((&approver, at)), Some(outcome))
                         .await?;
                     require(connection, &sealer, &id).await
                 })
@@ -267,7 +258,7 @@ pub(crate) async fn put_back_running(connection: &mut Connection, sealer: &Seale
     let rows = query("SELECT id FROM approval WHERE state = 'running'").fetch_all(&mut *connection).await?;
     for row in &rows {
         let id = columns::text(row, "id")?;
-        decide(connection, sealer, &id, ApprovalState::Pending, None, Some(CUT_SHORT.to_owned())).await?;
+        decide(connection, sealer, &id, ApprovalState::Pending, None, Some(Outcome::Interrupted)).await?;
     }
     Ok(())
 }
@@ -306,28 +297,19 @@ async fn create(connection: &mut Connection, sealer: &Sealer, new: NewApproval) 
     require(connection, sealer, &new.id).await
 }
 
-async fn note_request(connection: &mut Connection, made: &Approval, request: NewRequest) -> Result<(), StoreError> {
-    query("INSERT INTO approval_request (author, request_id, digest, approval) VALUES ($1, $2, $3, $4)")
-        .bind(made.author.to_string())
-        .bind(request.request_id)
-        .bind(request.digest.0.to_vec())
-        .bind(made.id.as_str())
-        .execute(connection)
-        .await?;
-    Ok(())
-}
-
 async fn decide(
     connection: &mut Connection,
     sealer: &Sealer,
     id: &str,
     state: ApprovalState,
     decided: Option<(&SpiffeId, Timestamp)>,
-    outcome: Option<String>,
+    outcome: Option<Outcome>,
 ) -> Result<(), StoreError> {
     let outcome = match outcome {
         None => None,
-        Some(outcome) => Some(key_of(connection, sealer, id).await?.seal(OUTCOME, outcome.as_bytes())?),
+        Some(outcome) => {
+            Some(key_of(connection, sealer, id).await?.seal(OUTCOME, &StoredOutcome::from(&outcome).to_bytes())?)
+        }
     };
     query("UPDATE approval SET state = $2, decided_by = $3, decided_at = $4, outcome = $5 WHERE id = $1")
         .bind(id)
@@ -365,8 +347,9 @@ async fn key_of(connection: &mut Connection, sealer: &Sealer, id: &str) -> Resul
 fn read(row: &Row, sealer: &Sealer) -> Result<Approval, StoreError> {
     let id = columns::text(row, "id")?;
     let key = sealer.key(&id, &columns::bytes(row, "seal_key")?)?;
-    let open = |place: &'static str, sealed: Vec<u8>| {
-        String::from_utf8(key.open(place, &sealed)?).map_err(|_| StoreError::Corrupt { column: place })
+    let summary = key.open(SUMMARY, &columns::bytes(row, SUMMARY)?)?;
+    let outcome = |sealed: Vec<u8>| {
+        StoredOutcome::from_bytes(key.open(OUTCOME, &sealed)?).ok_or(StoreError::Corrupt { column: OUTCOME })
     };
     Ok(Approval {
         id,
@@ -375,14 +358,14 @@ fn read(row: &Row, sealer: &Sealer) -> Result<Approval, StoreError> {
         state: columns::parsed(row, "state")?,
         author: columns::parsed(row, "author")?,
         payload: key.open(PAYLOAD, &columns::bytes(row, PAYLOAD)?)?,
-        summary: open(SUMMARY, columns::bytes(row, SUMMARY)?)?,
+        summary: String::from_utf8(summary).map_err(|_| StoreError::Corrupt { column: SUMMARY })?,
         resource: columns::text(row, "resource")?,
         resource_version: columns::parsed_if_any(row, "resource_version")?,
         created: columns::instant(row, "created_at")?,
         expires: columns::instant(row, "expires_at")?,
         decided_by: columns::parsed_if_any(row, "decided_by")?,
         decided: columns::instant_if_any(row, "decided_at")?,
-        outcome: columns::bytes_if_any(row, OUTCOME)?.map(|sealed| open(OUTCOME, sealed)).transpose()?,
+        outcome: columns::bytes_if_any(row, OUTCOME)?.map(outcome).transpose()?,
     })
 }
 

@@ -1,3 +1,6 @@
+use comity_core::approval::ApprovalKind;
+use comity_core::canonical::Hex32;
+
 use super::*;
 use crate::test_store::{TestStore, at, person, version};
 
@@ -13,6 +16,14 @@ fn waiting(n: u32) -> NewApproval {
         created: at(0),
         expires: at(100),
     }
+}
+
+fn refusal() -> Outcome {
+    Outcome::Refused { reason: "not now".to_owned() }
+}
+
+fn failure() -> Outcome {
+    Outcome::Failed { reason: None, message: "no quorum".to_owned() }
 }
 
 #[tokio::test]
@@ -42,10 +53,11 @@ async fn another_person_decides_once() {
         }
     }
     assert_eq!(won, 1);
-    let done = approvals.finish(&asked.id, Ok("shared".to_owned())).await.unwrap();
-    assert_eq!((done.state, done.outcome.as_deref()), (ApprovalState::Done, Some("shared")));
+    let outcome = Outcome::ClearancesApplied { version: 2 };
+    let done = approvals.finish(&asked.id, outcome.clone()).await.unwrap();
+    assert_eq!((done.state, done.outcome), (ApprovalState::Done, Some(StoredOutcome::from(&outcome))));
     assert!(done.decided_by.is_some() && done.decided == Some(at(2)));
-    let again = approvals.finish(&asked.id, Err("no".to_owned())).await;
+    let again = approvals.finish(&asked.id, failure()).await;
     assert!(matches!(again, Err(ApprovalError::NotRunning { state: ApprovalState::Done, .. })));
 }
 
@@ -54,8 +66,11 @@ async fn refused_expired_and_unknown_cannot_be_claimed() {
     let test = TestStore::new().await;
     let (approvals, second) = (test.store.approvals(), person("approver", "desk-2"));
     let refused = approvals.create(waiting(1)).await.unwrap();
-    let refused = approvals.refuse(&refused.id, &second, "not now", at(1)).await.unwrap();
-    assert_eq!((refused.state, refused.outcome.as_deref()), (ApprovalState::Refused, Some("not now")));
+    let refused = approvals.refuse(&refused.id, &second, refusal(), at(1)).await.unwrap();
+    assert_eq!(
+        (refused.state, refused.outcome.map(|it| it.english)),
+        (ApprovalState::Refused, Some("not now".to_owned()))
+    );
     let claim = approvals.claim(&refused.id, &second, at(2)).await.unwrap_err();
     assert_eq!(claim.to_string(), format!("approval {} is refused already, by {second}", refused.id));
     let expired = approvals.create(waiting(2)).await.unwrap();
@@ -72,7 +87,7 @@ async fn requests_that_a_crash_interrupted_are_pending_again() {
         test.store.approvals().create(waiting(n)).await.unwrap();
         test.store.approvals().claim(&waiting(n).id, &second, at(1)).await.unwrap();
     }
-    test.store.approvals().finish(&waiting(2).id, Err("no quorum".to_owned())).await.unwrap();
+    test.store.approvals().finish(&waiting(2).id, failure()).await.unwrap();
     let back = test.store.approvals().put_back(&waiting(3).id, None).await.unwrap();
     assert_eq!((back.state, back.decided_by), (ApprovalState::Pending, None));
     let test = test.reopen().await;
@@ -83,13 +98,13 @@ async fn requests_that_a_crash_interrupted_are_pending_again() {
     let next = approvals.list(Some(ApprovalState::Pending), Some(pending[0].position), 10).await.unwrap();
     assert_eq!((pending[0].id.as_str(), next[0].id.as_str()), ("A-00000003", "A-00000001"));
     // After a crash nobody knows whether the action took effect. So it is carried out again and not shown as refused.
-    let refused = approvals.refuse("A-00000001", &second, "No.", at(2)).await;
+    let refused = approvals.refuse("A-00000001", &second, refusal(), at(2)).await;
     assert!(matches!(refused, Err(ApprovalError::Underway { .. })), "{refused:?}");
     approvals.claim("A-00000001", &second, at(2)).await.unwrap();
-    approvals.put_back("A-00000001", Some("handed in".to_owned())).await.unwrap();
-    let refused = approvals.refuse("A-00000001", &second, "No.", at(2)).await;
+    approvals.put_back("A-00000001", Some(Outcome::Submitted)).await.unwrap();
+    let refused = approvals.refuse("A-00000001", &second, refusal(), at(2)).await;
     assert!(matches!(refused, Err(ApprovalError::Underway { .. })), "{refused:?}");
-    approvals.refuse("A-00000003", &second, "No.", at(2)).await.unwrap();
+    approvals.refuse("A-00000003", &second, refusal(), at(2)).await.unwrap();
 }
 
 #[tokio::test]
@@ -142,9 +157,10 @@ async fn each_person_signs_a_pending_request_once() {
 async fn an_approval_and_the_request_that_made_it_are_kept_together() {
     let test = TestStore::new().await;
     let approvals = test.store.approvals();
-    let request = |digest| NewRequest { request_id: "one".to_owned(), digest: Hex32([digest; 32]) };
+    let request = |digest| RequestId { text: "one".to_owned(), digest: Hex32([digest; 32]) };
     let made = approvals.create_for(waiting(1), Some(request(1))).await.unwrap();
-    assert_eq!(approvals.of_request(&made.author, "one").await.unwrap(), Some((Hex32([1; 32]), made.id)));
+    let kept = test.store.answered_calls().find(&made.author, RequestKind::Approval, "one").await.unwrap().unwrap();
+    assert_eq!((kept.digest, kept.answer), (Hex32([1; 32]), made.id.to_string().into_bytes()));
     assert!(approvals.create_for(waiting(2), Some(request(2))).await.is_err());
     assert_eq!(approvals.get(&waiting(2).id).await.unwrap(), None, "neither is kept");
 }

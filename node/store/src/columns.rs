@@ -4,6 +4,7 @@ use std::str::FromStr;
 
 use comity_core::Timestamp;
 use comity_core::canonical::{self, Hex32};
+use comity_core::document::DocumentVersion;
 use comity_core::release::Action;
 
 use crate::error::StoreError;
@@ -42,6 +43,11 @@ pub(crate) fn parsed_if_any<T: FromStr>(row: &Row, column: &'static str) -> Resu
 pub(crate) fn count(row: &Row, column: &'static str) -> Result<u64, StoreError> {
     let value: i64 = row.get(column)?;
     u64::try_from(value).map_err(|_| StoreError::Corrupt { column })
+}
+
+pub(crate) fn document_version(row: &Row) -> Result<DocumentVersion, StoreError> {
+    let column = "document_version";
+    u32::try_from(count(row, column)?).ok().and_then(DocumentVersion::new).ok_or(StoreError::Corrupt { column })
 }
 
 pub(crate) fn instant(row: &Row, column: &'static str) -> Result<Timestamp, StoreError> {

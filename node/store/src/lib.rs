@@ -24,6 +24,7 @@ pub mod outbox;
 pub mod policies;
 pub mod recalls;
 pub mod records;
+pub mod request_id;
 pub mod witness;
 
 mod backend;

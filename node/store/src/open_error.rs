@@ -45,7 +45,7 @@ pub enum OpenError {
     Preview,
     #[error(
         "the national store (`store.url`, or national.db in `data_dir`) belongs to member {found}, not {expected}: put {expected}'s own there. \
-         Where none is left, move this one away: `comity node restore --help` says how to go on"
+         Where none is left, move this one away"
     )]
     OtherMember { found: MemberId, expected: MemberId },
     #[error("this store belongs to federation {found}, not {expected}: the genesis file is not the one it began with")]

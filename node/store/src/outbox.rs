@@ -8,6 +8,7 @@ mod candidates;
 mod handle;
 mod held;
 mod markings;
+mod partner_versions;
 pub(crate) mod queue;
 pub(crate) mod release;
 mod resume;

@@ -49,11 +49,10 @@ impl Records {
         Self { database, sealer, member, erasures }
     }
 
-    /// Stores a draft. If the same author repeats a request with the same id and document, the record that the first call created is
-    /// returned as it is now, and the new ids and salts are ignored.
+    /// Stores a draft.
     ///
     /// # Errors
-    /// The request id was used for another record, the record id is taken or belongs to another member, or the database failed.
+    /// The request id was used before, the record id is taken or belongs to another member, or the database failed.
     #[boxed]
     pub async fn create(&self, new: NewRecord) -> Result<StoredRecord, RecordError> {
         self.ensure_ours(&new)?;
@@ -76,7 +75,7 @@ impl Records {
         if new.id.originator() != self.member {
             return Err(RecordError::NotOurs { id: new.id, member: self.member });
         }
-        if new.id.kind() != new.document.kind() {
+        if new.id.kind() != new.document.kind().base() {
             return Err(RecordError::Kind { id: new.id, kind: new.document.kind() });
         }
         Ok(())
@@ -124,7 +123,7 @@ impl Records {
         rows::load(&mut self.database.read().await?, &self.sealer, id).await
     }
 
-    /// Records of one kind or of all, newest first, from below position `below` on. New records do not change the following pages. At
+    /// Records of one base kind or of all, newest first, from below position `below` on. New records do not change the following pages. At
     /// most [`LIST_MAX_ROWS`].
     #[boxed]
     pub async fn list(
@@ -280,16 +279,6 @@ impl Records {
 }
 
 async fn create(connection: &mut Connection, sealer: Sealer, new: NewRecord) -> Result<StoredRecord, RecordError> {
-    if let Some(request_id) = &new.request_id
-        && let Some((id, document)) = rows::first_of_request(connection, &sealer, &new.author, request_id).await?
-    {
-        // The record may have later versions, but the request created the first one.
-        return if document == new.document {
-            rows::require(connection, &sealer, id).await
-        } else {
-            Err(RecordError::RequestIdReused { id })
-        };
-    }
     let id = new.id;
     insert(connection, &sealer, new).await?;
     rows::require(connection, &sealer, id).await
@@ -345,7 +334,7 @@ async fn revise(
     let found = rows::require(connection, sealer, id).await?;
     found.expect_state(&[RecordState::Draft, RecordState::Shared])?;
     found.expect_version(expected)?;
-    if id.kind() != revision.document.kind() {
+    if found.document.kind() != revision.document.kind() {
         return Err(RecordError::Kind { id, kind: revision.document.kind() });
     }
     if let (Document::Evidence(new), Document::Evidence(old)) = (&revision.document, &found.document) {

@@ -22,6 +22,7 @@ fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(6, "partners that cannot say", include_str!("../migrations/0006_partners_that_cannot_say.sql")),
         step(7, "received recalls by time", include_str!("../migrations/0007_received_recalls_by_time.sql")),
         step(8, "sources of lists", include_str!("../migrations/0008_sources_of_lists.sql")),
+        step(9, "document versions", include_str!("../migrations/0009_document_versions.sql")),
     ]
 }
 

@@ -94,7 +94,7 @@ async fn the_documented_example_runs_unchanged() {
     let dir = setup.federation.folder.display().to_string();
     let issue = ["pki", "issue", "--member", "FR", "--name", "node-1", "--dir", &dir, "--dns", "localhost"];
     let for_a_person = [issue.as_slice(), &["--role", "operator"]].concat();
-    setup.refused(Exit::Usage, "FR", Admin, &for_a_person, &["--dns", "operator", "SPIFFE id alone"]).await;
+    setup.refused(Exit::Usage, "FR", Admin, &for_a_person, &["--dns", "operator", "only by the SPIFFE id"]).await;
     let for_a_node = [issue.as_slice(), &["--role", "node", "--dns", "node.fr.example"]].concat();
     let issued = setup.ok("FR", Admin, &for_a_node).await;
     let certificate = issued["certificate"].as_str().unwrap();

@@ -82,7 +82,7 @@ async fn bundles_are_verified_and_reconciled_without_any_node() {
     assert!(asked.to_string().contains("for=FR"), "{asked}");
 
     // An existing file is not overwritten, and asking for something that does not exist is an error.
-    setup.refused(Exit::Error, "FR", Auditor, &["audit", "export", "-O", &fr], &["exists already"]).await;
+    setup.refused(Exit::Error, "FR", Auditor, &["audit", "export", "-O", &fr], &["already exists"]).await;
     setup.refused(Exit::NotFound, "FR", Auditor, &["audit", "prove", "99999999"], &[]).await;
     // Bundles can also prove that nothing was exchanged.
     let [for_ca, for_fr] = ["fr-for-ca.bundle", "ca-for-fr.bundle"].map(|name| at(&setup, name));

@@ -49,7 +49,7 @@ async fn old_leaves_are_archived_in_verifiable_files() {
     let verified = setup.ok("FR", Role::Auditor, &["audit", "verify", "--against", &old]).await;
     assert!(verified["archived"].as_u64().unwrap() > leaf, "{verified}");
     let answer = setup.run("FR", Role::Auditor, &["audit", "log", "--record", &draft, "-o", "json"]).await;
-    assert!(answer.err.contains("lie in archives"), "{}", answer.err);
+    assert!(answer.err.contains("are archived"), "{}", answer.err);
     let n = leaf.to_string();
     let out = setup.file_at("one.bundle").display().to_string();
     let file = segment["file"].as_str().unwrap();
@@ -82,6 +82,6 @@ async fn old_leaves_are_archived_in_verifiable_files() {
     std::fs::remove_file(&path).unwrap();
     let segments = setup.ok("FR", Role::Auditor, &["audit", "segments"]).await;
     assert_eq!(segments["segments"][0]["is_there"], false);
-    setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["NOT THERE", file]).await;
+    setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["MISSING", file]).await;
     setup.ok("FR", Role::Auditor, &["audit", "verify", "--archives-elsewhere"]).await;
 }

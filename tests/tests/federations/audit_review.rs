@@ -91,9 +91,7 @@ async fn who_saw_names_party_person_version_and_policy_and_each_search_is_record
     assert!(texts(&there["people"], "who")[0].ends_with("/operator/desk-1"), "{there}");
     assert!(!there.to_string().contains("\"reads\""), "France's policy is no business of Germany's: {there}");
     let unknown = "FR-P-0000000000000000";
-    setup
-        .refused(Exit::NotFound, "FR", Auditor, &["audit", "who-saw", unknown], &["know of nobody who looked at it"])
-        .await;
+    setup.refused(Exit::NotFound, "FR", Auditor, &["audit", "who-saw", unknown], &["show no access to it"]).await;
 
     let did = setup.ok("FR", Auditor, &["audit", "person", "operator/desk-1"]).await;
     assert!(texts(&did["accesses"], "resource").contains(&record.as_str()), "{did}");
@@ -169,8 +167,19 @@ async fn filters_find_by_person_role_partner_action_outcome_and_time() {
 async fn following_the_log_shows_each_new_record_once_across_a_restart() {
     let mut setup = Setup::start(&["FR", "DE", "CA"], VOTES).await;
     setup.draft("FR", &[]).await;
-    let command =
-        ["audit", "log", "-f", "--action", "RecordService/*", "--limit", "6", "--patience-s", "60", "-o", "json"];
+    let command = [
+        "audit",
+        "log",
+        "-f",
+        "--action",
+        "RecordService/*",
+        "--limit",
+        "6",
+        "--reconnect-timeout-s",
+        "60",
+        "-o",
+        "json",
+    ];
     let follower =
         setup.process("FR", Auditor, &command).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     // The follower's own access record shows that it has begun. From then on it misses nothing.
@@ -197,8 +206,19 @@ async fn following_the_log_shows_each_new_record_once_across_a_restart() {
     assert_eq!(drafted.len(), 7);
     assert_eq!(leaves(&followed), leaves(&drafted[1..]));
     // It also continues after an orderly shutdown. The stream that ended is recorded with how much it showed.
-    let command =
-        ["audit", "log", "-f", "--since", "1d", "--action", "RecordService/*", "--limit", "8", "--patience-s", "60"];
+    let command = [
+        "audit",
+        "log",
+        "-f",
+        "--since",
+        "1d",
+        "--action",
+        "RecordService/*",
+        "--limit",
+        "8",
+        "--reconnect-timeout-s",
+        "60",
+    ];
     let follower =
         setup.process("FR", Auditor, &command).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let begun = |found: &Value| {

@@ -206,7 +206,7 @@ async fn a_node_serves_with_a_policy_changed_by_hand_but_not_with_another_genesi
     let log = std::fs::read_to_string(host.log()).unwrap();
     assert!(waited.is_err(), "{log}");
     let waited = waited.unwrap_err().to_string();
-    assert!(waited.contains("did not serve"), "{waited}");
+    assert!(waited.contains("was not ready"), "{waited}");
     assert!(log.contains("federation"), "{log}");
     setup.federation.kill(0);
     // The others were not affected.

@@ -142,7 +142,7 @@ async fn correspond(setup: &Setup, secret: &Canary, proposal: &str, evidence: &s
     };
     let (granted, because) = (p("granted-purpose"), p("because"));
     setup.approved("FR", operator, &["release", "grant", &request(proposal), "--purpose", &granted]).await;
-    setup.approved("FR", operator, &["release", "refuse", &request(evidence), "--because", &because]).await;
+    setup.approved("FR", operator, &["release", "refuse", &request(evidence), "--reason", &because]).await;
     setup.runner.until("the granted copy", &context("CA"), &["proposal", "show", proposal], |_| true).await;
     let answered = |l: &Value| l.to_string().contains(&because);
     setup.runner.until("the refusal", &context("DE"), &["release", "list"], answered).await;
@@ -202,8 +202,12 @@ async fn answers_to_outsiders(setup: &Setup, proposal: &str) -> Vec<(PathBuf, Ve
         let channel = dial(&setup.federation, &fr.peer, fr.member, &path).await.unwrap();
         let mut peer = PeerServiceClient::new(channel);
         let federation = setup.federation.genesis.federation().0.to_vec();
-        let open =
-            v1::ExchangeOpen { federation: federation.clone(), cursor: b"no cursor".to_vec(), last_number: None };
+        let open = v1::ExchangeOpen {
+            federation: federation.clone(),
+            cursor: b"no cursor".to_vec(),
+            last_number: None,
+            document_version: None,
+        };
         let open = v1::ExchangeRequest { message: Some(v1::exchange_request::Message::Open(open)) };
         let statuses: [Option<Status>; 3] = [
             peer.exchange(tokio_stream::once(open)).await.err(),

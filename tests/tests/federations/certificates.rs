@@ -87,7 +87,7 @@ async fn people_are_told_how_to_renew_their_certificate_before_it_ends() {
     let told = setup.run("FR", Admin, &["node", "status"]).await;
     assert_eq!(told.exit, Exit::Ok, "{}", told.err);
     let next = "comity pki issue --member FR --role admin --name ops-1 --force";
-    assert!(told.err.contains("your certificate ends in 1 d") && told.err.contains(next), "{}", told.err);
+    assert!(told.err.contains("your certificate expires in 1 d") && told.err.contains(next), "{}", told.err);
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -111,6 +111,6 @@ async fn a_node_answers_no_other_user_of_its_machine() {
     let (root, other) = (ask(0), ask(NOBODY));
     assert!(root.status.success(), "{}", String::from_utf8_lossy(&root.stderr));
     let said = String::from_utf8_lossy(&other.stderr);
-    assert!(!other.status.success() && said.contains("answers its own user and root alone"), "{said}");
+    assert!(!other.status.success() && said.contains("answers only its own user and root"), "{said}");
     assert!(other.stdout.is_empty());
 }

@@ -45,9 +45,9 @@ async fn a_vote_whose_ballot_has_ended_is_shown_as_too_late_before_anybody_appro
     // The ballot is still found by its subject's name, and the proposal by its outcome.
     let named = setup.ok("CA", Operator, &["ballot", "list", "--name", "doe"]).await;
     assert!(ids(&named, "ballots").contains(&ballot.as_str()), "{named}");
-    let open = setup.ok("FR", Operator, &["proposal", "list", "--stands", "not-adopted"]).await;
+    let open = setup.ok("FR", Operator, &["proposal", "list", "--status", "not-adopted"]).await;
     assert_eq!(ids(&open, "records"), [proposal.as_str()]);
-    let tabled = setup.ok("FR", Operator, &["proposal", "list", "--stands", "tabled"]).await;
+    let tabled = setup.ok("FR", Operator, &["proposal", "list", "--status", "tabled"]).await;
     assert!(!ids(&tabled, "records").contains(&proposal.as_str()), "{tabled}");
 }
 
@@ -87,7 +87,7 @@ async fn approvals_are_found_by_id_prefix_name_and_state() {
 
     let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;
     assert_eq!(ids(&waiting, "approvals"), [ben.as_str()]);
-    let refused = setup.ok("FR", Approver, &["approve", "list", "--stands", "refused"]).await;
+    let refused = setup.ok("FR", Approver, &["approve", "list", "--status", "refused"]).await;
     assert_eq!(ids(&refused, "approvals"), [ada.as_str()]);
     let named = setup.ok("FR", Approver, &["approve", "list", "--all", "--name", "roe"]).await;
     assert_eq!(ids(&named, "approvals"), [ben.as_str()]);
@@ -124,7 +124,7 @@ async fn a_not_found_error_suggests_a_command_that_works() {
     let cases: [(Role, &[&str]); 5] = [
         (Operator, &attach),
         (Operator, &["list", "delist", "CW-2026-0099", "--ground", "mistaken_identity", "--statement", "A namesake."]),
-        (Operator, &["match", "same", "un-sc:QDi.1", "un-sc:QDi.2", "--because", "one passport"]),
+        (Operator, &["match", "same", "un-sc:QDi.1", "un-sc:QDi.2", "--reason", "one passport"]),
         (Operator, &["member", "suspend", "ZA", "--statement", "A breach."]),
         (Policy, &["policy", "people"]),
     ];

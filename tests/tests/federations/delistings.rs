@@ -3,11 +3,11 @@
 
 use comity_cli::Exit;
 use comity_core::Role::{self, Approver, Operator};
-use comity_core::delisting::DelistingRefusal;
 use comity_proto::v1::RecordKind;
 use comity_tests::staff::Staff;
 use serde_json::{Value, json};
 
+use crate::exchange_bad_input::Partner;
 use crate::support::Setup;
 
 const READS: &str = r#"@id("reads") permit (principal, action in [Action::"discover", Action::"read"], resource)
@@ -36,6 +36,11 @@ async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared()
 
     // Nobody is told before another person has approved and the policy lets it through.
     setup.agreed("DE").await;
+    let reads_requests = |status: &Value| status["peers"][0]["document_version"] == 2;
+    setup
+        .runner
+        .until("the partner's version", &setup.context("DE", Role::Admin), &["node", "status"], reads_requests)
+        .await;
     let asked = setup.ok("DE", Operator, &register).await;
     let (approval, id) = (asked["id"].as_str().unwrap(), asked["resource"].as_str().unwrap());
     until(&setup, "DE", id, "not_sent").await;
@@ -46,13 +51,15 @@ async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared()
     assert_eq!((&at_home["from"], &at_home["proposer"]), (&from.into(), &"FR".into()));
     let there = until(&setup, "FR", id, "waiting").await;
     assert_eq!((&there["from"], &there["note"], &there["due"]), (&"".into(), &"In French.".into(), &due.into()));
-    assert!(!setup.ok("FR", Operator, &["opinion", "show", id]).await.to_string().contains("Nemo"));
+    let received = setup.ok("FR", Operator, &["opinion", "show", id]).await;
+    assert_eq!(received["kind"], "delisting_request");
+    assert!(!received.to_string().contains("Nemo"));
 
     // Only the proposer answers. Its answer counts once another person has approved it.
-    let refuse = ["delisting", "refuse", id, "--because", "The reasons hold."];
+    let refuse = ["delisting", "refuse", id, "--reason", "The reasons hold."];
     setup.refused(Exit::NotFound, "DE", Operator, &refuse, &["comity delisting list"]).await;
     // The same words in an opinion on another member's own proposal are not an answer.
-    let text = DelistingRefusal { request: id.parse().unwrap(), because: "Not ours to say.".into() }.to_text();
+    let text = format!("The request for delisting {id} is refused.\n\nNot ours to say.");
     let about = setup.draft_of("DE", "ROE, Rita", "Another case.").await;
     let opinion = json!({ "marking": { "tier": "official" }, "about": about, "stance": "support", "text": text });
     let staff = Staff::of(&setup.federation, "DE".parse().unwrap()).unwrap();
@@ -76,6 +83,47 @@ async fn a_request_waits_for_the_proposers_answer_and_its_sender_is_not_shared()
     assert_eq!(tabled["ballot"].as_str().unwrap().len(), 64);
     let others = setup.ok("DE", Operator, &["delisting", "list"]).await;
     assert!(others["requests"].as_array().unwrap().iter().all(|request| request["id"] != own.as_str()), "{others}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn what_is_held_back_after_a_downgrade_is_written_again_only_once_it_is_withdrawn() {
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(1/3)").await;
+    let of_fr = setup.listed("FR", &["FR"], "QASRELI, Bahur").await;
+    let of_de = setup.listed("DE", &["DE"], "ROE, Rita").await;
+    let operator = setup.context("FR", Operator);
+    let is_listed = |_: &Value| true;
+    setup.runner.until("DE's entry", &operator, &["list", "show", &of_de], is_listed).await;
+    let reads_requests = |status: &Value| {
+        status["peers"].as_array().unwrap().iter().any(|peer| peer["member"] == "DE" && peer["document_version"] == 2)
+    };
+    setup.runner.until("DE's version", &setup.context("FR", Role::Admin), &["node", "status"], reads_requests).await;
+    allow_by_policy(&setup, "FR", "DE").await;
+    allow_by_policy(&setup, "DE", "FR").await;
+    let register = |entry, received| ["delisting", "register", entry, "--received", received, "--due", "2036-04-12"];
+    let record_of = |approval: Value| approval["resource"].as_str().unwrap().to_owned();
+    let request = record_of(setup.approved("FR", Operator, &register(of_de.as_str(), "2026-01-12")).await);
+    let received = record_of(setup.approved("DE", Operator, &register(of_fr.as_str(), "2026-01-12")).await);
+    until(&setup, "FR", &received, "waiting").await;
+    let refuse = ["delisting", "refuse", &received, "--reason", "The reasons hold."];
+    let refusal = record_of(setup.approved("FR", Operator, &refuse).await);
+
+    // The test acts as DE's downgraded node, which names no version.
+    let host = setup.host_of("DE");
+    setup.federation.kill(host);
+    Partner::of(&setup.federation, "DE").await.open(&[]).await.unwrap();
+    until(&setup, "FR", &request, "not_sent").await;
+    until(&setup, "FR", &received, "waiting").await;
+
+    // A request of another day is another request.
+    setup.ok("FR", Operator, &register(of_de.as_str(), "2026-01-13")).await;
+    let register = register(of_de.as_str(), "2026-01-12");
+    for (again, earlier) in [(register.as_slice(), request.as_str()), (refuse.as_slice(), refusal.as_str())] {
+        setup.refused(Exit::Conflict, "FR", Operator, again, &["HELD_BACK", earlier, "comity opinion withdraw"]).await;
+        setup.ok("FR", Operator, &["opinion", "withdraw", earlier, "--yes"]).await;
+        let written = record_of(setup.approved("FR", Operator, again).await);
+        assert_eq!(setup.ok("FR", Operator, &["opinion", "show", &written]).await["kind"], "opinion");
+    }
+    until(&setup, "FR", &received, "refused").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -14,7 +14,7 @@ use crate::support::{PATIENCE, Setup};
 use comity_core::canonical::{self, Hex32};
 use comity_core::dsse::Envelope;
 use comity_core::recall::{Answer as Answered, AnswerStatement, sign_answer};
-use comity_core::view::{PageItem, PageStatement, RECEIPT_TYPE, ReceiptStatement, sign_receipt};
+use comity_core::view::{Change, PageItem, PageStatement, RECEIPT_TYPE, ReceiptStatement, sign_receipt};
 use comity_core::{MemberId, RecordId, RecordKind, Role, Tier, Timestamp};
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
@@ -98,8 +98,12 @@ impl Partner {
     }
 
     fn opening(&self, cursor: &[u8]) -> v1::ExchangeRequest {
-        let open =
-            v1::ExchangeOpen { federation: self.federation.0.to_vec(), cursor: cursor.to_vec(), last_number: None };
+        let open = v1::ExchangeOpen {
+            federation: self.federation.0.to_vec(),
+            cursor: cursor.to_vec(),
+            last_number: None,
+            document_version: None,
+        };
         v1::ExchangeRequest { message: Some(Ask::Open(open)) }
     }
 
@@ -229,6 +233,50 @@ async fn start(settings: &str, records: usize) -> (Setup, Vec<RecordId>) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn version_zero_is_refused_and_an_unknown_version_gets_no_more_than_the_newest() {
+    let (setup, ids) = start("", 3).await;
+    let de = Partner::of(&setup.federation, "DE").await;
+    let staff = Staff::of(&setup.federation, member("FR")).unwrap();
+    let denied = incident(Tier::Restricted, &[member("DE")], "Not shared.");
+    staff.draft(v1::RecordKind::Incident, &denied).await.unwrap();
+    let opening = |version: u32, cursor: &[u8]| {
+        let (federation, cursor) = (de.federation.0.to_vec(), cursor.to_vec());
+        let open = v1::ExchangeOpen { federation, cursor, last_number: None, document_version: Some(version) };
+        v1::ExchangeRequest { message: Some(Ask::Open(open)) }
+    };
+    let proposal: RecordId = setup.draft("FR", &["DE"]).await.parse().unwrap();
+    let request = serde_json::json!({
+        "marking": { "tier": "confidential", "releasable_to": ["DE"] },
+        "about": proposal, "entry": "CW-2026-0001", "received": "2026-01-12", "due": "2036-04-12",
+    });
+    let request = staff.draft(v1::RecordKind::DelistingRequest, &request.to_string()).await.unwrap();
+    let request: RecordId = request.id.parse().unwrap();
+    staff.share(&[proposal, request], member("DE")).await.unwrap();
+    let zero_is_refused_and_leaves = async |version: u32| {
+        let refused = de.open_with(opening(0, &[])).await.err().unwrap();
+        assert_eq!((refused.code(), violated(&refused).as_str()), (Code::InvalidArgument, "document_version"));
+        assert_eq!(staff.partner(member("DE")).await.unwrap().document_version, Some(version));
+    };
+
+    let mut stream = de.open_with(opening(u32::MAX, &[])).await.unwrap();
+    let page = stream.page().await;
+    let sent = items(&page).into_iter().filter(|item| matches!(item.change, Change::Upsert(_)));
+    let records: BTreeSet<RecordId> = sent.map(|item| item.record).collect();
+    assert_eq!(records, ids.iter().copied().chain([proposal, request]).collect());
+    stream.say(Ask::Receipt(de.signed(&page))).await;
+    wait_until("the receipt to be accepted", async || staff.partner(member("DE")).await.unwrap().unacknowledged == 0)
+        .await;
+    drop(stream);
+    zero_is_refused_and_leaves(u32::MAX).await;
+
+    // After a downgrade, only the record of version 2 is retracted.
+    let page = de.open_with(opening(1, &page.next_cursor)).await.unwrap().page().await;
+    let changes: Vec<_> = items(&page).into_iter().map(|item| (item.record, item.change)).collect();
+    assert_eq!(changes, [(request, Change::Retract)]);
+    zero_is_refused_and_leaves(1).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn invalid_requests_are_refused_and_lose_no_data() {
     let (setup, ids) = start("", 3).await;
     let (de, ca) = (Partner::of(&setup.federation, "DE").await, Partner::of(&setup.federation, "CA").await);
@@ -242,7 +290,7 @@ async fn invalid_requests_are_refused_and_lose_no_data() {
     let nothing = de.open_with(v1::ExchangeRequest { message: None }).await.err().unwrap();
     assert_eq!((nothing.code(), violated(&nothing).as_str()), (Code::InvalidArgument, "open"));
     for federation in [vec![], vec![9; 32], de.federation.0[..31].to_vec()] {
-        let open = v1::ExchangeOpen { federation, cursor: Vec::new(), last_number: None };
+        let open = v1::ExchangeOpen { federation, cursor: Vec::new(), last_number: None, document_version: None };
         let refused = de.open_with(v1::ExchangeRequest { message: Some(Ask::Open(open)) }).await.err().unwrap();
         assert_eq!(reason(&refused), "OTHER_FEDERATION");
     }

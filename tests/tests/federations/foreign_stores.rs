@@ -60,7 +60,7 @@ async fn a_folder_that_was_put_together_wrongly_is_refused_and_serves_again_once
         let length = fs::metadata(own.join(name)).unwrap().len();
         File::options().write(true).open(own.join(name)).unwrap().set_len(length / 2).unwrap();
         let path = format!("fr/data/{name}");
-        refused(&mut setup, name, &[&path, "copied in part", "comity node restore --help"]).await;
+        refused(&mut setup, name, &[&path, "the copy is incomplete", "comity node restore --help"]).await;
         put(&kept, &own, name);
     }
     // Without the key that opens it, a store is half a copy, too.

@@ -99,9 +99,9 @@ async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
     );
     assert_eq!(lines(&gaps, "missing_measure"), [""; 0]);
     for member in ["FR", "AU"] {
-        let same = ["match", "same", "us-ofac-sdn:10", "au-dfat:2361", "--because", "one centre, two spellings"];
+        let same = ["match", "same", "us-ofac-sdn:10", "au-dfat:2361", "--reason", "one centre, two spellings"];
         setup.ok(member, Operator, &same).await;
-        let include = ["gaps", "include", "au-dfat:5413", "--because", "he signed for the precursors"];
+        let include = ["gaps", "include", "au-dfat:5413", "--reason", "he signed for the precursors"];
         setup.ok(member, Operator, &include).await;
     }
     let subject = setup.ok("FR", Approver, &["match", "show", "us-ofac-sdn:12"]).await;
@@ -150,7 +150,7 @@ async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
     for gap in left["gaps"].as_array().unwrap() {
         assert_eq!(gap["kind"], "no_contribution", "{left}");
         setup
-            .ok("FR", Operator, &["gaps", "dismiss", gap["id"].as_str().unwrap(), "--because", "it joined this year"])
+            .ok("FR", Operator, &["gaps", "dismiss", gap["id"].as_str().unwrap(), "--reason", "it joined this year"])
             .await;
     }
     let gaps = setup.ok("FR", Operator, &["gaps"]).await;
@@ -167,7 +167,7 @@ async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
         let gaps = setup.ok("FR", Operator, &["gaps"]).await;
         let gap = gaps["gaps"].as_array().unwrap().iter().find(|gap| gap["subject"] == name).expect(name);
         if is_dismissed {
-            setup.ok("FR", Operator, &["gaps", "dismiss", gap["id"].as_str().unwrap(), "--because", "dissolved"]).await;
+            setup.ok("FR", Operator, &["gaps", "dismiss", gap["id"].as_str().unwrap(), "--reason", "dissolved"]).await;
         }
         let dismissed = setup.ok("FR", Operator, &["gaps", "dismissed"]).await.to_string();
         assert_eq!(dismissed.contains("dissolved"), is_dismissed, "{dismissed}");
@@ -228,11 +228,11 @@ async fn the_official_lists_show_what_the_present_list_misses() {
         let known = format!("us-ofac-sdn:{id}");
         for ([format, files], words) in others {
             let other = record_of(format, files, &words);
-            setup.ok("FR", Operator, &["match", "same", &known, &other, "--because", "looked at side by side"]).await;
+            setup.ok("FR", Operator, &["match", "same", &known, &other, "--reason", "looked at side by side"]).await;
         }
     }
     for id in ["us-ofac-sdn:16235", "us-ofac-sdn:15488"] {
-        setup.ok("FR", Operator, &["gaps", "include", id, "--because", "named by the commission of inquiry"]).await;
+        setup.ok("FR", Operator, &["gaps", "include", id, "--reason", "named by the commission of inquiry"]).await;
     }
 
     let gaps = setup.ok("FR", Operator, &["gaps"]).await;
@@ -280,7 +280,7 @@ async fn the_official_lists_show_what_the_present_list_misses() {
     }
     for draft in refused {
         let gap = draft["gaps"][0].as_str().unwrap();
-        setup.ok("FR", Operator, &["gaps", "dismiss", gap, "--because", "no case of its own yet"]).await;
+        setup.ok("FR", Operator, &["gaps", "dismiss", gap, "--reason", "no case of its own yet"]).await;
     }
 
     // Australia and Canada attach the measures that their own lists have.

@@ -95,7 +95,7 @@ async fn a_node_with_an_old_roster_says_what_to_get_from_whom() {
     fs::remove_dir_all(&data).unwrap();
     setup.federation.spawn(fr).unwrap();
     let told = until_status(&setup, "FR", |status| status["warnings"].to_string().contains("ROSTER_OF_GENESIS")).await;
-    assert!(told["warnings"].to_string().contains("comity list export --commands"), "{told}");
+    assert!(told["warnings"].to_string().contains("an export of the list"), "{told}");
     let config = setup.federation.hosts[fr].config();
     wait_until("the advice in the local status", async || {
         let asked = Command::new(program()).args([NODE_PROCESS, "status", "--config"]).arg(&config).output().unwrap();

@@ -109,7 +109,7 @@ async fn an_annulled_name_leaves_the_site_and_a_lost_member_comes_back() {
     setup.ok("DE", Admin, &["member", "invite", "-O", &invite]).await;
     let replace = ["member", "replace-node", &invite, "--member", "AU", "--federation", &name];
     setup.ok("DE", Admin, &[replace.as_slice(), &["--recovery-key", &recovery_key, "--dir", &anew]].concat()).await;
-    setup.ok("DE", Admin, &["member", "hand-in", &format!("{anew}/replace-node.json")]).await;
+    setup.ok("DE", Admin, &["member", "submit", &format!("{anew}/replace-node.json")]).await;
     let invited = setup.ok("DE", Admin, &["member", "invite", "-O", &invite, "--force"]).await;
     assert!(invited["agreed_commands"].as_u64() < invited["commands"].as_u64(), "{invited}");
     let joined = Joined::start_at(&setup, "AU", &invite, "anew/au", &host.peer);

@@ -24,9 +24,9 @@ async fn a_member_joins_with_its_agreed_keys_from_an_invitation_that_has_them() 
     let (folder, de) = (setup.federation.folder.clone(), setup.federation.host("DE").unwrap().clone());
     let host = setup.host_of("DE");
     setup.federation.kill(host);
-    let (made, said) = typed(&folder, &format!("pki init --member DE --endpoint {} --dir anew", de.peer));
+    let (made, said) = typed(&folder, &format!("pki init --member DE --endpoint {} --dir new", de.peer));
     assert!(made, "{said}");
-    let row = folder.join("anew/de/member.json").display().to_string();
+    let row = folder.join("new/de/member.json").display().to_string();
     let replace = ["member", "replace-keys", "DE", &row, "--next-incarnation", "--statement", "Its disk failed."];
     let motion = setup.moved("FR", &replace).await;
     setup.vote("FR", &motion).await;
@@ -38,15 +38,15 @@ async fn a_member_joins_with_its_agreed_keys_from_an_invitation_that_has_them() 
     let name = setup.federation.genesis.federation();
     let join = format!("member join invite.json --member DE --endpoint {} --federation {name}", de.peer);
     let (joined, said) = typed(&folder, &format!("{join} --dir elsewhere"));
-    assert!(!joined && said.contains("nothing was made") && said.contains("--dir anew/de"), "{said}");
+    assert!(!joined && said.contains("nothing was created") && said.contains("--dir new/de"), "{said}");
     assert!(!folder.join("elsewhere").exists());
-    let (joined, said) = typed(&folder, &format!("{join} --dir anew/de"));
+    let (joined, said) = typed(&folder, &format!("{join} --dir new/de"));
     assert!(joined && !said.contains("member admit"), "{said}");
-    let config = fs::read_to_string(folder.join("anew/de/node.toml")).unwrap();
+    let config = fs::read_to_string(folder.join("new/de/node.toml")).unwrap();
     assert!(config.contains("incarnation = 2"), "{config}");
     // The configuration of the lost node is not accepted for the next one.
-    fs::write(folder.join("anew/de/node.toml"), config.replace("incarnation = 2", "incarnation = 1")).unwrap();
-    let (joined, said) = typed(&folder, &format!("{join} --dir anew/de"));
+    fs::write(folder.join("new/de/node.toml"), config.replace("incarnation = 2", "incarnation = 1")).unwrap();
+    let (joined, said) = typed(&folder, &format!("{join} --dir new/de"));
     assert!(!joined && said.contains("set incarnation = 2"), "{said}");
 }
 
@@ -64,7 +64,7 @@ async fn a_recipient_that_joins_again_keeps_its_node() {
     let endpoint = &opcw.peer;
     let join = format!("member join invite.json --member OPCW --recipient --endpoint {endpoint} --federation {name}");
     let (joined, said) = typed(&folder, &format!("{join} --dir second"));
-    assert!(!joined && said.contains("nothing was made") && said.contains("--dir opcw"), "{said}");
+    assert!(!joined && said.contains("nothing was created") && said.contains("--dir opcw"), "{said}");
     let (joined, said) = typed(&folder, &format!("{join} --dir opcw"));
     assert!(joined && said.contains("bootstrap = \"list.json\""), "{said}");
     assert!(opcw.folder.join("list.json").exists());

@@ -85,9 +85,10 @@ async fn people_are_notified_once_and_without_details() {
             assert!(test.starts_with("desk-2@fr.example approver/desk-2\n"), "{test}");
         }
     }
-    for (member, to, why) in
-        [("FR", "desk-3", "expected one of approver/desk-2"), ("DE", "desk-1", "exit code 75: the queue is closed")]
-    {
+    for (member, to, why) in [
+        ("FR", "desk-3", "expected one of approver/desk-2"),
+        ("DE", "desk-1", "exited with code 75: the queue is closed"),
+    ] {
         let failed = node_command(&setup, member, &["notify", "test"], &["--to", to]);
         let said = String::from_utf8_lossy(&failed.stderr).into_owned();
         assert!(!failed.status.success() && said.contains(why), "{said}");
@@ -115,7 +116,7 @@ async fn people_are_notified_once_and_without_details() {
     until_notified(&tell, operator, 1).await;
     let warned = |status: &Value| {
         let said = status["warnings"].as_array().unwrap().iter().find(|it| it["reason"] == "NOT_TOLD");
-        said.is_some_and(|it| it["message"].as_str().unwrap().contains("send ended with exit code 75"))
+        said.is_some_and(|it| it["message"].as_str().unwrap().contains("send exited with code 75"))
     };
     let admin = setup.context("DE", Admin);
     setup.runner.until("the warning", &admin, &["node", "status"], warned).await;

@@ -76,7 +76,7 @@ async fn only_the_originator_releases_a_record_onward_and_the_release_expires() 
     let asked = listed["releases"].as_array().unwrap().iter().find(|r| r["state"] == "open").unwrap()["request"]
         .as_str()
         .unwrap();
-    setup.approved("FR", Role::Operator, &["release", "refuse", asked, "--because", "The source forbids it."]).await;
+    setup.approved("FR", Role::Operator, &["release", "refuse", asked, "--reason", "The source forbids it."]).await;
     let refused = |l: &Value| l.to_string().contains("The source forbids it.");
     setup.runner.until("the refusal", &de, &["release", "list"], refused).await;
     setup.refused(Exit::NotFound, "CA", Role::Operator, &["proposal", "show", &proposal], &[]).await;
@@ -135,7 +135,7 @@ async fn a_recall_reaches_everybody_who_ever_received_it() {
         held(&setup, member, &proposal).await;
     }
     // Germany must retain the record. Canada is suspended. Australia's node is down.
-    let retain = ["recall", "retain", &proposal, "--because", "order of the district court"];
+    let retain = ["recall", "retain", &proposal, "--reason", "order of the district court"];
     setup.approved("DE", Role::Operator, &retain).await;
     let ballot = setup.moved("FR", &["member", "suspend", "CA", "--statement", "A breach."]).await;
     for voter in ["FR", "DE", "AU", "GB"] {
@@ -167,7 +167,7 @@ async fn a_recall_reaches_everybody_who_ever_received_it() {
     setup.federation.spawn(australia).unwrap();
     setup.federation.wait_serving(australia, crate::support::PATIENCE).await.unwrap();
     setup.runner.until("Australia's answer", &fr, &status, |s| standing(s, "AU") == "destroyed").await;
-    setup.approved("DE", Role::Operator, &["recall", "give-up", &proposal]).await;
+    setup.approved("DE", Role::Operator, &["recall", "stop-retaining", &proposal]).await;
     let all = setup.runner.until("Germany's second answer", &fr, &status, |s| standing(s, "DE") == "destroyed").await;
     for party in all["parties"].as_array().unwrap() {
         assert_eq!(party["answer"]["payloadType"], "application/vnd.comity.recall-answer.v1+json", "{party}");

@@ -50,7 +50,7 @@ async fn a_page_token_still_works_after_its_last_item_is_removed() {
             page.next_page_token = answer.next_page_token;
         }
         let [gap] = page.gaps.as_slice() else { panic!("{page:?}") };
-        setup.ok("FR", Operator, &["gaps", "dismiss", &gap.id, "--because", "it has just joined"]).await;
+        setup.ok("FR", Operator, &["gaps", "dismiss", &gap.id, "--reason", "it has just joined"]).await;
         found.push(gap.subject.clone());
         page_token = page.next_page_token;
     }

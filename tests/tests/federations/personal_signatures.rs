@@ -84,7 +84,7 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
     }
     setup.approved("FR", Admin, &require).await;
     let shown = setup.read("DE", Operator, &["member", "show", "FR"]).await;
-    assert!(flat(&shown).contains("two different enrolled people") && shown.contains("desk-1, operator"), "{shown}");
+    assert!(flat(&shown).contains("two enrolled people") && shown.contains("desk-1, operator"), "{shown}");
 
     // Without keys, the request waits unsigned and cannot be approved.
     let proposal = setup.draft_of("FR", "DOE, Ada", "The case for publication.").await;
@@ -119,7 +119,7 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
     setup.complete("FR", &edited).await;
     assert_eq!(desk_2.asks(&setup, &["approve", "show", first]).await["details"]["changed_since"][0], edited);
     assert_eq!(desk_2.asks(&setup, &["approve", "no", first, "--reason", "Outdated."]).await["state"], "refused");
-    desk_2.is_refused(&setup, Exit::Conflict, &["approve", "yes", second], &["asked for anew"]).await;
+    desk_2.is_refused(&setup, Exit::Conflict, &["approve", "yes", second], &["must be requested again"]).await;
 
     // If the context has a key, a request is signed when it is made.
     let hold = desk_1.asks(&setup, &["ballot", "hold", ballot, "--reason", "One moment."]).await;

@@ -47,7 +47,7 @@ async fn the_list_is_published_changed_and_published_again() {
     let answer = setup.run("CA", Operator, &publish).await;
     assert_eq!(answer.exit, Exit::Ok, "{}", answer.err);
     assert_fit_to_print(&answer.out);
-    assert!(answer.out.contains("1 added, 1 changed, 1 taken off"), "{}", answer.out);
+    assert!(answer.out.contains("1 added, 1 changed, 1 removed"), "{}", answer.out);
     let next = answer.err.lines().find(|line| line.starts_with("next:  comity list verify")).unwrap();
     assert!(next.ends_with(&format!(" --state {}", setup.file_at("state").display())), "{next}");
     let proved = setup.ok("DE", Operator, &verify).await;

@@ -15,6 +15,7 @@ const MEMBERS: [&str; 4] = ["FR", "DE", "CA", "AU"];
 async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     let mut setup = Setup::start(&MEMBERS, "quorum(3/4)").await;
     let entry = setup.listed("FR", &["FR", "DE", "CA"], "DOE, Ada").await;
+    let adopted = setup.ok("FR", Operator, &["ballot", "list"]).await["ballots"][0]["proposal"].clone();
     let proposal = setup.draft_of("FR", "ROE, Rita", "The case for publication.").await;
     let asked = setup.ok("FR", Operator, &["proposal", "table", &proposal]).await;
     for host in 2..4 {
@@ -28,6 +29,11 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     let stale = setup.run("FR", Operator, &["--stale-ok", "list", "show", &entry]).await;
     assert_eq!(stale.exit, Exit::Ok, "{}", stale.err);
     assert!(stale.out.contains("DOE, Ada") && stale.err.contains("as this node knew it "), "{}", stale.err);
+    // A member's own records need no quorum, and neither does their status.
+    for command in [&["proposal", "list"][..], &["proposal", "show", adopted.as_str().unwrap()]] {
+        let page = setup.read("FR", Operator, command).await;
+        assert!(page.contains(&format!("adopted as {entry}")), "{page}");
+    }
     // The data of leader and follower ages equally. Contact between only these two does not make it current.
     for member in ["FR", "DE"] {
         wait_until(&format!("the data of {member} to be 5 s old"), async || {
@@ -56,8 +62,10 @@ async fn a_minority_reads_what_it_knew_and_writes_nothing() {
     })
     .await;
     assert_eq!(ballots_of(&setup, "DE", &proposal).await, 1);
-    let fresh = setup.run("FR", Operator, &show).await;
-    assert!(fresh.exit == Exit::Ok && !fresh.err.contains("as this node knew it"), "{}", fresh.err);
+    for command in [&show[..], &["proposal", "list"]] {
+        let fresh = setup.run("FR", Operator, command).await;
+        assert!(fresh.exit == Exit::Ok && !fresh.err.contains("as this node knew it"), "{}", fresh.err);
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

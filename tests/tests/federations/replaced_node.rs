@@ -20,12 +20,12 @@ async fn a_node_that_was_replaced_says_so_and_does_not_start_again() {
     let replace = ["member", "replace-node", &invite, "--member", "FR", "--federation", &name];
     let by = ["--endpoint", &host.peer, "--recovery-key", &recovery, "--keys", &own, "--dir", &anew];
     setup.ok("FR", Admin, &[replace.as_slice(), &by].concat()).await;
-    setup.ok("DE", Admin, &["member", "hand-in", &format!("{anew}/replace-node.json")]).await;
+    setup.ok("DE", Admin, &["member", "submit", &format!("{anew}/replace-node.json")]).await;
 
     until_warned(&setup, "FR", "NODE_REPLACED", true).await;
     let number = setup.host_of("FR");
     setup.federation.stop(number, Duration::from_secs(20)).await;
     setup.federation.spawn(number).unwrap();
     let said = setup.federation.wait_serving(number, PATIENCE).await.unwrap_err().to_string();
-    assert!(said.contains("node 2 of FR has taken the place of this one, node 1"), "{said}");
+    assert!(said.contains("node 2 of FR has replaced this one, node 1"), "{said}");
 }

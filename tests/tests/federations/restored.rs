@@ -139,7 +139,7 @@ async fn declare(setup: &Setup, name: &str) {
         if asked.exit == Exit::Ok {
             let asked: Value = serde_json::from_str(&asked.out).unwrap();
             let done = setup.ok(name, Role::Approver, &["approve", "yes", asked["id"].as_str().unwrap()]).await;
-            assert!(done["outcome"].as_str().unwrap().contains("comity recall lost"), "{done}");
+            assert!(done["outcome"].as_str().unwrap().contains("these can be recalled"), "{done}");
         }
         Err(format!("{status}\n{}", asked.err))
     })

@@ -94,7 +94,7 @@ async fn a_record_queued_in_the_copy_is_not_sent_after_it_was_withdrawn() {
     put_back(&mut setup, &[(FR, &older)]).await;
     // The list is not shown as complete while DE is down.
     let listed = setup.run("FR", Role::Operator, &["recall", "lost"]).await;
-    assert!(listed.err.contains("DE has not said yet what it holds"), "{}", listed.err);
+    assert!(listed.err.contains("DE has not yet reported what it holds"), "{}", listed.err);
     setup.federation.spawn(DE).unwrap();
     setup.federation.wait_serving(DE, PATIENCE).await.unwrap();
     let new = shared(&staff, 1).await;

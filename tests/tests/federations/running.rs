@@ -132,8 +132,8 @@ async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported
     issue(&setup, "FR", &fr, 5 * DAY);
     let second = hash_of(&fr);
     until_shown(&setup, "FR", second).await;
-    warned(&setup, "FR", "CERTIFICATE_ENDS", &["this node's certificate ends in 4 days", "comity pki issue"]).await;
-    warned(&setup, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node ends in 4 days"]).await;
+    warned(&setup, "FR", "CERTIFICATE_ENDS", &["this node's certificate expires in 4 days", "issue a new one"]).await;
+    warned(&setup, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node expires in 4 days"]).await;
     for (member, part, healthy) in [
         ("FR", "certificates-14-days", false),
         ("FR", "certificates-7-days", false),
@@ -143,14 +143,15 @@ async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported
     ] {
         until_health(&setup, member, part, healthy).await;
     }
-    until_logged(&setup, "FR", "this node's certificate ends in 4 days").await;
+    until_logged(&setup, "FR", "this node's certificate expires in 4 days").await;
 
     // The certificate and key of another node.
     for ending in ["pem", "key"] {
         let name = format!("node-node-1.{ending}");
         fs::copy(folder(&setup, "DE").join(&name), fr.join(&name)).unwrap();
     }
-    warned(&setup, "FR", "FILE_REFUSED", &["fr/node-node-1.pem", "de.comity.example/node/node-1", "stays so"]).await;
+    warned(&setup, "FR", "FILE_REFUSED", &["fr/node-node-1.pem", "de.comity.example/node/node-1", "stay in force"])
+        .await;
     assert_eq!(shown(&setup, "FR").await, second);
 
     // Only one of the two files is copied, and later the other.
@@ -167,13 +168,13 @@ async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported
 
     // On SIGHUP the node reads all files again, and keeps running.
     send_sighup(&setup, "FR");
-    until_logged(&setup, "FR", "read again: as before").await;
+    until_logged(&setup, "FR", "read again: unchanged").await;
     setup.draft("FR", &[]).await;
     assert_eq!(setup.federation.process_id(0), process);
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_node_whose_certificate_has_ended_answers_only_locally_until_it_is_renewed() {
+async fn a_node_whose_certificate_has_expired_answers_only_locally_until_it_is_renewed() {
     let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
     // A connection lasts until the certificate that it began with ends, or until its maximum age.
     for host in &setup.federation.hosts {
@@ -193,9 +194,9 @@ async fn a_node_whose_certificate_has_ended_answers_only_locally_until_it_is_ren
     assert!(flat(&refused).contains("comity-node status --config FILE"), "{refused}");
     until_health(&setup, "FR", "", false).await;
     let told = local_status_text(&setup, "FR");
-    assert!(told.contains("node of FR") && told.contains("this node's certificate ended at"), "{told}");
+    assert!(told.contains("node of FR") && told.contains("this node's certificate expired at"), "{told}");
     // The others do not accept it any more, and say why.
-    warned(&setup, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node ended at"]).await;
+    warned(&setup, "DE", "PARTNER_CERTIFICATE_ENDS", &["the certificate of FR's node expired at"]).await;
     // One after the other, because each may take long.
     for others in [1, 2] {
         wait_until(&format!("{others} other nodes to refuse it"), async || {
@@ -289,8 +290,8 @@ async fn a_recipient_loads_a_newer_roster_while_it_runs() {
     fs::write(&of_fr, fs::read_to_string(&of_fr).unwrap() + BRISK).unwrap();
     renew(&mut setup, "FR").await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
-    warned(&setup, "FR", "CHANGES_NOT_CONFIRMED", &["changes wait for OPCW", "comity member invite"]).await;
-    warned(&setup, "OPCW", "CHANGES_NOT_FETCHED", &["FR's changes", "comity member join"]).await;
+    warned(&setup, "FR", "CHANGES_NOT_CONFIRMED", &["changes wait for OPCW", "give it a new invitation"]).await;
+    warned(&setup, "OPCW", "CHANGES_NOT_FETCHED", &["FR's changes", "needs a newer invitation"]).await;
     let newer = setup.export("FR", "newer.json", &["--commands"]).await;
     // Without DE it serves only once it trusts FR again.
     let de = setup.host_of("DE");

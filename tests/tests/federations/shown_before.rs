@@ -85,7 +85,7 @@ async fn actions_without_effect_are_shown_as_such() {
     setup.complete("FR", &edited).await;
     let page = flat(&setup.read("FR", Approver, &["approve", "show", id(&asked)]).await);
     assert!(page.contains("Cannot be approved any more"), "{page}");
-    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", id(&asked)], &["asked for anew"]).await;
+    setup.refused(Exit::Conflict, "FR", Approver, &["approve", "yes", id(&asked)], &["must be requested again"]).await;
 
     // A vote that waited for its second person until the others had decided.
     let tabled = setup.draft_of("FR", "ROE, Rita", "The case for publication.").await;

@@ -227,7 +227,11 @@ async fn a_member_that_is_cut_off_after_it_took_notice_does_not_consent() {
     let waiting = setup.ballot("FR", &ballot, |b| b["waited_days"] == 1).await;
     assert_eq!((&waiting["state"], names(&waiting["unheard"])), (&"open".into(), vec!["AU"]));
     let page = setup.read("DE", Operator, &["ballot", "show", &ballot]).await;
-    for line in ["  not heard of    AU", "  waited          1 day for members", "AU is not heard of: silence waits"] {
+    for line in [
+        "  unreachable     AU",
+        "  waited          1 day for unreachable members",
+        "AU cannot be reached: the period is extended",
+    ] {
         assert!(page.contains(line), "`{line}` in\n{page}");
     }
     live(&setup.federation, &["FR", "DE", "CA"], end, instant(&waiting["silence"]["complete_time"])).await.unwrap();

@@ -1,4 +1,4 @@
-//! Chromium opens the pages of the public site, from a disk and from a server, with scripts and without. axe-core finds no barrier on them, and
+//! Chromium opens the pages of the public site, from a disk and from a server, with scripts and without. axe-core finds no accessibility violation on them, and
 //! the search finds names in any script.
 
 use std::fs;
@@ -64,7 +64,7 @@ const ENDS_ON_THE_LEFT: &str = r#"(() => {
 })()"#;
 
 #[test]
-fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
+fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
     let Some(axe) = need(Need::Axe).filter(|_| Browser::is_there()) else { return };
     let axe = fs::read_to_string(axe).unwrap();
     let folder = tempfile::tempdir().unwrap();
@@ -92,12 +92,12 @@ fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
     let mut browser = Browser::start().unwrap();
     let browser = &mut browser;
     browser.look_like(PHONE, 900, false).unwrap();
-    assert_no_barriers(browser, &axe, &format!("{from_disk}/index.html"));
+    assert_accessible(browser, &axe, &format!("{from_disk}/index.html"));
     let languages = ["en", "fr", "ar"];
     for (number, page) in pages().enumerate() {
         let count = if comity_core::testing::is_thorough() { languages.len() } else { 1 };
         for language in languages.iter().cycle().skip(number).take(count) {
-            assert_no_barriers(browser, &axe, &format!("{from_disk}/{language}/{page}"));
+            assert_accessible(browser, &axe, &format!("{from_disk}/{language}/{page}"));
         }
     }
     browser.look_like(DESK, 900, false).unwrap();
@@ -105,7 +105,7 @@ fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
         browser.set_scripts(has_scripts).unwrap();
         let with_scripts = pages().filter(|page| *page == "index.html" || page.starts_with("entry/"));
         for (page, language) in with_scripts.zip(["en", "fr", "ar"].into_iter().cycle()) {
-            assert_no_barriers(browser, &axe, &format!("{from_server}/{language}/{page}"));
+            assert_accessible(browser, &axe, &format!("{from_server}/{language}/{page}"));
         }
     }
     browser.set_scripts(true).unwrap();
@@ -129,17 +129,17 @@ fn pages_have_no_barriers_and_the_search_finds_names_in_any_script() {
         assert_eq!(browser.find(shown).unwrap(), states);
     }
 
-    // The check finds a barrier that is added on purpose.
+    // The check finds a violation that is added on purpose.
     let page = folder.path().join("en/check.html");
     fs::write(&page, fs::read_to_string(&page).unwrap().replace("<h1>", "<img src=\"x\"><h1>")).unwrap();
     browser.open(&format!("{from_disk}/en/check.html")).unwrap();
-    let barriers = browser.barriers(&axe).unwrap();
-    assert!(barriers.iter().any(|barrier| barrier.starts_with("image-alt")), "{barriers:?}");
+    let violations = browser.accessibility_violations(&axe).unwrap();
+    assert!(violations.iter().any(|violation| violation.starts_with("image-alt")), "{violations:?}");
 }
 
-fn assert_no_barriers(browser: &mut Browser, axe: &str, address: &str) {
+fn assert_accessible(browser: &mut Browser, axe: &str, address: &str) {
     browser.open(address).unwrap();
-    assert_eq!(browser.barriers(axe).unwrap(), Vec::<String>::new(), "{address}");
+    assert_eq!(browser.accessibility_violations(axe).unwrap(), Vec::<String>::new(), "{address}");
 }
 
 /// Looks for an entry by names and numbers in several spellings.

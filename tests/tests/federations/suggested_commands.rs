@@ -59,11 +59,11 @@ async fn the_suggested_next_command_works_after_each_refusal() {
         (Operator, &["evidence", "show", &own]),
         (Operator, &["release", "grant", &own, "--to", "CA", "--purpose", "a trial"]),
         (Operator, &["recall", "start", nothing, "--reason", "a source is at risk", "--yes"]),
-        (Operator, &["delisting", "refuse", nothing, "--because", "the reasons stand"]),
+        (Operator, &["delisting", "refuse", nothing, "--reason", "the reasons stand"]),
         (Operator, &["list", "review", "CW-2026-0099"]),
         (Operator, &["list", "diff", "@0", "@999"]),
         (Operator, &["import", "diff", "un-sc"]),
-        (Operator, &["match", "same", "un-sc:QDi.1", "un-sc:QDi.2", "--because", "one passport"]),
+        (Operator, &["match", "same", "un-sc:QDi.1", "un-sc:QDi.2", "--reason", "one passport"]),
         (Auditor, &["audit", "who-saw", "FR-P-1111111111111111"]),
         (Operator, &["proposal", "show", nothing]),
         (Operator, &["proposal", "share", nothing, "--with", "DE"]),
@@ -75,7 +75,7 @@ async fn the_suggested_next_command_works_after_each_refusal() {
         (Operator, &["ballot", "lift", &ballot]),
         (Operator, &["list", "show", "CW-2026-0099"]),
         (Operator, &["import", "show", "un-sc:QDi.1"]),
-        (Operator, &["gaps", "dismiss", "G-00000000", "--because", "a namesake"]),
+        (Operator, &["gaps", "dismiss", "G-00000000", "--reason", "a namesake"]),
         (Approver, &["approve", "show", "A-00000000"]),
         (Approver, &["approve", "yes", "A-00000000"]),
         (Operator, &["audit", "log"]),
@@ -127,10 +127,10 @@ async fn an_expelled_members_node_is_not_told_to_get_a_certificate() {
     let status = wait_until("AU to learn that it is expelled", async || {
         let answer = setup.run("AU", Admin, &["node", "status"]).await;
         let said = flat(&format!("{}{}", answer.out, answer.err));
-        if said.contains("takes part no more") { Ok(said) } else { Err(said) }
+        if said.contains("was suspended or expelled") { Ok(said) } else { Err(said) }
     })
     .await;
-    assert!(!status.contains("for a new certificate") && status.contains("comity member admit"), "{status}");
+    assert!(!status.contains("for a new certificate") && status.contains("decide by ballot"), "{status}");
 }
 
 /// Errors name a key by its id, so the commands that show keys must show the ids.

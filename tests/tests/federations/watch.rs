@@ -15,7 +15,7 @@ const VOTERS: [&str; 2] = ["FR", "DE"];
 async fn a_watch_shows_every_leaf_once_despite_restarts() {
     let mut setup = Setup::start(&["FR", "DE", "CA", "AU"], "quorum(1/2)").await;
     setup.listed("FR", &VOTERS, "DOE, Ada").await;
-    let watch = ["list", "watch", "--agreed", "--limit", "6", "--patience-s", "60", "-o", "json"];
+    let watch = ["list", "watch", "--agreed", "--limit", "6", "--reconnect-timeout-s", "60", "-o", "json"];
     let mut watch = setup.process("CA", Operator, &watch);
     let printed = setup.file_at("watch.out");
     let watch = watch.stdout(fs::File::create(&printed).unwrap()).stderr(Stdio::piped()).spawn().unwrap();

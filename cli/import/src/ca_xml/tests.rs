@@ -86,7 +86,7 @@ fn invalid_lists_are_refused_with_the_line() {
         ("<record><Country>Iran</Country></record>", "line 3: `record` without Country or Item"),
         (
             "<record><Country>Iran</Country><Item>1</Item></record>",
-            "line 3, record iran-1-1-0000: cannot be taken over: subject.names",
+            "line 3, record iran-1-1-0000: cannot be imported: subject.names",
         ),
     ] {
         let error = import(FORMAT, list(record)).unwrap_err();

@@ -134,7 +134,7 @@ fn invalid_lists_are_refused_with_the_line() {
         (list(&target).replace("date=\"2026-08-27\"", ""), "line 2: no date"),
         (list("<target/>"), "line 4: no ssid"),
         (list("<person/>"), "line 4: `person`: expected a sanctions-program, a target or a place"),
-        (list("<target ssid=\"7\"/>"), "line 4, record 7: cannot be taken over: subject.names"),
+        (list("<target ssid=\"7\"/>"), "line 4, record 7: cannot be imported: subject.names"),
     ] {
         let error = import(FORMAT, content).unwrap_err();
         assert!(error.contains(expected), "{expected}: {error}");

@@ -138,10 +138,7 @@ fn invalid_lists_are_refused_with_the_line() {
     refuses_what_is_no_xml_list(FORMAT, &list(&person), &person);
     for (record, expected) in [
         ("<sanctionEntity/>", "line 3: `sanctionEntity` without euReferenceNumber"),
-        (
-            "<sanctionEntity euReferenceNumber=\"EU.9.1\"/>",
-            "line 3, record EU.9.1: cannot be taken over: subject.names",
-        ),
+        ("<sanctionEntity euReferenceNumber=\"EU.9.1\"/>", "line 3, record EU.9.1: cannot be imported: subject.names"),
     ] {
         let error = import(FORMAT, list(record)).unwrap_err();
         assert!(error.contains(expected), "{expected}: {error}");

@@ -79,7 +79,7 @@ fn a_record_without_a_number_or_a_name_is_reported() {
     let told = list(json!([{"Nom": "X"}])).unwrap_err();
     assert!(told.contains("line 1: no IdRegistre"), "{told}");
     let told = list(json!([{"IdRegistre": 5, "Nature": "Navire"}])).unwrap_err();
-    assert!(told.contains("record 5: cannot be taken over: "), "{told}");
+    assert!(told.contains("record 5: cannot be imported: "), "{told}");
 }
 
 #[test]

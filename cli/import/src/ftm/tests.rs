@@ -101,7 +101,7 @@ fn errors_name_the_line() {
     for (text, expected) in [
         (format!("{good}\n{}", &good[..50]), "line 2: cut short"),
         (format!("{good}\n\n{{\"op\": \"ADD\", \"entity\": {good}}}"), "line 3: missing field `id`"),
-        (format!("{good}\n{good}"), "the id stands at line 1 already"),
+        (format!("{good}\n{good}"), "duplicate id, first used at line 1"),
         ("{\"schema\": 1, \"properties\": []}".to_owned(), "line 1: invalid type"),
         (good.replace("Ali Sample", " "), "record p-1: the entity has no name"),
     ] {

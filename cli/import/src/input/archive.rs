@@ -90,7 +90,7 @@ impl Archive {
         let unpacked: Box<dyn Read> = match part.method {
             0 => Box::new(packed),
             8 => Box::new(flate2::read::DeflateDecoder::new(packed)),
-            _ => return Err(unfit("is packed in a way that is not read: expected deflate; pack it anew")),
+            _ => return Err(unfit("uses an unsupported compression method: compress it again with deflate")),
         };
         let checked =
             Checked { inner: unpacked, seen: flate2::Crc::new(), expected: part.checksum, left: part.unpacked_bytes };

@@ -130,10 +130,10 @@ fn bad_files_are_refused_with_line_and_record() {
     for (bytes, expected) in [
         (whole.split_once("<SanctionsEntries>").unwrap().0.to_owned(), "FILE: line "),
         (whole.replace("<DistinctParty FixedRef=\"900001\">", "<DistinctParty>"), "FILE: line "),
-        (whole.replace("CENTER", ""), "FILE: line 42, record 900001: cannot be taken over: subject.names"),
+        (whole.replace("CENTER", ""), "FILE: line 42, record 900001: cannot be imported: subject.names"),
         (
             whole.replace("FixedRef=\"900001\"", "FixedRef=\"900002\""),
-            "FILE: line 42, record 900002: the id stands at line ",
+            "FILE: line 42, record 900002: duplicate id, first used at line ",
         ),
         (
             "<sdnList/>".to_owned(),

@@ -184,7 +184,7 @@ fn invalid_lists_are_refused_with_file_line_and_record() {
                 .collect::<String>()
                 .into(),
             // Only this record is left out.
-            "DIR: line 1, record 900001: cannot be taken over: subject.names: 602 items",
+            "DIR: line 1, record 900001: cannot be imported: subject.names: 602 items",
         ),
     ] {
         let error = refusal(name, &bytes);

@@ -148,11 +148,11 @@ fn bad_files_are_refused_with_line_and_record() {
     let whole = list("SDN List", &general());
     for (bytes, expected) in [
         (whole[..whole.len() - 300].to_vec(), "FILE: line "),
-        (list("SDN List", &CENTRE.repeat(2)), "FILE: line 10, record 900001: the id stands at line 7 already"),
+        (list("SDN List", &CENTRE.repeat(2)), "FILE: line 10, record 900001: duplicate id, first used at line 7"),
         (list("SDN List", &CENTRE.replace("id=\"900001\"", "")), "FILE: line 7: no id"),
         (
             list("SDN List", &CENTRE.replace("CENTER", "")),
-            "FILE: line 7, record 900001: cannot be taken over: subject.names",
+            "FILE: line 7, record 900001: cannot be imported: subject.names",
         ),
         (
             list("Consolidated List", CENTRE),

@@ -119,11 +119,11 @@ fn bad_files_are_refused_with_line_and_record() {
             "FILE: line 10: the file ends in the middle of a record",
         ),
         (list(NAMESPACES[1], 2, GENERAL), "FILE: line 2: the file says that it holds 2 records, and holds 1"),
-        (list(NAMESPACES[1], 2, &CENTRE.repeat(2)), "FILE: line 6, record 900001: the id stands at line 4 already"),
+        (list(NAMESPACES[1], 2, &CENTRE.repeat(2)), "FILE: line 6, record 900001: duplicate id, first used at line 4"),
         (one(&CENTRE.replace("<uid>900001</uid>", "")), "FILE: line 4: `sdnEntry`: expected an sdnEntry with a uid"),
         (
             one("<sdnEntry><uid>7</uid><sdnType>Entity</sdnType></sdnEntry>"),
-            "FILE: line 4, record 7: cannot be taken over: subject.names",
+            "FILE: line 4, record 7: cannot be imported: subject.names",
         ),
         (bomb.into_bytes(), "FILE: line 4: entity `&b;`"),
         (b"<html><body/></html>".to_vec(), "FILE: not OFAC's list in the standard XML"),

@@ -192,7 +192,7 @@ fn invalid_lists_are_refused_with_the_line() {
     for (content, expected) in [
         (
             list(COLUMNS_2018, &[named, nameless]),
-            "line 4, record 7: cannot be taken over: subject.names: 0 names are primary",
+            "line 4, record 7: cannot be imported: subject.names: 0 names are primary",
         ),
         (list(COLUMNS_2018, &[named, without_id]), "line 4: no Group ID"),
         (good[..good.len() - 20].to_owned(), "line 3: expected 29 columns as in the header, found"),

@@ -127,7 +127,7 @@ fn invalid_lists_are_refused_with_the_line() {
         ("<Designation><Names/></Designation>", "line 4: no UniqueID"),
         (
             "<Designation><UniqueID>SYR0901</UniqueID></Designation>",
-            "line 4, record SYR0901: cannot be taken over: subject.names",
+            "line 4, record SYR0901: cannot be imported: subject.names",
         ),
         ("<Entity/>", "line 4: `Entity`: expected a Designation"),
     ] {

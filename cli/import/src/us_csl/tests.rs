@@ -164,10 +164,13 @@ fn an_entry_is_delisted_after_its_end_date() {
 #[test]
 fn bad_files_are_refused_with_line_and_record() {
     for (text, expected) in [
-        (list(&[centre(), general(SDN, ""), centre()]), "FILE: line 4, record 900001: the id stands at line 2 already"),
+        (
+            list(&[centre(), general(SDN, ""), centre()]),
+            "FILE: line 4, record 900001: duplicate id, first used at line 2",
+        ),
         (
             list(&[centre().replace("MERIDAN CENTER", "")]),
-            "FILE: line 2, record 900001: cannot be taken over: subject.names",
+            "FILE: line 2, record 900001: cannot be imported: subject.names",
         ),
         (list(&[centre().replace("900001", "")]), "FILE: line 2: no `_id`"),
         (list(&[centre(), "900003,\"Spec".to_owned()]), "FILE: line 3: expected 29 columns as in the header, found 2"),

@@ -402,8 +402,8 @@ fn a_merged_entry_links_to_its_target_and_is_not_shown_as_delisted() {
     coalition.merge(&double, &ada);
     coalition.publish_site(&dir);
     let page = fs::read_to_string(dir.join(format!("en/entry/{double}.html"))).unwrap();
-    assert!(page.contains(&format!("entry/{ada}.html")) && page.contains("<dt>Made one with another entry"), "{page}");
-    assert!(!page.contains("Left the list"), "{page}");
+    assert!(page.contains(&format!("entry/{ada}.html")) && page.contains("<dt>Merged with another entry"), "{page}");
+    assert!(!page.contains("Delisted on"), "{page}");
 }
 
 #[test]

@@ -97,7 +97,7 @@ pub(super) async fn once(
             },
         );
         if let Some(last) = view.index.deltas.last() {
-            let changes = format!("{} added, {} changed, {} taken off", last.added, last.modified, last.deleted);
+            let changes = format!("{} added, {} changed, {} removed", last.added, last.modified, last.deleted);
             page.field("last delta", format!("{}: {changes}, since position {}", last.name, last.from));
         }
         page.finish()

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use comity_client::Node;
+use comity_client::answer::{ListWatch, ListWatchEvent, PublicLeaf};
 use comity_core::genesis::Genesis;
-use comity_core::list::{Publication, PublishedEvent};
-use comity_proto::v1;
+use comity_core::list::PublishedEvent;
 use comity_publish::{FollowedFolder, FollowedList};
 
 use super::attempt::{NotPublished, once};
@@ -64,7 +64,7 @@ async fn follow(
         // A failure of the first attempt is probably a mistake, so report it at once.
         Err(NotPublished::Temporary(failure) | NotPublished::Permanent(failure)) => return Err(failure),
     };
-    session.output.note("The folder is kept up to date. Ctrl-C ends it.");
+    session.output.note("The folder is kept up to date. Ctrl-C stops it.");
     // `--replace-edited` applies only to the first publication.
     let options = &PublishOptions { replace_edited: false, ..options.clone() };
     // The leaves before this one were searched for annulments.
@@ -98,7 +98,7 @@ async fn follow(
 
 async fn wait(session: &mut Session<'_>, failure: &Failure) {
     let seconds = TRY_AGAIN_AFTER.as_secs();
-    session.output.note(&format!("tried again in {seconds} s: {}", clean(failure.message())));
+    session.output.note(&format!("retrying in {seconds} s: {}", clean(failure.message())));
     tokio::time::sleep(TRY_AGAIN_AFTER).await;
 }
 
@@ -109,10 +109,10 @@ async fn wait_for_change(session: &Session<'_>, size: u64, searched: &mut u64) -
         Ok(node) => node,
         Err(failure) => return retry_or_fail(failure),
     };
-    let agreed = wait_for_leaf(&node, v1::WatchListRequest { from: size, agreed_only: true }, |_| true);
-    let annulled = wait_for_leaf(&node, v1::WatchListRequest { from: *searched, agreed_only: false }, |leaf| {
-        *searched = leaf.leaf + 1;
-        let event = Publication::from_bytes(&leaf.publication).map(|publication| publication.event);
+    let agreed = wait_for_leaf(&node, size, true, |_| true);
+    let annulled = wait_for_leaf(&node, *searched, false, |leaf| {
+        *searched = leaf.number() + 1;
+        let event = leaf.parse().map(|leaf| leaf.publication.event);
         matches!(event, Ok(PublishedEvent::Delisted { ground, .. }) if ground.annuls())
     });
     tokio::select! {
@@ -123,20 +123,25 @@ async fn wait_for_change(session: &Session<'_>, size: u64, searched: &mut u64) -
 
 async fn wait_for_leaf(
     node: &Node,
-    request: v1::WatchListRequest,
-    mut is_wanted: impl FnMut(&v1::Publication) -> bool,
+    from: u64,
+    agreed_only: bool,
+    mut is_wanted: impl FnMut(PublicLeaf) -> bool,
 ) -> Result<Ended, Failure> {
     let asked = Asked::about("public log", "comity list status");
-    let mut leaves = match node.list().watch_list(request).await {
-        Ok(answer) => answer.into_inner(),
-        Err(status) => return retry_or_refuse(&asked, status),
+    let mut leaves = match ListWatch::open(node, from, agreed_only).await {
+        Ok(leaves) => leaves,
+        Err(error) => return retry_or_refuse(&asked, error),
     };
     loop {
-        match leaves.message().await {
-            Ok(Some(answer)) if answer.publication.as_ref().is_some_and(&mut is_wanted) => return Ok(Ended::Done),
-            Ok(Some(_)) => {}
+        match leaves.next().await {
+            Ok(Some(ListWatchEvent::Leaf(leaf))) => {
+                if is_wanted(leaf) {
+                    return Ok(Ended::Done);
+                }
+            }
+            Ok(Some(ListWatchEvent::Heartbeat)) => {}
             Ok(None) => return Ok(Ended::Disconnected(Box::new(Failure::error("the node ended the stream")))),
-            Err(status) => return retry_or_refuse(&asked, status),
+            Err(error) => return retry_or_refuse(&asked, error),
         }
     }
 }

@@ -19,7 +19,7 @@ pub(super) fn ensure_here(proven: &Proven, member: MemberId, folder: &Path) -> R
     let known = proven.state.roster().get(member).filter(|standing| standing.status != MemberStatus::Expelled);
     let Some(known) = known.filter(|_| !folder.join(MEMBER_FILE).exists()) else { return Ok(()) };
     let message = format!(
-        "{member} is {} in this federation, and its keys are not in {}: nothing was made, for the members must know others first",
+        "{member} is {} in this federation, and its keys are not in {}: nothing was created, because the members must accept new keys first",
         known.status,
         folder.display()
     );
@@ -31,7 +31,7 @@ pub(super) fn ensure_here(proven: &Proven, member: MemberId, folder: &Path) -> R
             let keys = there.map_or_else(|| format!("the one with its {MEMBER_FILE}"), |there| there.display().to_string());
             failure.next(format!(
                 "comity member join ... --member {member} --endpoint {} --dir DIR, where DIR has the {CONFIG_FILE} of its node; only if it has no \
-                 node yet, DIR is {keys}. Where the keys are lost: docs/recovery in the source",
+                 node yet, DIR is {keys}. If the keys are lost: docs/recovery in the source",
                 row.endpoint
             ))
         }
@@ -41,14 +41,12 @@ pub(super) fn ensure_here(proven: &Proven, member: MemberId, folder: &Path) -> R
             there.display()
         )),
         None if proven.state.rules_version() >= 2 => failure.next(format!(
-            "comity member join ... --member {member} --endpoint {} --dir DIR, where DIR has the {MEMBER_FILE} with decision key {}; where that is \
-             lost:  comity member replace-node INVITE --member {member} --recovery-key FILE",
+            "comity member join ... --member {member} --endpoint {} --dir DIR, where DIR has the {MEMBER_FILE} with decision key {}; if that is lost:  comity member replace-node INVITE --member {member} --recovery-key FILE",
             row.endpoint, row.decision_key
         )),
         None => failure.next(format!(
-            "comity member join ... --member {member} --endpoint {} --dir DIR, where DIR has the {MEMBER_FILE} with decision key {}; where that is \
-             lost:  comity pki init --member {member} --dir anew, and another member's operator runs  comity member replace-keys {member} \
-             anew/{}/{MEMBER_FILE} --next-incarnation --statement TEXT",
+            "comity member join ... --member {member} --endpoint {} --dir DIR, where DIR has the {MEMBER_FILE} with decision key {}; if that is lost:  comity pki init --member {member} --dir new, and another member's operator runs  comity member replace-keys {member} \
+             new/{}/{MEMBER_FILE} --next-incarnation --statement TEXT",
             row.endpoint,
             row.decision_key,
             member.to_lowercase()

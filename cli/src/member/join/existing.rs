@@ -45,7 +45,7 @@ pub(super) fn ensure_fits(config: &Path, row: &RosterMember, incarnation: u32) -
     let found = table.get("incarnation").and_then(toml::Value::as_integer).unwrap_or(1);
     if found != i64::from(incarnation) {
         let message = format!(
-            "{}: it is for node {found} of {}, and the members count node {incarnation}",
+            "{}: it is for node {found} of {}, but the roster has node {incarnation}",
             config.display(),
             row.member
         );
@@ -55,11 +55,11 @@ pub(super) fn ensure_fits(config: &Path, row: &RosterMember, incarnation: u32) -
         )));
     }
     Ok(match table.get("bootstrap").and_then(toml::Value::as_str) {
-        _ if row.voting => "is there already and is left as it is",
-        Some(LIST_FILE) => "is there already and is left as it is; a node that runs takes the newer list up by itself",
+        _ if row.voting => "already exists and was not changed",
+        Some(LIST_FILE) => "already exists and was not changed; a running node loads the newer list automatically",
         _ => {
-            "is there already and is left as it is. For its node to know the newer list, put  bootstrap = \"list.json\"  into it, before the first \
-             [section], and start the node again"
+            "already exists and was not changed. For its node to load the newer list, put  bootstrap = \"list.json\"  into it, before the first \
+             [section], and restart the node"
         }
     })
 }

@@ -23,7 +23,7 @@ impl LeftOver {
         let Some(folder) = folder else { return Ok(Self::default()) };
         if !folder.is_dir() {
             return Err(Failure::usage(format!("--keys {}: no such folder", folder.display()))
-                .next("leave --keys out where nothing is left of the keys"));
+                .next("omit --keys if all keys are lost"));
         }
         let has_authority = folder.join(authority::AUTHORITY_KEY_FILE).exists()
             && folder.join(authority::AUTHORITY_CERTIFICATE_FILE).exists();

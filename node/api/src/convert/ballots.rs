@@ -1,12 +1,13 @@
 //! Ballots and the state of their silence procedure.
 
 use comity_app::BallotView;
-use comity_core::MemberId;
 use comity_core::list::{BallotState, Choice, Clock, Equivocation, PlacedHold, Procedure, SilenceState};
 use comity_core::rule::Rule;
+use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
 use tonic::Status;
 
+use crate::convert::codes::code;
 use crate::convert::fields::{names, tabled, time};
 use crate::status;
 
@@ -23,7 +24,7 @@ pub(crate) fn from_choice(field: &str, number: i32) -> Result<Choice, Status> {
         Ok(v1::Choice::Yes) => Ok(Choice::Yes),
         Ok(v1::Choice::No) => Ok(Choice::No),
         Ok(v1::Choice::Abstain) => Ok(Choice::Abstain),
-        _ => Err(status::field(field, "expected yes, no or abstain")),
+        _ => Err(status::field(field, FieldProblem::Invalid.explained("expected yes, no or abstain"))),
     }
 }
 
@@ -38,7 +39,7 @@ pub(crate) const fn ballot_state(state: &BallotState) -> v1::BallotState {
 
 pub(crate) fn ballot(view: BallotView, whole: bool) -> v1::Ballot {
     let b = view.ballot;
-    let state = ballot_state(&b.state);
+    let (state, outcome) = (ballot_state(&b.state), b.state.outcome());
     let entry = match &b.state {
         BallotState::Adopted(Some(entry)) => Some(entry),
         _ => b.motion.entry(),
@@ -74,7 +75,8 @@ pub(crate) fn ballot(view: BallotView, whole: bool) -> v1::Ballot {
         kind: b.motion.kind().to_string(),
         motion: b.motion.to_string(),
         motion_json: if whole { comity_core::canonical::to_vec(&b.motion) } else { Vec::new() },
-        outcome: if b.is_open() { String::new() } else { b.state.to_string() },
+        outcome: outcome.as_ref().map(ToString::to_string).unwrap_or_default(),
+        outcome_code: outcome.as_ref().map(code),
         silence: b.silence().map(|s| silence(s, &b.electorate)),
         reverse_silence_until,
         due_time: b.due().and_then(time),
@@ -174,7 +176,7 @@ mod tests {
         assert_eq!((open.kind.as_str(), open.needed, open.outcome.as_str()), ("list", 0, ""));
         assert_eq!(open.rule, "no_objection(period=10,notice=5,presence=2/3,closing=17,hold=6,extension=3)");
         assert_eq!((silence.acknowledged.len(), silence.absent.len(), silence.presence_needed), (1, 3, 3));
-        assert_eq!(open.due_time, silence.notice_until);
+        assert_eq!((open.due_time, &open.outcome_code), (silence.notice_until, &None));
         assert!(silence.complete_time.is_some() && silence.days_left == 0);
         assert_eq!(open.motion_json, format!(r#"{{"list":{{"proposal":"{}"}}}}"#, open.proposal).as_bytes());
 
@@ -218,6 +220,8 @@ mod tests {
         let adopted = shown(&list, &id);
         assert_eq!((adopted.needed, adopted.rule.as_str()), (2, "quorum(2/3)"));
         assert_eq!(adopted.outcome, format!("adopted as {}", adopted.entry));
+        let code = adopted.outcome_code.as_ref().unwrap();
+        assert_eq!((code.code.as_str(), code.arguments.get("entry")), ("ADOPTED_AS", Some(&adopted.entry)));
         assert!(adopted.silence.is_none() && adopted.due_time.is_none() && adopted.reverse_silence_until.is_none());
     }
 }

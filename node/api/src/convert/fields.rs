@@ -2,14 +2,18 @@
 
 use std::str::FromStr;
 
-use comity_app::{Act, ApprovalView, PolicyView, Tabled, ToSign};
+use comity_app::{ApprovalView, PolicyView, Tabled, ToSign};
 use comity_core::access::{AccessRecord, ArchivedSegment};
+use comity_core::action::Act;
+use comity_core::code::Code as _;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::{MemberId, Timestamp, canonical};
+use comity_core::outcome::Outcome;
+use comity_core::{FieldProblem, MemberId, Timestamp, canonical};
 use comity_proto::v1;
 use comity_store::approvals::ApprovalState;
 use tonic::Status;
 
+use crate::convert::codes::{code, raw_code};
 use crate::status;
 
 /// A field that must parse.
@@ -18,7 +22,7 @@ where
     T: FromStr,
     T::Err: std::fmt::Display,
 {
-    text.parse().map_err(|e: T::Err| status::field(field, e.to_string()))
+    text.parse().map_err(|e: T::Err| status::field(field, FieldProblem::Invalid.explained(e.to_string())))
 }
 
 /// A field that may be empty.
@@ -40,7 +44,9 @@ pub(crate) fn limit(field: &str, wanted: i32, default: usize, most: usize) -> Re
     match usize::try_from(wanted) {
         Ok(0) => Ok(default),
         Ok(wanted) => Ok(wanted.min(most)),
-        Err(_) => Err(status::field(field, format!("is negative: expected 0 to {most}"))),
+        Err(_) => {
+            Err(status::field(field, FieldProblem::Invalid.explained(format!("is negative: expected 0 to {most}"))))
+        }
     }
 }
 
@@ -53,7 +59,9 @@ pub(crate) fn time(at: Timestamp) -> Option<prost_types::Timestamp> {
 pub(crate) fn from_time(field: &str, at: Option<prost_types::Timestamp>) -> Result<Option<Timestamp>, Status> {
     let Some(at) = at else { return Ok(None) };
     let micros = at.seconds.checked_mul(1_000_000).and_then(|s| s.checked_add(i64::from(at.nanos) / 1_000));
-    let at = micros.and_then(Timestamp::from_micros).ok_or_else(|| status::field(field, "is no instant"))?;
+    let at = micros
+        .and_then(Timestamp::from_micros)
+        .ok_or_else(|| status::field(field, FieldProblem::Invalid.explained("is no instant")))?;
     Ok(Some(at))
 }
 
@@ -62,7 +70,7 @@ pub(crate) fn names(members: impl IntoIterator<Item = MemberId>) -> Vec<String> 
 }
 
 pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::Approval {
-    let (a, act) = (view.approval, act(view.act));
+    let (a, act) = (view.approval, act(view.act, view.banner));
     let (command, signatures_needed, signed_by) = match view.signing {
         None => (None, 0, Vec::new()),
         Some(signing) => {
@@ -82,6 +90,8 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         ApprovalState::Refused => v1::ApprovalState::Refused,
         ApprovalState::Failed => v1::ApprovalState::Failed,
     };
+    let expired = (state == v1::ApprovalState::Expired).then(|| Outcome::Expired.to_raw());
+    let (outcome, outcome_code) = a.outcome.map_or((String::new(), expired), |stored| (stored.english, stored.code));
     v1::Approval {
         etag: String::new(),
         id: a.id,
@@ -94,7 +104,9 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         expire_time: time(a.expires),
         decided_by: a.decided_by.map(|id| id.to_string()).unwrap_or_default(),
         decide_time: a.decided.and_then(time),
-        outcome: a.outcome.unwrap_or_default(),
+        outcome,
+        outcome_code: outcome_code.map(raw_code),
+        obstacles: Vec::new(),
         details: if whole { a.payload } else { Vec::new() },
         to_sign,
         signatures_needed,
@@ -109,16 +121,17 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
     }
 }
 
-fn act(act: Act) -> v1::ApprovalAct {
+fn act(act: Act, banner: String) -> v1::ApprovalAct {
     v1::ApprovalAct {
-        kind: act.kind.to_owned(),
+        kind: act.kind.name().as_str().to_owned(),
         subject: act.subject,
         parties: names(act.parties),
         entry: act.entry.map(|entry| entry.to_string()).unwrap_or_default(),
-        word: act.word,
+        word: act.kind.word(),
         motion: act.motion.as_ref().map(canonical::to_vec).unwrap_or_default(),
         records: i32::try_from(act.records).unwrap_or(i32::MAX),
-        banner: act.banner,
+        banner,
+        title_code: act.title.as_ref().map(code),
         intended_use: act.intended_use.map(|it| it.to_string()).unwrap_or_default(),
     }
 }
@@ -127,7 +140,9 @@ fn act(act: Act) -> v1::ApprovalAct {
 pub(crate) fn signature(field: &str, signature: v1::PersonalSignature) -> Result<EnvelopeSignature, Status> {
     let keyid = parse(&format!("{field}.keyid"), &signature.keyid)?;
     let sig = signature.sig.try_into();
-    let sig = sig.map_err(|_| status::field(&format!("{field}.sig"), "expected 64 bytes of Ed25519"))?;
+    let sig = sig.map_err(|_| {
+        status::field(&format!("{field}.sig"), FieldProblem::InvalidSignature.explained("expected 64 bytes of Ed25519"))
+    })?;
     Ok(EnvelopeSignature { keyid, sig })
 }
 

@@ -7,10 +7,11 @@ use std::str::FromStr;
 use comity_app::{Drafted, GapDraft, GapFilter, GapJudged, ScopeVersion};
 use comity_core::gaps::Gap;
 use comity_core::same_subject::NameSearch;
-use comity_core::{Timestamp, canonical};
+use comity_core::{FieldProblem, Timestamp, canonical};
 use comity_proto::v1;
 use tonic::Status;
 
+use crate::convert::codes::code;
 use crate::convert::fields::{approval, names, parse, time};
 use crate::status;
 
@@ -22,7 +23,10 @@ where
     T::Err: Display,
 {
     if texts.len() > WORDS_MAX {
-        return Err(status::field(field, format!("{} of them: at most {WORDS_MAX}", texts.len())));
+        return Err(status::field(
+            field,
+            FieldProblem::TooMany { max: WORDS_MAX }.explained(format!("{} of them: at most {WORDS_MAX}", texts.len())),
+        ));
     }
     texts.iter().enumerate().map(|(i, text)| parse(&format!("{field}[{i}]"), text)).collect()
 }
@@ -45,6 +49,7 @@ pub(crate) fn gap((gap, drafted): (Gap, Option<String>)) -> v1::Gap {
         kind: gap.kind.to_string(),
         entry: gap.entry.map(|entry| entry.to_string()).unwrap_or_default(),
         subject: gap.subject,
+        detail: gap.detail.as_ref().map(code),
         what: gap.what,
         records: gap.records.iter().map(ToString::to_string).collect(),
         members: names(gap.members),

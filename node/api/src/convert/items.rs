@@ -1,5 +1,6 @@
 //! Items of pages and their proofs.
 
+use comity_core::FieldProblem;
 use comity_core::canonical::Hex32;
 use comity_core::view::{PAGE_MAX_ITEMS, ProvenItem, SealedItem};
 use comity_proto::v1;
@@ -24,7 +25,11 @@ pub(crate) fn held_copy(item: ProvenItem) -> v1::HeldCopy {
 /// Reads the copies that a partner claims to hold.
 pub(crate) fn proven_items(field: &str, copies: Vec<v1::HeldCopy>) -> Result<Vec<ProvenItem>, Status> {
     if copies.len() > PAGE_MAX_ITEMS {
-        return Err(status::field(field, format!("{} copies: at most {PAGE_MAX_ITEMS} at one time", copies.len())));
+        return Err(status::field(
+            field,
+            FieldProblem::TooMany { max: PAGE_MAX_ITEMS }
+                .explained(format!("{} copies: at most {PAGE_MAX_ITEMS} at one time", copies.len())),
+        ));
     }
     let proven = |copy: v1::HeldCopy| {
         let hash = |hash: Vec<u8>| <[u8; 32]>::try_from(hash).map(Hex32);
@@ -33,5 +38,9 @@ pub(crate) fn proven_items(field: &str, copies: Vec<v1::HeldCopy>) -> Result<Vec
         let sealed = sealed_item(copy.item.ok_or("a copy has no item")?)?;
         Ok(ProvenItem { page: copy.page, sealed, leaf_index: copy.leaf_index, path })
     };
-    copies.into_iter().map(proven).collect::<Result<_, String>>().map_err(|problem| status::field(field, problem))
+    copies
+        .into_iter()
+        .map(proven)
+        .collect::<Result<_, String>>()
+        .map_err(|problem| status::field(field, FieldProblem::Invalid.explained(problem)))
 }

@@ -1,10 +1,10 @@
 //! Entries, measures, publications and the list's status.
 
 use comity_app::{EntryView, ListView, PublicationView, Quorum};
-use comity_core::Violations;
 use comity_core::edtf::PartialDate;
 use comity_core::list::{AttachedMeasure, EntryStatus, Measure};
 use comity_core::subject::Slug;
+use comity_core::{FieldProblem, Violations};
 use comity_proto::v1;
 use tonic::Status;
 
@@ -70,10 +70,16 @@ fn measure(attached: &AttachedMeasure) -> v1::Measure {
 pub(crate) fn from_measure(field: &str, m: v1::Measure) -> Result<Measure, Status> {
     let at = |name: &str| format!("{field}.{name}");
     if !m.member.is_empty() {
-        return Err(status::field(&at("member"), "a member attaches its own measures: leave it out"));
+        return Err(status::field(
+            &at("member"),
+            FieldProblem::NotAllowed.explained("a member attaches its own measures: leave it out"),
+        ));
     }
     if !m.ended.is_empty() {
-        return Err(status::field(&at("ended"), "attach it first, then end it: leave it out"));
+        return Err(status::field(
+            &at("ended"),
+            FieldProblem::NotAllowed.explained("attach it first, then end it: leave it out"),
+        ));
     }
     let imposes = m
         .imposes

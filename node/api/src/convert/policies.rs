@@ -4,6 +4,7 @@ use comity_app::Simulation;
 use comity_policy::{CaseOutcome, Explanation, PolicyState};
 use comity_proto::v1;
 
+use crate::convert::codes::code;
 use crate::convert::fields::time;
 
 pub(crate) fn case_outcome(outcome: CaseOutcome) -> v1::CaseOutcome {
@@ -29,7 +30,12 @@ pub(crate) fn explanation(explained: Explanation) -> v1::ExplainReleaseResponse 
         until: state.decision.until.and_then(time),
         policies: state.policies.into_iter().map(policy_state).collect(),
     });
-    v1::ExplainReleaseResponse { rules: rules.collect(), actions: actions.collect(), missing: explained.missing }
+    v1::ExplainReleaseResponse {
+        rules: rules.collect(),
+        actions: actions.collect(),
+        missing: explained.missing.iter().map(ToString::to_string).collect(),
+        missing_codes: explained.missing.iter().map(code).collect(),
+    }
 }
 
 fn policy_state(state: PolicyState) -> v1::PolicyState {

@@ -1,17 +1,20 @@
 //! Records, onward releases and recalls.
 
 use comity_app::{
-    DelistingState, DelistingView, OnwardState, OnwardView, OwnRecord, Reached, RecallView, ReceivedCopy,
+    DelistingState, DelistingView, NoAccess, OnwardState, OnwardView, OwnRecord, RecallView, ReceivedCopy,
     RecordStanding, RecordView,
 };
 use comity_core::document::Purpose;
-use comity_core::{MemberId, RecordId, RecordKind, Timestamp};
+use comity_core::reached::Reached;
+use comity_core::release::Action;
+use comity_core::{FieldProblem, MemberId, RecordId, RecordKind, Timestamp};
 use comity_proto::v1;
 use comity_store::lost::LostRecord;
 use comity_store::recalls::ReceivedRecall;
 use comity_store::records::StoredShare;
 use tonic::Status;
 
+use crate::convert::codes::{code, raw_code};
 use crate::convert::fields::time;
 use crate::status;
 
@@ -21,7 +24,12 @@ pub(crate) fn kind(field: &str, number: i32) -> Result<Option<RecordKind>, Statu
         return Ok(None);
     }
     let kind = RecordKind::ALL.into_iter().find(|kind| wire_kind(*kind) == number);
-    let unknown = || status::field(field, format!("{number} is no kind of record that this node knows"));
+    let unknown = || {
+        status::field(
+            field,
+            FieldProblem::Invalid.explained(format!("{number} is no kind of record that this node knows")),
+        )
+    };
     kind.ok_or_else(unknown).map(Some)
 }
 
@@ -53,7 +61,12 @@ pub(crate) fn standing(field: &str, number: i32) -> Result<Option<RecordStanding
         Ok(Wire::Withdrawn) => RecordStanding::Withdrawn,
         Ok(Wire::Recalled) => RecordStanding::Recalled,
         Ok(Wire::Received) => RecordStanding::Received,
-        Err(_) => return Err(status::field(field, format!("{number} is no state that this node knows"))),
+        Err(_) => {
+            return Err(status::field(
+                field,
+                FieldProblem::Invalid.explained(format!("{number} is no state that this node knows")),
+            ));
+        }
     }))
 }
 
@@ -61,8 +74,9 @@ pub(crate) fn reached(reached: Reached) -> v1::Reached {
     v1::Reached {
         party: reached.party.to_string(),
         record: reached.record.to_string(),
-        sees: reached.sees.unwrap_or_default().to_owned(),
+        sees: reached.sees.map_or("", Action::as_str).to_owned(),
         missing: reached.missing,
+        missing_codes: reached.missing_codes.into_iter().map(raw_code).collect(),
     }
 }
 
@@ -72,16 +86,18 @@ pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
     let share = |(party, share): (MemberId, StoredShare)| {
         let (grant, purpose) =
             share.onward.map(|onward| (onward.grant.to_string(), onward.purpose)).unwrap_or_default();
-        let (until, sees_nothing) = (share.until.and_then(time), blind.contains(&party));
-        v1::Share { party: party.to_string(), until, grant, purpose, sees_nothing }
+        let (until, sees_nothing) = (share.until.and_then(time), blind.contains_key(&party));
+        let held_back = blind.get(&party) == Some(&NoAccess::HeldBack);
+        v1::Share { party: party.to_string(), until, grant, purpose, sees_nothing, held_back }
     };
     v1::Record {
         id: row.id.to_string(),
-        kind: wire_kind(row.id.kind()),
+        kind: wire_kind(row.document.kind()),
         originator: row.id.originator().to_string(),
         state: state.into(),
         etag: row.version.to_string(),
         title: row.document.title(),
+        title_code: Some(code(&row.document.title_code())),
         banner: row.document.marking().to_string(),
         document: if whole { row.document.to_json() } else { Vec::new() },
         views: Vec::new(),
@@ -104,15 +120,17 @@ fn received_record(copy: ReceivedCopy, whole: bool) -> v1::Record {
         document: document.text.clone().into_bytes(),
     });
     let about = copy.body.as_ref().and_then(|body| body.about());
+    let kind = copy.kind();
     let until = copy.discover.until().and_then(time);
     let purpose = copy.discover.terms.and_then(|terms| terms.purpose).unwrap_or_default();
     v1::Record {
         id: copy.record.to_string(),
-        kind: wire_kind(copy.record.kind()),
+        kind: wire_kind(kind),
         originator: copy.record.originator().to_string(),
         state: v1::RecordState::Received.into(),
         etag: copy.discover.version.to_string(),
         title: copy.body.as_ref().map(|body| body.title()).unwrap_or_default(),
+        title_code: copy.body.as_ref().map(|body| code(&body.title_code())),
         banner: copy.discover.marking.to_string(),
         document: Vec::new(),
         views: if whole { views.collect() } else { Vec::new() },
@@ -137,7 +155,7 @@ pub(crate) fn record(view: RecordView, whole: bool) -> v1::Record {
 }
 
 pub(crate) fn delisting_request(view: DelistingView) -> v1::DelistingRequest {
-    let DelistingView { id, marking, request, proposer, from, state } = view;
+    let DelistingView { id, request, proposer, from, state } = view;
     let (state, ballot, because) = match state {
         DelistingState::NotSent => (v1::DelistingState::NotSent, String::new(), String::new()),
         DelistingState::Waiting => (v1::DelistingState::Waiting, String::new(), String::new()),
@@ -158,7 +176,7 @@ pub(crate) fn delisting_request(view: DelistingView) -> v1::DelistingRequest {
         state: state.into(),
         ballot,
         because,
-        banner: marking.to_string(),
+        banner: request.marking.to_string(),
     }
 }
 

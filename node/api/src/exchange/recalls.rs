@@ -7,13 +7,14 @@ use std::time::Duration;
 
 use comity_app::{Fetch, Node};
 use comity_core::MemberId;
+use comity_core::peer_problem::ExchangeProblem;
 use comity_proto::v1;
 use comity_proto::v1::peer_service_client::PeerServiceClient;
 use tokio::sync::watch;
 use tokio_util::sync::CancellationToken;
 use tonic::transport::Channel;
 
-use super::{BACKOFF_MIN, CALL_TIMEOUT, error_text, explain, jittered};
+use super::{BACKOFF_MIN, CALL_TIMEOUT, explain, jittered, not_processed};
 use crate::serve::MESSAGE_MAX_BYTES;
 
 /// How often recalls are polled when no stream announces them, and how often undelivered answers are sent again.
@@ -69,13 +70,13 @@ pub async fn follow_recalls(node: Arc<Node>, mut told: watch::Receiver<u64>, shu
     }
 }
 
-async fn exchange(node: &Node, origin: MemberId) -> Result<(), String> {
-    let channel = node.agreed_list.consensus().channel(origin).ok_or("not to be reached")?;
+async fn exchange(node: &Node, origin: MemberId) -> Result<(), ExchangeProblem> {
+    let channel = node.agreed_list.consensus().channel(origin).ok_or(ExchangeProblem::NotInRoster)?;
     let mut client: PeerServiceClient<Channel> =
         PeerServiceClient::new(channel).max_decoding_message_size(MESSAGE_MAX_BYTES);
     let federation = node.members.genesis().federation().0.to_vec();
     for _ in 0..ROUNDS_MAX {
-        let after = node.recalls.recall_position(origin).await.map_err(error_text)?;
+        let after = node.recalls.recall_position(origin).await.map_err(not_processed)?;
         let mut request = tonic::Request::new(v1::FetchRecallsRequest { federation: federation.clone(), after });
         request.set_timeout(CALL_TIMEOUT);
         let told = client.fetch_recalls(request).await.map_err(|status| explain(&status))?.into_inner();
@@ -84,20 +85,20 @@ async fn exchange(node: &Node, origin: MemberId) -> Result<(), String> {
         }
         for recall in &told.recalls {
             // An invalid recall stops the position from advancing, so no recall is ever skipped.
-            node.recalls.carry_out_recall(origin, recall).await.map_err(error_text)?;
+            node.recalls.carry_out_recall(origin, recall).await.map_err(not_processed)?;
         }
         if told.position <= after {
             // Another fetch would return the same recalls.
             break;
         }
-        node.recalls.set_recall_position(origin, told.position).await.map_err(error_text)?;
+        node.recalls.set_recall_position(origin, told.position).await.map_err(not_processed)?;
     }
-    for answer in node.recalls.answers_due(origin).await.map_err(error_text)? {
+    for answer in node.recalls.answers_due(origin).await.map_err(not_processed)? {
         let request = v1::AnswerRecallRequest { federation: federation.clone(), answer: answer.reply.clone() };
         let mut request = tonic::Request::new(request);
         request.set_timeout(CALL_TIMEOUT);
         client.answer_recall(request).await.map_err(|status| explain(&status))?;
-        node.recalls.answer_delivered(&answer).await.map_err(error_text)?;
+        node.recalls.answer_delivered(&answer).await.map_err(not_processed)?;
     }
     Ok(())
 }

@@ -2,18 +2,20 @@
 
 use std::sync::Arc;
 
-use comity_app::{Decided, ListedAlready, Node, Standing};
-use comity_core::Timestamp;
+use comity_app::{ApprovalDetails, Decided, ListedAlready, Node, ServingState};
 use comity_core::access::Touched;
+use comity_core::approval::{ApprovalId, ApprovalKind};
+use comity_core::canonical;
 use comity_core::list::Motion;
+use comity_core::reached::Reached;
+use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
-use comity_store::approvals::ApprovalKind;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert;
-use crate::repeated::{answer_once, repeated};
+use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 use crate::table::Listener;
@@ -21,11 +23,7 @@ use crate::table::Listener;
 service!(Approvals);
 
 fn approval_id(text: &str, scope: &AccessScope) -> Result<String, Status> {
-    let fits = (3..=32).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
-    if !fits {
-        return Err(status::field("id", "expected an approval such as A-7K3M9QXT"));
-    }
-    let id = text.to_ascii_uppercase();
+    let id = convert::parse::<ApprovalId>("id", text)?.to_string();
     scope.touch(Touched::resource(&id));
     Ok(id)
 }
@@ -33,6 +31,10 @@ fn approval_id(text: &str, scope: &AccessScope) -> Result<String, Status> {
 fn listed_already(ListedAlready { id, is_entry, name }: ListedAlready) -> v1::ListedAlready {
     let (entry, ballot) = if is_entry { (id, String::new()) } else { (String::new(), id) };
     v1::ListedAlready { entry, ballot, name }
+}
+
+fn obstacles(reached: Reached) -> v1::ApprovalObstacles {
+    v1::ApprovalObstacles { codes: reached.missing_codes.into_iter().map(convert::raw_code).collect() }
 }
 
 fn now() -> Timestamp {
@@ -60,7 +62,8 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let (caller, scope) = context(&request)?;
         let id = approval_id(&request.into_inner().id, &scope)?;
         let found = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
-        let details = self.node.approvals.approval_details(&caller.peer.id, &found.action).await.map_err(status::of)?;
+        let ApprovalDetails { details, etag } =
+            self.node.approvals.approval_details(&caller.peer.id, &found.action).await.map_err(status::of)?;
         // The documents that it is about are shown whole.
         scope.touch_all(found.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
@@ -70,8 +73,9 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         scope.touch_all(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
         let mut answer = convert::approval(found, true, now());
         answer.listed_already = already.into_iter().map(listed_already).collect();
-        answer.etag = details.etag;
-        answer.details = details.document;
+        answer.etag = etag;
+        answer.details = canonical::to_vec(&details);
+        answer.obstacles = details.reaches.into_iter().map(obstacles).collect();
         Ok(Response::new(answer))
     }
 
@@ -80,7 +84,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         request: Request<v1::DecideApprovalRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = approval_id(&request.id, &scope)?;
         let decided = if request.approve {
@@ -89,11 +93,11 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             Decided::No(request.reason)
         };
         // A node that does not serve only decides approvals that restore its access log.
-        let standing = self.node.confirmation.standing();
-        if standing != Standing::Serving {
+        let state = self.node.confirmation.serving_state();
+        if state != ServingState::Serving {
             let waiting = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
             if waiting.approval.kind != ApprovalKind::Restore {
-                return Err(status::not_serving(&standing, Listener::Operator));
+                return Err(status::not_serving(&state, Listener::Operator));
             }
         }
         // Receives the decided approval, unless this call is a repetition.
@@ -106,7 +110,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             let _ = made.send(decided.map_err(status::of)?);
             Ok(v1::GetApprovalRequest { id: approval })
         };
-        answer_once(&self.node, &caller.peer.id, call, decide).await?;
+        call.answer_once(decide).await?;
         let done = match done.try_recv() {
             Ok(done) => done,
             Err(_) => self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?,
@@ -118,17 +122,19 @@ impl v1::approval_service_server::ApprovalService for Approvals {
 
     async fn sign_approval(&self, request: Request<v1::SignApprovalRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = approval_id(&request.id, &scope)?;
-        let missing = || status::field("signature", "is missing: sign `to_sign` with your own key");
+        let missing = || {
+            status::field("signature", FieldProblem::Required.explained("is missing: sign `to_sign` with your own key"))
+        };
         let signature = convert::signature("signature", request.signature.ok_or_else(missing)?)?;
         let approval = id.clone();
         let sign = move |node: Arc<Node>, author| async move {
             node.approvals.sign_approval(&author, &approval, &signature).await.map_err(status::of)?;
             Ok(v1::GetApprovalRequest { id: approval })
         };
-        answer_once(&self.node, &caller.peer.id, call, sign).await?;
+        call.answer_once(sign).await?;
         let signed = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
         Ok(Response::new(convert::approval(signed, true, now())))
     }
@@ -138,14 +144,14 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         request: Request<v1::WithdrawApprovalRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let id = approval_id(&request.into_inner().id, &scope)?;
         let approval = id.clone();
         let withdraw = move |node: Arc<Node>, author| async move {
             node.approvals.withdraw(&author, &approval).await.map_err(status::of)?;
             Ok(v1::GetApprovalRequest { id: approval })
         };
-        answer_once(&self.node, &caller.peer.id, call, withdraw).await?;
+        call.answer_once(withdraw).await?;
         let withdrawn = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
         Ok(Response::new(convert::approval(withdrawn, true, now())))
     }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use comity_app::{AccessExport, AccessWatch, LOG_RESOURCE, LogCheck, LogReader, ReadLeaf, WatchRange};
 use comity_core::access::{Outcome, Touched};
 use comity_core::canonical::Hex32;
-use comity_core::{MemberId, Role, SpiffeId};
+use comity_core::{FieldProblem, MemberId, Role, SpiffeId};
 use comity_proto::v1;
 use comity_store::access_log::{AccessFilter, ActionFilter};
 use comity_store::witness::Conflict;
@@ -37,7 +37,10 @@ fn outcome(text: &str) -> Result<Option<Outcome>, Status> {
         "denied" => Ok(Some(Outcome::Denied)),
         "failed" => Ok(Some(Outcome::Failed)),
         "withheld" => Ok(Some(Outcome::Withheld)),
-        _ => Err(status::field("filter.outcome", "expected allowed, denied, failed or withheld")),
+        _ => Err(status::field(
+            "filter.outcome",
+            FieldProblem::Invalid.explained("expected allowed, denied, failed or withheld"),
+        )),
     }
 }
 
@@ -64,7 +67,7 @@ fn words(filter: &v1::AccessRecordFilter) -> String {
 fn text(field: &str, text: String) -> Result<Option<String>, Status> {
     if text.len() > WORDS_MAX_BYTES {
         let problem = format!("has {} bytes: nothing in the log has more than {WORDS_MAX_BYTES} there", text.len());
-        return Err(status::field(field, problem));
+        return Err(status::field(field, FieldProblem::TooLong { max: WORDS_MAX_BYTES }.explained(problem)));
     }
     Ok(Some(text).filter(|text| !text.is_empty()))
 }
@@ -72,10 +75,17 @@ fn text(field: &str, text: String) -> Result<Option<String>, Status> {
 /// Which leaves are wanted, each once and in order.
 fn leaves(one: Option<u64>, several: Vec<u64>) -> Result<Vec<u64>, Status> {
     if several.len() > LEAVES_MAX {
-        return Err(status::field("leaves", format!("has {}: expected at most {LEAVES_MAX}", several.len())));
+        return Err(status::field(
+            "leaves",
+            FieldProblem::TooMany { max: LEAVES_MAX }
+                .explained(format!("has {}: expected at most {LEAVES_MAX}", several.len())),
+        ));
     }
     if one.is_some() && !several.is_empty() {
-        return Err(status::field("leaf", "goes with no others: name all of them in leaves"));
+        return Err(status::field(
+            "leaf",
+            FieldProblem::NotAllowed.explained("cannot be combined with others: name all of them in leaves"),
+        ));
     }
     Ok(one.into_iter().chain(several).collect::<BTreeSet<_>>().into_iter().collect())
 }
@@ -268,7 +278,10 @@ impl v1::audit_service_server::AuditService for Audits {
             older: request.older,
         };
         if !asked.leaves.is_empty() && (asked.since.is_some() || asked.until.is_some() || asked.party.is_some()) {
-            return Err(status::field("leaf", "goes with neither since, until nor party"));
+            return Err(status::field(
+                "leaf",
+                FieldProblem::NotAllowed.explained("cannot be combined with since, until or party"),
+            ));
         }
         // Noted first, so that the attempt is recorded even if nothing matches.
         scope.touch(Touched::resource("access-log").by(asked.to_string()));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use comity_app::{ApprovalView, BallotView, Node};
 use comity_core::access::Touched;
 use comity_core::same_subject::NameSearch;
-use comity_core::{MemberId, Timestamp};
+use comity_core::{FieldProblem, MemberId, RecordId, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -13,11 +13,14 @@ use crate::caller::AccessScope;
 use crate::caller::context;
 use crate::convert;
 use crate::paging::wanted;
-use crate::repeated::{answer_once, repeated};
+use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 
 service!(Ballots);
+
+/// The most proposals whose ballots one request asks for.
+const PROPOSALS_MAX: usize = 200;
 
 /// Notes a new approval and its resource for the access record, and returns it.
 fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
@@ -44,15 +47,24 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let size = convert::page_size(request.page_size)?;
         let below = convert::parse_optional::<u64>("page_token", &request.page_token)?;
         let state = v1::BallotState::try_from(request.state);
-        let state = state.map_err(|_| status::field("state", "is no state that this node knows"))?;
+        let state = state.map_err(|_| {
+            status::field("state", FieldProblem::Invalid.explained("is not a state that this node knows"))
+        })?;
         let open_only = request.open_only || state == v1::BallotState::Open;
         let name = NameSearch::new(&request.name);
+        if request.proposals.len() > PROPOSALS_MAX {
+            return Err(status::field("proposals", FieldProblem::TooMany { max: PROPOSALS_MAX }));
+        }
+        let proposals = request.proposals.iter().map(|id| convert::parse::<RecordId>("proposals", id));
+        let proposals = proposals.collect::<Result<Vec<_>, _>>()?;
         let us = self.node.members.member().to_string();
         let is_wanted = |view: &BallotView| {
             let is_so = state == v1::BallotState::Unspecified || convert::ballot_state(&view.ballot.state) == state;
             let is_missed = || was_missed(&convert::ballot(view.clone(), false), &us);
             let has_name = || name.as_ref().is_none_or(|name| name.is_in(&view.subject, true));
-            is_so && has_name() && (!request.missed_only || is_missed())
+            let is_on_proposal =
+                proposals.is_empty() || view.ballot.motion.proposal().is_some_and(|id| proposals.contains(&id));
+            is_on_proposal && is_so && has_name() && (!request.missed_only || is_missed())
         };
         let read = |below, count| self.node.ballots.ballots(open_only, below, count);
         let (found, next) = wanted(size, below, read, |view| view.ballot.leaf, is_wanted).await.map_err(status::of)?;
@@ -71,14 +83,12 @@ impl v1::ballot_service_server::BallotService for Ballots {
 
     async fn cast_vote(&self, request: Request<v1::CastVoteRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::CastVoteRequest { ballot, choice, reason, correct, .. } = request.into_inner();
         let choice = convert::from_choice("choice", choice)?;
         let reason = Some(reason).filter(|r| !r.is_empty());
-        let view = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_vote(&caller.peer.id, &ballot, choice, reason, correct))
+        let view = call
+            .ask_once(self.node.ballots.ask_vote(&caller.peer.id, &ballot, choice, reason, correct))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -86,12 +96,10 @@ impl v1::ballot_service_server::BallotService for Ballots {
 
     async fn table_motion(&self, request: Request<v1::TableMotionRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::TableMotionRequest { motion_json, statement, .. } = request.into_inner();
-        let view = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_motion(&caller.peer.id, &motion_json, statement))
+        let view = call
+            .ask_once(self.node.ballots.ask_motion(&caller.peer.id, &motion_json, statement))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -101,8 +109,8 @@ impl v1::ballot_service_server::BallotService for Ballots {
         &self,
         request: Request<v1::AcknowledgeBallotRequest>,
     ) -> Result<Response<v1::Ballot>, Status> {
-        let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::AcknowledgeBallotRequest { ballot, command_id, signature, .. } = request.into_inner();
         let signed = match signature {
             None => None,
@@ -114,33 +122,27 @@ impl v1::ballot_service_server::BallotService for Ballots {
             let found = node.ballots.acknowledge_ballot(&author, &ballot, signed).await.map_err(status::of)?;
             Ok(v1::GetBallotRequest { id: found.ballot.id.to_string() })
         };
-        let acknowledged = answer_once(&self.node, &caller.peer.id, call, acknowledge).await?;
+        let acknowledged = call.answer_once(acknowledge).await?;
         let found = self.node.ballots.ballot_view(&acknowledged.id).await.map_err(status::of)?;
         Ok(whole_ballot(found, &scope))
     }
 
     async fn place_hold(&self, request: Request<v1::PlaceHoldRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::PlaceHoldRequest { ballot, reason, .. } = request.into_inner();
-        let view = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_hold(&caller.peer.id, &ballot, reason))
-            .await
-            .map_err(status::of)?;
+        let view =
+            call.ask_once(self.node.ballots.ask_hold(&caller.peer.id, &ballot, reason)).await.map_err(status::of)?;
         Ok(asked(view, &scope))
     }
 
     async fn extend_hold(&self, request: Request<v1::ExtendHoldRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ExtendHoldRequest { ballot, holder, .. } = request.into_inner();
         let holder: MemberId = convert::parse("holder", &holder)?;
-        let view = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_extend_hold(&caller.peer.id, &ballot, holder))
+        let view = call
+            .ask_once(self.node.ballots.ask_extend_hold(&caller.peer.id, &ballot, holder))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -148,11 +150,9 @@ impl v1::ballot_service_server::BallotService for Ballots {
 
     async fn lift_hold(&self, request: Request<v1::LiftHoldRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
-        let view = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_lift_hold(&caller.peer.id, &request.into_inner().ballot))
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let view = call
+            .ask_once(self.node.ballots.ask_lift_hold(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))
@@ -160,14 +160,10 @@ impl v1::ballot_service_server::BallotService for Ballots {
 
     async fn object(&self, request: Request<v1::ObjectRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ObjectRequest { ballot, reason, .. } = request.into_inner();
-        let view = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_object(&caller.peer.id, &ballot, reason))
-            .await
-            .map_err(status::of)?;
+        let view =
+            call.ask_once(self.node.ballots.ask_object(&caller.peer.id, &ballot, reason)).await.map_err(status::of)?;
         Ok(asked(view, &scope))
     }
 
@@ -176,11 +172,9 @@ impl v1::ballot_service_server::BallotService for Ballots {
         request: Request<v1::WithdrawBallotRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
-        let view = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_withdraw(&caller.peer.id, &request.into_inner().ballot))
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let view = call
+            .ask_once(self.node.ballots.ask_withdraw(&caller.peer.id, &request.into_inner().ballot))
             .await
             .map_err(status::of)?;
         Ok(asked(view, &scope))

@@ -5,8 +5,9 @@ use std::time::Duration;
 
 use comity_app::AppError;
 use comity_consensus::cosign::Heads;
-use comity_core::Timestamp;
 use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -32,7 +33,7 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
         let votes = consensus.roster(|roster| roster.voters_history().any(|voters| voters.contains_key(&member)));
         if !votes {
             return Err(status::of(AppError::Forbidden {
-                reason: "NOT_A_VOTER",
+                reason: Reason::NotAVoter,
                 problem: format!("{member} has no vote: it does not cosign what the members decided"),
             }));
         }
@@ -53,12 +54,15 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
         // Check the caller's heads first, so that a fork is also detected by the node that is asked.
         let theirs = SignedCheckpoint::from_bytes(&request.command_note)
             .and_then(|commands| Ok(Heads { commands, public: SignedCheckpoint::from_bytes(&request.public_note)? }))
-            .map_err(|e| status::field("command_note", e.to_string()))?;
+            .map_err(|e| status::field("command_note", FieldProblem::Invalid.explained(e.to_string())))?;
         if let Some(voter) = voters.get(&member) {
             let mut ours = heads.clone();
             if let Err(error) = cosigner.merge(&mut ours, theirs, member, voter).await {
                 tracing::error!(%member, %error, "a checkpoint was not accepted");
-                return Err(status::field("command_note", "is not what this node computed at that size"));
+                return Err(status::field(
+                    "command_note",
+                    FieldProblem::Invalid.explained("is not what this node computed at that size"),
+                ));
             }
         }
         let now = Timestamp::from_jiff(jiff::Timestamp::now());

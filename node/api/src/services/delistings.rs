@@ -4,15 +4,15 @@ use std::sync::Arc;
 
 use comity_app::{DelistingOutcome, NewDelistingRequest, Node};
 use comity_core::access::Touched;
-use comity_core::delisting::{self, DelistingRequest};
-use comity_core::{SpiffeId, Timestamp};
+use comity_core::delisting;
+use comity_core::{FieldProblem, SpiffeId, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse};
 use crate::paging::page;
-use crate::repeated::{answer_once, repeated};
+use crate::repeated::Repeatable;
 use crate::services::records::record_id;
 use crate::services::service::service;
 use crate::status;
@@ -30,22 +30,24 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         request: Request<v1::RegisterDelistingRequestRequest>,
     ) -> Result<Response<v1::DelistingAnswer>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::RegisterDelistingRequestRequest { entry, received, due, from, note, .. } = request.into_inner();
-        let day = |field: &str, text: &str| delisting::day(text).map_err(|e| status::field(field, e.to_string()));
-        let request = DelistingRequest {
+        let day = |field: &str, text: &str| {
+            delisting::day(text).map_err(|e| status::field(field, FieldProblem::Invalid.explained(e.to_string())))
+        };
+        let new = NewDelistingRequest {
             entry: parse("entry", &entry)?,
             received: day("received", &received)?,
             due: day("due", &due)?,
             note,
+            from,
         };
-        scope.touch(Touched::resource(request.entry.to_string()));
-        let new = NewDelistingRequest { request, from };
+        scope.touch(Touched::resource(new.entry.to_string()));
         let register = move |node: Arc<Node>, author: SpiffeId| async move {
             let said = node.records.register_delisting(&author, new).await;
             answer_with_ids(&node, said.map_err(status::of)?).await
         };
-        let answer = answer_once(&self.node, &caller.peer.id, call, register).await?;
+        let answer = call.answer_once(register).await?;
         self.reload(&caller.peer.id, answer, &scope).await
     }
 
@@ -54,14 +56,14 @@ impl v1::delisting_service_server::DelistingService for Delistings {
         request: Request<v1::RefuseDelistingRequestRequest>,
     ) -> Result<Response<v1::DelistingAnswer>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let (id, because) = (record_id("id", &request.id, &scope)?, request.because);
         let refuse = move |node: Arc<Node>, author: SpiffeId| async move {
             let said = node.records.refuse_delisting(&author, id, because).await;
             answer_with_ids(&node, said.map_err(status::of)?).await
         };
-        let answer = answer_once(&self.node, &caller.peer.id, call, refuse).await?;
+        let answer = call.answer_once(refuse).await?;
         self.reload(&caller.peer.id, answer, &scope).await
     }
 

@@ -7,7 +7,7 @@ use comity_app::{GapJudged, Node};
 use comity_core::access::Touched;
 use comity_core::gaps::{Gap, GapId, GapKind};
 use comity_core::marking::Marking;
-use comity_core::{Timestamp, Violations, canonical};
+use comity_core::{FieldProblem, Timestamp, Violations, canonical};
 use comity_proto::v1;
 use futures::stream::iter;
 use tonic::{Request, Response, Status};
@@ -15,7 +15,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::context;
 use crate::convert::{self, parse};
 use crate::paging::{page, position};
-use crate::repeated::{answer_once, repeated};
+use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, within};
 use crate::services::service::service;
 use crate::status;
@@ -59,13 +59,13 @@ impl v1::gap_service_server::GapService for Gaps {
         &self,
         request: Request<v1::DraftGapsRequest>,
     ) -> Result<Response<v1::DraftGapsResponse>, Status> {
-        let (caller, scope) = context(&request)?;
+        let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(GAPS).by("drafts"));
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::DraftGapsRequest { filter, marking, .. } = request.into_inner();
         let filter = convert::gap_filter(filter)?;
-        let marking: Marking =
-            canonical::from_slice(&marking).map_err(|e| status::field(&format!("marking.{}", e.path), e.problem))?;
+        let marking: Marking = canonical::from_slice(&marking)
+            .map_err(|e| status::field(&format!("marking.{}", e.path), FieldProblem::Invalid.explained(e.problem)))?;
         let mut violations = Violations::default();
         marking.check("marking", &mut violations);
         violations.into_result().map_err(|violations| status::of(violations.into()))?;
@@ -78,7 +78,7 @@ impl v1::gap_service_server::GapService for Gaps {
                 drafted_before: made.drafted_before as u64,
             })
         };
-        let made = answer_once(&self.node, &caller.peer.id, call, draft).await?;
+        let made = call.answer_once(draft).await?;
         scope.touch_all(
             made.drafts.iter().map(|draft| {
                 Touched::resource(draft.approval.as_ref().map_or(&draft.proposal, |approval| &approval.id))
@@ -88,8 +88,8 @@ impl v1::gap_service_server::GapService for Gaps {
     }
 
     async fn dismiss_gap(&self, request: Request<v1::DismissGapRequest>) -> Result<Response<v1::GapJudgement>, Status> {
-        let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::DismissGapRequest { id, because, reopen, .. } = request.into_inner();
         let id: GapId = parse("id", &id)?;
         scope.touch(Touched::resource(id.to_string()));
@@ -97,7 +97,7 @@ impl v1::gap_service_server::GapService for Gaps {
             let judged = node.official_lists.judge_gap(&author, id, because, reopen).await.map_err(status::of)?;
             Ok(convert::gap_judgement(judged))
         };
-        Ok(Response::new(answer_once(&self.node, &caller.peer.id, call, judge).await?))
+        Ok(Response::new(call.answer_once(judge).await?))
     }
 
     async fn list_dismissed_gaps(
@@ -127,15 +127,15 @@ impl v1::gap_service_server::GapService for Gaps {
     }
 
     async fn apply_scope(&self, request: Request<v1::ApplyScopeRequest>) -> Result<Response<v1::ScopeVersion>, Status> {
-        let (caller, scope) = context(&request)?;
+        let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(SCOPE));
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::ApplyScopeRequest { document, replaces, .. } = request.into_inner();
         let apply = move |node: Arc<Node>, author| async move {
             let applied = node.official_lists.apply_scope(&author, &document, replaces).await.map_err(status::of)?;
             Ok(convert::scope_version(&applied, true))
         };
-        Ok(Response::new(answer_once(&self.node, &caller.peer.id, call, apply).await?))
+        Ok(Response::new(call.answer_once(apply).await?))
     }
 
     async fn list_scope_versions(

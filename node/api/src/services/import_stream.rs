@@ -2,7 +2,7 @@
 
 use comity_app::{ImportOptions, ListImport, Node};
 use comity_core::canonical::Hex32;
-use comity_core::{SpiffeId, sha256};
+use comity_core::{FieldProblem, SpiffeId, sha256};
 use comity_proto::v1;
 use comity_store::official::Imported;
 use tonic::{Status, Streaming};
@@ -104,5 +104,5 @@ pub(super) async fn digest_of(
 }
 
 pub(super) fn cut_short() -> Status {
-    status::field("sent", "is missing: the list was cut short, and is not taken")
+    status::field("sent", FieldProblem::Required.explained("is missing: the list is truncated, and was not imported"))
 }

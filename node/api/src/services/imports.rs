@@ -17,7 +17,7 @@ use tonic::{Request, Response, Status, Streaming};
 use crate::caller::context;
 use crate::convert::{self, parse, parse_optional};
 use crate::paging::{page, position};
-use crate::repeated::{answered, repeated, run_to_completion};
+use crate::repeated::{Repeatable, answered, run_to_completion};
 use crate::services::chunks::{Answers, within};
 use crate::services::import_stream::{WholeList, cut_short, digest_of};
 use crate::services::service::service;
@@ -42,14 +42,13 @@ impl v1::import_service_server::ImportService for Imports {
         let list: Slug = parse("list", &first.list)?;
         scope.touch(Touched::resource(list.as_str()));
         let author = &caller.peer.id;
-        let guard = match repeated(&first)? {
+        let call = Repeatable::of_message(&self.node, &caller, scope, &first, &first.request_id)?;
+        let guard = match call.begin_stream().await? {
             None => None,
-            Some(call) => match self.node.approvals.begin_once(author, call.request_id).await.map_err(status::of)? {
-                CallStart::Answered(before) => {
-                    return Ok(Response::new(answered(before, digest_of(first, messages).await?)?));
-                }
-                CallStart::New(guard) => Some(guard),
-            },
+            Some(CallStart::Answered(before)) => {
+                return Ok(Response::new(answered(before, digest_of(first, messages).await?)?));
+            }
+            Some(CallStart::New(guard)) => Some(guard),
         };
         let list = WholeList::take(&self.node, author, first, messages).await?;
         // The caller's deadline can cancel the upload, but not the commit of a complete list.

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use comity_app::AppError;
 use comity_consensus::relayed;
-use comity_core::{MemberId, Timestamp};
+use comity_core::{FieldProblem, MemberId, Timestamp};
 use comity_identity::{ConnectorLimits, Expectation, MemberConnector, SharedCredentials, SharedTrust};
 use comity_proto::v1;
 use futures::StreamExt as _;
@@ -59,8 +59,9 @@ impl Lines {
     }
 
     fn endpoint(&self, wanted: &str, caller: MemberId) -> Result<(MemberId, String), Status> {
-        let member: MemberId =
-            wanted.parse().map_err(|_| status::field("member", "expected a member's code, as FR"))?;
+        let member: MemberId = wanted
+            .parse()
+            .map_err(|_| status::field("member", FieldProblem::Invalid.explained("expected a member's code, as FR")))?;
         let partner = self.node.members.partners().into_iter().find(|row| row.member == member && member != caller);
         let partner =
             partner.ok_or_else(|| status::of(AppError::NotFound("member whose node can be reached from here")))?;
@@ -91,8 +92,9 @@ impl v1::line_service_server::LineService for Lines {
     ) -> Result<Response<Self::RelayStream>, Status> {
         let (caller, _) = context(&request)?;
         let mut sent = request.into_inner();
-        let first =
-            sent.message().await?.ok_or_else(|| status::field("member", "is missing: the first message names it"))?;
+        let first = sent.message().await?.ok_or_else(|| {
+            status::field("member", FieldProblem::Required.explained("is missing: the first message names it"))
+        })?;
         let permit = Arc::clone(&self.permits).try_acquire_owned().map_err(|_| status::too_busy())?;
         let socket = self.reach(&first.member, caller.peer.member).await?;
         let sent = sent.map(|message| message.map(|message| message.data));

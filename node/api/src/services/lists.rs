@@ -1,10 +1,10 @@
 //! `ListService`.
 
 use comity_app::{EntryView, ListWatch};
-use comity_core::Timestamp;
 use comity_core::access::Touched;
 use comity_core::list::EntryId;
 use comity_core::same_subject::NameSearch;
+use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
 use futures::TryStreamExt as _;
 use futures::stream::try_unfold;
@@ -13,7 +13,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::{AccessScope, context};
 use crate::convert;
 use crate::paging::wanted;
-use crate::repeated::repeated;
+use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, chunks, within};
 use crate::services::service::service;
 use crate::status;
@@ -58,7 +58,10 @@ impl v1::list_service_server::ListService for Lists {
         let size = convert::page_size(request.page_size)?;
         let after = convert::parse_optional::<EntryId>("page_token", &request.page_token)?;
         if !matches!(request.status.as_str(), "" | "listed" | "delisted" | "merged") {
-            return Err(status::field("status", "expected listed, delisted or merged"));
+            return Err(status::field(
+                "status",
+                FieldProblem::Invalid.explained("expected listed, delisted or merged"),
+            ));
         }
         let sought = NameSearch::new(&request.name);
         let is_wanted = |view: &EntryView| {
@@ -154,15 +157,14 @@ impl v1::list_service_server::ListService for Lists {
         request: Request<v1::AttachMeasureRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let entry = entry_id("entry", &request.entry, &scope)?;
-        let missing = || status::field("measure", "is missing: say what is attached");
+        let missing =
+            || status::field("measure", FieldProblem::Required.explained("is missing: specify the measure to attach"));
         let measure = convert::from_measure("measure", request.measure.ok_or_else(missing)?)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_attach_measure(&caller.peer.id, entry, measure))
+        let asked = call
+            .ask_once(self.node.ballots.ask_attach_measure(&caller.peer.id, entry, measure))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -171,15 +173,13 @@ impl v1::list_service_server::ListService for Lists {
 
     async fn end_measure(&self, request: Request<v1::EndMeasureRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let entry = entry_id("entry", &request.entry, &scope)?;
         let measure = convert::parse("measure", &request.measure)?;
         let ended = convert::parse("ended", &request.ended)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_end_measure(&caller.peer.id, entry, measure, ended))
+        let asked = call
+            .ask_once(self.node.ballots.ask_end_measure(&caller.peer.id, entry, measure, ended))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -188,14 +188,9 @@ impl v1::list_service_server::ListService for Lists {
 
     async fn review_entry(&self, request: Request<v1::ReviewEntryRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let entry = entry_id("entry", &request.into_inner().entry, &scope)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_review(&caller.peer.id, entry))
-            .await
-            .map_err(status::of)?;
+        let asked = call.ask_once(self.node.ballots.ask_review(&caller.peer.id, entry)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))
     }

@@ -4,6 +4,7 @@ use std::cmp::Reverse;
 use std::sync::Arc;
 
 use comity_app::{MatchDecided, MatchedSubject, NamedCandidate, Node};
+use comity_core::FieldProblem;
 use comity_core::access::Touched;
 use comity_core::same_subject::{Candidate, Decision, NameSearch};
 use comity_core::subject::SourceRecord;
@@ -13,7 +14,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::context;
 use crate::convert::{self, parse};
 use crate::paging::page;
-use crate::repeated::{answer_once, repeated};
+use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 
@@ -76,8 +77,8 @@ impl v1::match_service_server::MatchService for Matches {
         scope.touch(Touched::resource("official-lists").by("subjects"));
         let v1::ListSubjectsRequest { name, page_size, page_token } = request.into_inner();
         convert::page_size(page_size)?;
-        let sought =
-            NameSearch::new(&name).ok_or_else(|| status::field("name", "expected a name, or a part of one"))?;
+        let sought = NameSearch::new(&name)
+            .ok_or_else(|| status::field("name", FieldProblem::Empty.explained("expected a name, or a part of one")))?;
         let found = self.node.official_lists.search_subjects(sought).await.map_err(status::of)?;
         let key = |found: &MatchedSubject| {
             (found.group.name().to_lowercase(), found.group.records().next().map(ToString::to_string))
@@ -91,8 +92,8 @@ impl v1::match_service_server::MatchService for Matches {
         &self,
         request: Request<v1::DecideMatchRequest>,
     ) -> Result<Response<v1::MatchDecision>, Status> {
-        let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let v1::DecideMatchRequest { a, b, is_same, because, anyway, .. } = request.into_inner();
         let (a, b): (SourceRecord, SourceRecord) = (parse("a", &a)?, parse("b", &b)?);
         scope.touch_all([&a, &b].map(|record| Touched::resource(record.to_string())));
@@ -101,7 +102,7 @@ impl v1::match_service_server::MatchService for Matches {
             let (decided, withdrawn) = decided.map_err(status::of)?;
             Ok(v1::MatchDecision { withdrawn: withdrawn.into_iter().map(decision).collect(), ..decision(decided) })
         };
-        Ok(Response::new(answer_once(&self.node, &caller.peer.id, call, decide).await?))
+        Ok(Response::new(call.answer_once(decide).await?))
     }
 
     async fn list_match_decisions(

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use comity_app::Node;
-use comity_core::Timestamp;
 use comity_core::access::Touched;
+use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
 use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};
@@ -12,7 +12,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::context;
 use crate::convert;
 use crate::paging::page;
-use crate::repeated::{answer_once, repeated};
+use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, chunks, within};
 use crate::services::service::service;
 use crate::status;
@@ -50,25 +50,19 @@ impl v1::member_service_server::MemberService for Members {
 
     async fn change_keys(&self, request: Request<v1::ChangeKeysRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         scope.touch(Touched::resource("keys"));
         let v1::ChangeKeysRequest { command, signatures, .. } = request.into_inner();
-        let missing = || status::field("command", "is missing: say what is to change");
+        let missing =
+            || status::field("command", FieldProblem::Required.explained("is missing: specify the change of keys"));
         let v1::SignedCommand { payload_type, payload } = command.ok_or_else(missing)?;
         let signatures = signatures
             .into_iter()
             .enumerate()
             .map(|(i, signature)| convert::signature(&format!("signatures[{i}]"), signature))
             .collect::<Result<_, _>>()?;
-        let asked = self
-            .node
-            .approvals
-            .once(
-                &caller.peer.id,
-                call,
-                self.node.ballots.ask_change_keys(&caller.peer.id, payload_type, payload, signatures),
-            )
-            .await;
+        let asked =
+            call.ask_once(self.node.ballots.ask_change_keys(&caller.peer.id, payload_type, payload, signatures)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, Timestamp::from_jiff(jiff::Timestamp::now()))))
@@ -78,14 +72,14 @@ impl v1::member_service_server::MemberService for Members {
         &self,
         request: Request<v1::SubmitSignedRequest>,
     ) -> Result<Response<v1::SubmitSignedResponse>, Status> {
-        let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         scope.touch(Touched::resource("keys"));
         let envelope = request.into_inner().envelope;
         let submit = |node: Arc<Node>, _| async move {
             let leaf = node.ballots.submit_signed(envelope).await.map_err(status::of)?;
             Ok(v1::SubmitSignedResponse { leaf })
         };
-        Ok(Response::new(answer_once(&self.node, &caller.peer.id, call, submit).await?))
+        Ok(Response::new(call.answer_once(submit).await?))
     }
 }

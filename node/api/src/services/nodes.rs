@@ -2,15 +2,18 @@
 
 use std::sync::Arc;
 
-use comity_app::{Node, Standing, Unanswered, Warning};
-use comity_core::Timestamp;
+use comity_app::{Node, ServingState, Unanswered};
 use comity_core::access::Touched;
+use comity_core::code::Code as _;
+use comity_core::document::DocumentVersion;
+use comity_core::warning::Warning;
+use comity_core::{FieldProblem, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
 use crate::convert;
-use crate::repeated::{answer_once, repeated};
+use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 
@@ -31,13 +34,14 @@ impl v1::node_service_server::NodeService for Nodes {
         let mut peers = Vec::new();
         for partner in self.node.members.partners() {
             let health = self.node.exchange.peer_health(partner.member);
-            let line = self.node.upkeep.partner_connection(partner.member);
+            let connection = self.node.upkeep.partner_connection(partner.member);
             let lag = self.node.exchange.outbox_lag(partner.member).await.map_err(status::of)?;
             let ago = |at: Option<Timestamp>| at.map_or(-1, |at| (now - at.as_seconds()).max(0));
             let count = |count: u64| if may_count { i64::try_from(count).unwrap_or(i64::MAX) } else { -1 };
             peers.push(v1::PeerStatus {
                 last_heard_seconds: ago(health.last_heard),
-                problem: health.problem.unwrap_or_default(),
+                problem_code: health.problem.as_ref().map(convert::code),
+                problem: health.problem.map(|problem| problem.to_string()).unwrap_or_default(),
                 queued: count(lag.queued),
                 unacknowledged: count(lag.last_number.saturating_sub(lag.receipted)),
                 last_receipt_seconds: ago(lag.receipt_at.filter(|_| may_count)),
@@ -45,14 +49,15 @@ impl v1::node_service_server::NodeService for Nodes {
                 copies: count(copies.get(&partner.member).copied().unwrap_or(0)),
                 member: partner.member.to_string(),
                 endpoint: partner.endpoint,
-                round_trip_ms: line.round_trip.map(|it| u32::try_from(it.as_millis()).unwrap_or(u32::MAX)),
-                line: match line.last {
+                round_trip_ms: connection.round_trip.map(|it| u32::try_from(it.as_millis()).unwrap_or(u32::MAX)),
+                line: match connection.last {
                     None => String::new(),
                     Some(Ok(())) => "answered".to_owned(),
                     Some(Err(Unanswered::Slow)) => "slow".to_owned(),
                     Some(Err(Unanswered::Unreachable)) => "unreachable".to_owned(),
                 },
-                clock_ahead_seconds: line.clock_ahead_s,
+                clock_ahead_seconds: connection.clock_ahead_s,
+                document_version: self.node.members.document_version_of(partner.member).map(DocumentVersion::get),
             });
         }
         let seconds = |at: Option<Timestamp>| at.map_or(-1, |at| (now - at.as_seconds()).max(0));
@@ -62,7 +67,8 @@ impl v1::node_service_server::NodeService for Nodes {
                 member: member.to_string(),
                 size: health.size.map_or(-1, |size| i64::try_from(size).unwrap_or(i64::MAX)),
                 cosigned_seconds: seconds(health.at),
-                problem: health.problem.unwrap_or_default(),
+                problem_code: health.problem.as_ref().map(convert::code),
+                problem: health.problem.map(|problem| problem.to_string()).unwrap_or_default(),
             }
         });
         let witnesses: Vec<_> = witnesses.collect();
@@ -73,30 +79,34 @@ impl v1::node_service_server::NodeService for Nodes {
             size: log.note.checkpoint.size,
             cosigned_seconds: seconds(Some(log.at)),
         });
-        let standing = self.node.confirmation.standing();
+        let state = self.node.confirmation.serving_state();
         let small = |count: usize| u32::try_from(count).unwrap_or(u32::MAX);
         let unconfirmed = self.node.confirmation.unconfirmed();
-        let (heard, asked) = match standing {
-            Standing::Waiting { heard, needed } => (small(heard), small(needed)),
-            Standing::Serving if unconfirmed.is_some() => {
+        let (heard, asked) = match state {
+            ServingState::Waiting { heard, needed } => (small(heard), small(needed)),
+            ServingState::Serving if unconfirmed.is_some() => {
                 let (heard, needed) = self.node.confirmation.answers();
                 (small(heard), small(needed))
             }
             _ => (0, 0),
         };
-        let lost = match &standing {
-            Standing::Behind { lost, .. } => lost.as_slice(),
+        let lost = match &state {
+            ServingState::Behind { lost, .. } => lost.as_slice(),
             _ => &[],
         };
         let lost =
             lost.iter().map(|lost| v1::LostRange { origin: lost.origin.clone(), first: lost.first, end: lost.end });
         let cosigned = self.node.access_log.witnessed_checkpoint().await.map_err(status::of)?;
-        let warning = |it: Warning| v1::NodeWarning { reason: it.reason.to_owned(), message: it.message };
+        let warning = |it: Warning| v1::NodeWarning {
+            reason: it.code().to_owned(),
+            message: it.to_string(),
+            code: Some(convert::code(&it)),
+        };
         let of_losses = self.node.exchange.loss_warnings(&caller.peer.id).await.map_err(status::of)?;
         Ok(Response::new(v1::NodeStatus {
             warnings: self.node.upkeep.warnings().into_iter().chain(of_losses).map(warning).collect(),
             quorum: self.node.upkeep.quorum().map(convert::quorum),
-            standing: standing.as_str().to_owned(),
+            standing: state.as_str().to_owned(),
             witnesses_heard: heard,
             witnesses_asked: asked,
             unconfirmed_seconds: unconfirmed.as_ref().map_or(0, |it| (now - it.since.as_seconds()).max(0)),
@@ -129,17 +139,10 @@ impl v1::node_service_server::NodeService for Nodes {
 
     async fn declare_loss(&self, request: Request<v1::DeclareLossRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         scope.touch(Touched::resource("access-log"));
-        let asked = self
-            .node
-            .approvals
-            .once(
-                &caller.peer.id,
-                call,
-                self.node.confirmation.ask_declare_loss(&caller.peer.id, request.into_inner().reason),
-            )
-            .await;
+        let asked =
+            call.ask_once(self.node.confirmation.ask_declare_loss(&caller.peer.id, request.into_inner().reason)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, Timestamp::from_jiff(jiff::Timestamp::now()))))
@@ -149,44 +152,45 @@ impl v1::node_service_server::NodeService for Nodes {
         &self,
         request: Request<v1::ArchiveLogRequest>,
     ) -> Result<Response<v1::ArchiveLogResponse>, Status> {
-        let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         scope.touch(Touched::resource("access-log").by("archive"));
         let before = convert::from_time("before", request.into_inner().before)?;
-        let before = before.ok_or_else(|| status::field("before", "is missing: leaves from before when?"))?;
+        let before = before.ok_or_else(|| {
+            status::field("before", FieldProblem::Required.explained("is missing: leaves from before when?"))
+        })?;
         let archive = move |node: Arc<Node>, _| async move {
             let done = node.access_log.archive_before(before).await.map_err(status::of)?;
             let segment = done.segment.map(|segment| convert::segment(segment, true));
             Ok(v1::ArchiveLogResponse { segment, remaining: done.remaining })
         };
-        Ok(Response::new(answer_once(&self.node, &caller.peer.id, call, archive).await?))
+        Ok(Response::new(call.answer_once(archive).await?))
     }
 
     async fn start_unconfirmed(
         &self,
         request: Request<v1::StartUnconfirmedRequest>,
     ) -> Result<Response<v1::StartUnconfirmedResponse>, Status> {
-        let (caller, scope) = context(&request)?;
+        let (_, scope) = context(&request)?;
         scope.touch(Touched::resource("access-log"));
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let reason = request.into_inner().reason;
         let start = move |node: Arc<Node>, author| async move {
             node.confirmation.start_unconfirmed(&author, &reason).await.map_err(status::of)?;
             Ok(v1::StartUnconfirmedResponse {})
         };
-        Ok(Response::new(answer_once(&self.node, &caller.peer.id, call, start).await?))
+        Ok(Response::new(call.answer_once(start).await?))
     }
 
     async fn rotate_store_key(
         &self,
         request: Request<v1::RotateStoreKeyRequest>,
     ) -> Result<Response<v1::RotateStoreKeyResponse>, Status> {
-        let (caller, _) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let rotate = |node: Arc<Node>, _| async move {
             let wrapped = node.rotate_store_key().await.map_err(status::of)?;
             Ok(v1::RotateStoreKeyResponse { wrapped })
         };
-        Ok(Response::new(answer_once(&self.node, &caller.peer.id, call, rotate).await?))
+        Ok(Response::new(call.answer_once(rotate).await?))
     }
 }

@@ -5,8 +5,9 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_app::{AppError, LossNotice, Page, SentPage};
-use comity_core::MemberId;
 use comity_core::access::{self, AccessRecord, ExchangedPage, Touched};
+use comity_core::document::DocumentVersion;
+use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
 use comity_proto::v1::exchange_request::Message as Asked;
 use comity_proto::v1::exchange_response::Message as Answer;
@@ -58,11 +59,22 @@ impl v1::peer_service_server::PeerService for Peers {
         let (caller, _) = context(&request)?;
         let mut asked = request.into_inner();
         let Some(Asked::Open(open)) = asked.message().await?.and_then(|first| first.message) else {
-            return Err(status::field("open", "is missing: the first message opens the exchange"));
+            return Err(status::field(
+                "open",
+                FieldProblem::Required.explained("is missing: the first message opens the exchange"),
+            ));
         };
         self.ensure_federation(&open.federation)?;
         let partner = caller.peer.member;
+        let version =
+            open.document_version.map_or(Some(DocumentVersion::FIRST), DocumentVersion::new).ok_or_else(|| {
+                status::field(
+                    "document_version",
+                    FieldProblem::between(1, u32::MAX).explained("0 is not a version: expected 1 or more"),
+                )
+            })?;
         let permit = self.node.exchange.exchange_permit(partner).map_err(status::of)?;
+        self.node.exchange.note_document_version(partner, version).await.map_err(status::of)?;
         let sent = self.node.exchange.resume(partner, &open.cursor, open.last_number).await.map_err(status::of)?;
         let (answers, outgoing) = mpsc::channel(1);
         let lifetime = caller.lifetime.clone();
@@ -171,7 +183,12 @@ impl Sender {
                         .map_err(status::of)?;
                     continue;
                 }
-                _ => return Err(status::field("message", "expected a receipt: the exchange is open")),
+                _ => {
+                    return Err(status::field(
+                        "message",
+                        FieldProblem::Invalid.explained("expected a receipt: the exchange is open"),
+                    ));
+                }
             };
             let sent: Vec<SentPage> = self.underway.pages().iter().map(|(sent, _)| *sent).collect();
             let last = self.node.exchange.acknowledge(self.partner, &receipt, sent).await.map_err(status::of)?;
@@ -323,7 +340,7 @@ impl Sender {
         let taken = tokio::time::timeout(self.node.exchange.receipt_timeout(), self.answers.send(Ok(response))).await;
         match taken {
             Ok(Ok(())) => Ok(()),
-            Ok(Err(_)) | Err(_) => Err(Status::cancelled("the line broke")),
+            Ok(Err(_)) | Err(_) => Err(Status::cancelled("the connection was closed")),
         }
     }
 }

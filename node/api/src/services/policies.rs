@@ -8,7 +8,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
 use crate::paging::page;
-use crate::repeated::repeated;
+use crate::repeated::Repeatable;
 use crate::services::records::record_id;
 use crate::services::service::service;
 use crate::status;
@@ -104,14 +104,12 @@ impl v1::policy_service_server::PolicyService for Policies {
 
     async fn apply_policy(&self, request: Request<v1::ApplyPolicyRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let party = party(&request.party, &scope)?;
         let replaces = parse_optional("etag", &request.etag)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.policies.ask_policy(&caller.peer.id, party, request.text, replaces))
+        let asked = call
+            .ask_once(self.node.policies.ask_policy(&caller.peer.id, party, request.text, replaces))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -154,14 +152,12 @@ impl v1::policy_service_server::PolicyService for Policies {
 
     async fn apply_people(&self, request: Request<v1::ApplyPeopleRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         scope.touch(Touched::resource("people"));
         let request = request.into_inner();
         let replaces = parse_optional("etag", &request.etag)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.policies.ask_people(&caller.peer.id, &request.document, replaces))
+        let asked = call
+            .ask_once(self.node.policies.ask_people(&caller.peer.id, &request.document, replaces))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));

@@ -8,7 +8,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::context;
 use crate::convert;
 use crate::paging::unknown_token;
-use crate::repeated::repeated;
+use crate::repeated::Repeatable;
 use crate::services::records::record_id;
 use crate::services::service::service;
 use crate::status;
@@ -67,13 +67,11 @@ fn now() -> Timestamp {
 impl v1::recall_service_server::RecallService for Recalls {
     async fn start_recall(&self, request: Request<v1::StartRecallRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let record = record_id("record", &request.record, &scope)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.recalls.ask_recall(&caller.peer.id, record, request.reason))
+        let asked = call
+            .ask_once(self.node.recalls.ask_recall(&caller.peer.id, record, request.reason))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -121,14 +119,12 @@ impl v1::recall_service_server::RecallService for Recalls {
 
     async fn hold_copy(&self, request: Request<v1::HoldCopyRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let record = record_id("record", &request.record, &scope)?;
         let because = Some(request.because).filter(|because| !because.is_empty());
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.recalls.ask_hold_copy(&caller.peer.id, record, because))
+        let asked = call
+            .ask_once(self.node.recalls.ask_hold_copy(&caller.peer.id, record, because))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -140,13 +136,11 @@ impl v1::recall_service_server::RecallService for Recalls {
         request: Request<v1::AnswerCannotComplyRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let recall = record_id("recall", &request.recall, &scope)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.recalls.ask_cannot_comply(&caller.peer.id, recall, request.because))
+        let asked = call
+            .ask_once(self.node.recalls.ask_cannot_comply(&caller.peer.id, recall, request.because))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -194,12 +188,10 @@ impl v1::recall_service_server::RecallService for Recalls {
         request: Request<v1::RecallLostRecordsRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let reason = request.into_inner().reason;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.recalls.ask_recall_lost(&caller.peer.id, None, reason))
+        let asked = call
+            .ask_once(self.node.recalls.ask_recall_lost(&caller.peer.id, None, reason))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));

@@ -6,14 +6,14 @@ use comity_app::{Node, RecordFilter, RecordView, Withdrawal};
 use comity_core::access::Touched;
 use comity_core::document::Stance;
 use comity_core::list::EntryId;
-use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
+use comity_core::{FieldProblem, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId};
 use comity_proto::v1;
 use tokio::sync::oneshot;
 use tonic::{Request, Response, Status};
 
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse, parse_optional};
-use crate::repeated::{answer_once, repeated};
+use crate::repeated::Repeatable;
 use crate::services::service::service;
 use crate::status;
 
@@ -76,12 +76,16 @@ fn now() -> Timestamp {
 impl v1::record_service_server::RecordService for Records {
     async fn create_record(&self, request: Request<v1::CreateRecordRequest>) -> Result<Response<v1::Record>, Status> {
         let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
-        let kind = convert::kind("kind", request.kind)?.ok_or_else(|| status::field("kind", "is missing"))?;
-        let request_id = Some(request.request_id).filter(|id| !id.is_empty());
+        let kind = convert::kind("kind", request.kind)?.ok_or_else(|| status::field("kind", FieldProblem::Required))?;
+        let request_id = call.into_request_id();
         let own = match parse_optional::<EntryId>("amends", &request.amends)? {
             Some(_) if kind != RecordKind::Proposal => {
-                return Err(status::field("amends", "is only said of a proposal"));
+                return Err(status::field(
+                    "amends",
+                    FieldProblem::NotAllowed.explained("is only allowed for a proposal"),
+                ));
             }
             Some(entry) => {
                 self.node.records.create_amendment(&caller.peer.id, &request.document, request_id, &entry).await
@@ -95,7 +99,7 @@ impl v1::record_service_server::RecordService for Records {
 
     async fn update_record(&self, request: Request<v1::UpdateRecordRequest>) -> Result<Response<v1::Record>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = record_id("id", &request.id, &scope)?;
         let expected: VersionId = parse("etag", &request.etag)?;
@@ -107,7 +111,7 @@ impl v1::record_service_server::RecordService for Records {
             let _ = made.send(own.map_err(status::of)?);
             Ok(v1::GetRecordRequest { id: id.to_string() })
         };
-        answer_once(&self.node, &caller.peer.id, call, revise).await?;
+        call.answer_once(revise).await?;
         let Ok(own) = revised.try_recv() else {
             return self.reload(&caller.peer.id, id, &scope).await.map(Response::new);
         };
@@ -121,7 +125,7 @@ impl v1::record_service_server::RecordService for Records {
     ) -> Result<Response<v1::AddCustodyEventResponse>, Status> {
         use v1::add_custody_event_response::Result as Answer;
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = record_id("id", &request.id, &scope)?;
         // The approval that waits; empty if the event was added at once.
@@ -132,7 +136,7 @@ impl v1::record_service_server::RecordService for Records {
             };
             Ok(v1::GetApprovalRequest { id })
         };
-        let result = match answer_once(&self.node, &caller.peer.id, call, add).await?.id.as_str() {
+        let result = match call.answer_once(add).await?.id.as_str() {
             "" => Answer::Record(self.reload(&caller.peer.id, id, &scope).await?),
             waits => Answer::Approval(self.waiting(&caller.peer.id, waits, &scope).await?),
         };
@@ -194,12 +198,10 @@ impl v1::record_service_server::RecordService for Records {
 
     async fn share_records(&self, request: Request<v1::ShareRecordsRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let (records, parties, until) = sharing(request.into_inner(), &scope)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.records.ask_share(&caller.peer.id, records, parties, until))
+        let asked = call
+            .ask_once(self.node.records.ask_share(&caller.peer.id, records, parties, until))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -208,15 +210,13 @@ impl v1::record_service_server::RecordService for Records {
 
     async fn give_opinion(&self, request: Request<v1::GiveOpinionRequest>) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let about = record_id("about", &request.about, &scope)?;
         let stance: Stance = parse("stance", &request.stance)?;
         let text = Some(request.text).filter(|text| !text.is_empty());
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.records.ask_opinion(&caller.peer.id, about, stance, text))
+        let asked = call
+            .ask_once(self.node.records.ask_opinion(&caller.peer.id, about, stance, text))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -229,15 +229,13 @@ impl v1::record_service_server::RecordService for Records {
         request: Request<v1::TableProposalRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = record_id("id", &request.id, &scope)?;
         let expected = parse_optional("etag", &request.etag)?;
         let amends = parse_optional("amends", &request.amends)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.ballots.ask_table(&caller.peer.id, id, expected, amends))
+        let asked = call
+            .ask_once(self.node.ballots.ask_table(&caller.peer.id, id, expected, amends))
             .await
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
@@ -250,7 +248,7 @@ impl v1::record_service_server::RecordService for Records {
     ) -> Result<Response<v1::WithdrawRecordResponse>, Status> {
         use v1::withdraw_record_response::Result as Answer;
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = record_id("id", &request.id, &scope)?;
         let expected = parse_optional("etag", &request.etag)?;
@@ -263,7 +261,7 @@ impl v1::record_service_server::RecordService for Records {
             };
             Ok(v1::GetApprovalRequest { id })
         };
-        let result = match answer_once(&self.node, &caller.peer.id, call, withdraw).await?.id.as_str() {
+        let result = match call.answer_once(withdraw).await?.id.as_str() {
             "" => Answer::Record(self.reload(&caller.peer.id, id, &scope).await?),
             waits => Answer::Approval(self.waiting(&caller.peer.id, waits, &scope).await?),
         };

@@ -10,7 +10,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::context;
 use crate::convert::{self, parse, parse_optional};
 use crate::paging::page;
-use crate::repeated::repeated;
+use crate::repeated::Repeatable;
 use crate::services::records::record_id;
 use crate::services::service::service;
 use crate::status;
@@ -28,18 +28,14 @@ impl v1::release_service_server::ReleaseService for Releases {
         request: Request<v1::RequestReleaseRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let record = record_id("record", &request.record, &scope)?;
         let to = parse("to", &request.to)?;
         let purpose =
             Purpose::from_text(&request.purpose).with_use(parse_optional("intended_use", &request.intended_use)?);
         let until = convert::from_time("until", request.until)?;
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.records.ask_request(&caller.peer.id, record, to, purpose, until))
-            .await;
+        let asked = call.ask_once(self.node.records.ask_request(&caller.peer.id, record, to, purpose, until)).await;
         let asked = asked.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         scope.touch(Touched::resource(&asked.approval.resource));
@@ -51,7 +47,7 @@ impl v1::release_service_server::ReleaseService for Releases {
         request: Request<v1::AnswerReleaseRequest>,
     ) -> Result<Response<v1::Approval>, Status> {
         let (caller, scope) = context(&request)?;
-        let call = repeated(request.get_ref())?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let new = NewGrant {
             about: record_id("about", &request.about, &scope)?,
@@ -61,12 +57,7 @@ impl v1::release_service_server::ReleaseService for Releases {
             until: convert::from_time("until", request.until)?,
             decision: if request.grant { GrantDecision::Granted } else { GrantDecision::Refused },
         };
-        let asked = self
-            .node
-            .approvals
-            .once(&caller.peer.id, call, self.node.records.ask_grant(&caller.peer.id, new))
-            .await
-            .map_err(status::of)?;
+        let asked = call.ask_once(self.node.records.ask_grant(&caller.peer.id, new)).await.map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))
     }

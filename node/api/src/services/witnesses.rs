@@ -1,6 +1,7 @@
 //! `WitnessService`: cosigning other members' access logs.
 
 use comity_app::{OfferedHead, Witnessing};
+use comity_core::FieldProblem;
 use comity_core::access::AccessLeaf;
 use comity_core::access::witness::{OPENINGS_MAX, Opening};
 use comity_core::canonical::Hex32;
@@ -21,12 +22,18 @@ const PROOF_MAX_HASHES: usize = 130;
 
 fn hash(field: &str, bytes: Vec<u8>) -> Result<Hex32, Status> {
     let bytes = <[u8; 32]>::try_from(bytes);
-    bytes.map(Hex32).map_err(|bytes| status::field(field, format!("has {} bytes: expected 32", bytes.len())))
+    bytes.map(Hex32).map_err(|bytes| {
+        status::field(field, FieldProblem::Invalid.explained(format!("has {} bytes: expected 32", bytes.len())))
+    })
 }
 
 fn proof(field: &str, hashes: Vec<Vec<u8>>) -> Result<Vec<Hex32>, Status> {
     if hashes.len() > PROOF_MAX_HASHES {
-        return Err(status::field(field, format!("has {} hashes: at most {PROOF_MAX_HASHES}", hashes.len())));
+        return Err(status::field(
+            field,
+            FieldProblem::TooMany { max: PROOF_MAX_HASHES }
+                .explained(format!("has {} hashes: at most {PROOF_MAX_HASHES}", hashes.len())),
+        ));
     }
     hashes.into_iter().map(|bytes| hash(field, bytes)).collect()
 }
@@ -34,13 +41,13 @@ fn proof(field: &str, hashes: Vec<Vec<u8>>) -> Result<Vec<Hex32>, Status> {
 fn openings(openings: Vec<v1::AccessLogOpening>) -> Result<Vec<Opening>, Status> {
     if openings.len() > OPENINGS_MAX {
         let problem = format!("has {} items: at most {OPENINGS_MAX}, of the latest incarnations", openings.len());
-        return Err(status::field("openings", problem));
+        return Err(status::field("openings", FieldProblem::TooMany { max: OPENINGS_MAX }.explained(problem)));
     }
     openings.into_iter().map(opening).collect()
 }
 
 fn opening(opening: v1::AccessLogOpening) -> Result<Opening, Status> {
-    let leaf = opening.leaf.ok_or_else(|| status::field("openings.leaf", "is missing"))?;
+    let leaf = opening.leaf.ok_or_else(|| status::field("openings.leaf", FieldProblem::Required))?;
     let n = leaf.leaf;
     let leaf = AccessLeaf { salt: hash("openings.leaf.salt", leaf.salt)?, record: leaf.record, annex: leaf.annex };
     Ok(Opening { n, leaf, inclusion: proof("openings.inclusion", opening.inclusion)? })
@@ -81,9 +88,15 @@ impl v1::witness_service_server::WitnessService for Witnesses {
         let (caller, _) = context(&request)?;
         let request = request.into_inner();
         ensure_federation(&self.node, &request.federation)?;
-        let member = request.member.parse().map_err(|_| status::field("member", "expected a member's code, as FR"))?;
+        let member = request
+            .member
+            .parse()
+            .map_err(|_| status::field("member", FieldProblem::Invalid.explained("expected a member's code, as FR")))?;
         if member == caller.peer.member {
-            return Err(status::field("member", "is the caller: expected another member, whose log it witnesses"));
+            return Err(status::field(
+                "member",
+                FieldProblem::Invalid.explained("is the caller: expected another member, whose log it witnesses"),
+            ));
         }
         // INVARIANT: another member's head is revealed only if it contradicts a head that the same log signed.
         let other = self.node.witness.compare_witnessed(member, &request.note).await.map_err(status::of)?;

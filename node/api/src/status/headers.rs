@@ -1,6 +1,7 @@
 //! Shortens errors to fit into response headers. Clients accept 8 KiB; with more they drop the connection and get no
 //! error text.
 
+use comity_core::code::Code as _;
 use comity_core::{FieldViolation, Violations};
 
 /// The limit for the encoded message. The details contain it a second time.
@@ -10,24 +11,29 @@ const SUMMARY_MAX_BYTES: usize = 1_000;
 /// The limit for all violations together. Base64 in the header adds a third.
 const VIOLATIONS_MAX_BYTES: usize = 2_500;
 /// The encoding overhead of each violation.
-const VIOLATION_OVERHEAD_BYTES: usize = 8;
+const VIOLATION_OVERHEAD_BYTES: usize = 10;
+/// The same for each argument, with the beginning of its key.
+const ARGUMENT_OVERHEAD_BYTES: usize = 20;
 const FIELD_MAX_BYTES: usize = 300;
 const DESCRIPTION_MAX_BYTES: usize = 1_000;
 
 /// The first violations, and how many more there are.
 pub(super) fn violations(all: &Violations) -> (Vec<FieldViolation>, usize) {
-    let (mut told, mut bytes) = (Vec::new(), 0);
+    let (mut named, mut bytes) = (Vec::new(), 0);
     for violation in all.as_slice() {
         let field = cut(&violation.field, FIELD_MAX_BYTES, char::len_utf8);
         let description = cut(&violation.description, DESCRIPTION_MAX_BYTES, char::len_utf8);
-        bytes += field.len() + description.len() + VIOLATION_OVERHEAD_BYTES;
+        let code = violation.problem.to_raw();
+        let arguments = code.arguments.iter().map(|(name, value)| name.len() + value.len() + ARGUMENT_OVERHEAD_BYTES);
+        bytes +=
+            field.len() + description.len() + code.code.len() + arguments.sum::<usize>() + VIOLATION_OVERHEAD_BYTES;
         if bytes > VIOLATIONS_MAX_BYTES {
             break;
         }
-        told.push(FieldViolation { field, description });
+        named.push(FieldViolation { field, problem: violation.problem.clone(), description });
     }
-    let more = all.as_slice().len() - told.len() + all.left_out();
-    (told, more)
+    let more = all.as_slice().len() - named.len() + all.left_out();
+    (named, more)
 }
 
 /// Shortens a message without violations.
@@ -61,6 +67,7 @@ fn encoded_bytes(letter: char) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use comity_core::FieldProblem;
     use tonic::Status;
 
     use super::*;
@@ -81,10 +88,13 @@ mod tests {
             for letter in ["a", " ", "é", "名"] {
                 let mut all = Violations::default();
                 for i in 0..count {
-                    all.push(format!("names[{i}]"), letter.repeat(length));
+                    all.push(
+                        format!("names[{i}]"),
+                        FieldProblem::TooLarge { bytes: length, max: 1 }.explained(letter.repeat(length)),
+                    );
                 }
-                let (told, more) = violations(&all);
-                assert!(!told.is_empty() && told.len() + more == count, "{count} of {length}");
+                let (named, more) = violations(&all);
+                assert!(!named.is_empty() && named.len() + more == count, "{count} of {length}");
                 let status = super::super::invalid(&all);
                 assert!(header_bytes(&status) < CLIENTS_TAKE_BYTES, "{count} of {length} `{letter}`");
                 assert_eq!(status.message().ends_with(&format!("; and {more} more")), more > 0, "{}", status.message());
@@ -94,7 +104,7 @@ mod tests {
 
     #[test]
     fn short_errors_are_not_cut() {
-        let status = super::super::invalid(&Violations::one("title", "expected 1 to 200 characters"));
-        assert_eq!(status.message(), "title: expected 1 to 200 characters");
+        let status = super::super::invalid(&Violations::one("title", FieldProblem::TooLong { max: 200 }));
+        assert_eq!(status.message(), "title: longer than 200 characters");
     }
 }

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::path::PathBuf;
 
-use super::{EVERYBODY, Listener, RPCS, Recording, Rpc};
+use super::{Listener, RPCS, Recording, Rpc};
 
 /// The page is generated from this line on.
-const MADE: &str = "<!-- Made from node/api/src/table.rs and proto/: CONTRIBUTING.md says how. -->\n";
+const MADE: &str = "<!-- Made from node/core/src/rpc.rs and proto/: CONTRIBUTING.md says how. -->\n";
 /// If this variable is set, the test writes the page.
 const WRITE: &str = "COMITY_WRITE_PAGES";
+const ROLES_OF_PEOPLE: usize = 5;
 
 fn from_checkout(path: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../..").join(path)
@@ -43,6 +44,7 @@ fn comments() -> BTreeMap<String, String> {
 fn notes(rpc: &Rpc) -> String {
     let usual_ms = if rpc.listener == Listener::Operator { 30_000 } else { 10_000 };
     let notes = [
+        (rpc.is_repeatable, "repeatable".to_owned()),
         (rpc.reads_list, "current".to_owned()),
         (rpc.needs_list, "members only".to_owned()),
         (rpc.while_held, "always".to_owned()),
@@ -79,7 +81,7 @@ fn tables() -> String {
             page.push_str("| call | what it does | roles | notes |\n|---|---|---|---|\n");
         }
         let roles: Vec<&str> = rpc.roles.iter().map(|role| role.as_str()).collect();
-        let roles = if rpc.roles == EVERYBODY { "all".to_owned() } else { roles.join(", ") };
+        let roles = if roles.len() == ROLES_OF_PEOPLE { "all".to_owned() } else { roles.join(", ") };
         let does = match comments[rpc.name].as_str() {
             "" => in_words(call),
             comment => comment.replace('|', "\\|"),
@@ -98,6 +100,6 @@ fn the_page_of_calls_is_made_from_the_table() {
     if std::env::var_os(WRITE).is_some() {
         std::fs::write(&path, format!("{before}{MADE}{made}")).unwrap();
     } else {
-        assert!(written == made, "docs/calls.md is not as the table is: {WRITE}=1 and this test write it anew");
+        assert!(written == made, "docs/calls.md differs from the table: run this test with {WRITE}=1 to write it");
     }
 }

@@ -46,11 +46,23 @@ fn people_call() -> impl Iterator<Item = (&'static str, &'static str)> {
 }
 
 #[test]
-fn every_changing_call_has_a_request_id() {
+fn every_changing_call_of_a_person_is_repeatable() {
+    for rpc in RPCS {
+        let call = rpc.name.split_once('/').unwrap().1;
+        let changes = rpc.listener == Listener::Operator && !READS.iter().any(|verb| call.starts_with(verb));
+        assert_eq!(rpc.is_repeatable, changes, "{}", rpc.name);
+    }
+}
+
+#[test]
+fn a_request_has_a_request_id_exactly_if_its_row_is_repeatable() {
     let (messages, calls) = protos();
-    let changes = people_call().filter(|(_, call)| !READS.iter().any(|verb| call.starts_with(verb)));
-    let lack = changes.filter(|(name, _)| !messages[&calls[*name][0]].contains(&"request_id".to_owned()));
-    assert_eq!(lack.map(|(name, _)| name).collect::<Vec<_>>(), [""; 0], "without a request_id");
+    // A preview takes the request of the call that it previews.
+    assert_eq!(calls["RecordService/PreviewShare"][0], calls["RecordService/ShareRecords"][0]);
+    for rpc in RPCS.iter().filter(|rpc| rpc.name != "RecordService/PreviewShare") {
+        let has_request_id = messages[&calls[rpc.name][0]].contains(&"request_id".to_owned());
+        assert_eq!(has_request_id, rpc.is_repeatable, "{}", rpc.name);
+    }
 }
 
 #[test]

@@ -10,7 +10,7 @@ use std::pin::pin;
 use comity_core::access::bundle::{BundleVerifier, Header, InvalidBundle};
 use comity_core::access::{AccessRecord, ArchivedSegment, SEGMENT_ARCHIVED, Touched};
 use comity_core::canonical::Hex32;
-use comity_core::{Timestamp, Violations};
+use comity_core::{FieldProblem, Timestamp, Violations};
 use futures::TryStreamExt as _;
 use sha2::{Digest as _, Sha256};
 
@@ -59,7 +59,7 @@ impl AccessLog {
             let problem = format!(
                 "leaves stay here for {days} days (access_log.archive_after_days): name an instant before that"
             );
-            return Err(Violations::one("before", problem).into());
+            return Err(Violations::one("before", FieldProblem::Invalid.explained(problem)).into());
         }
         // In its own task, so that a caller that disconnects does not interrupt it.
         let log = self.clone();

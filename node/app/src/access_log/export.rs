@@ -9,7 +9,8 @@ use comity_core::access::bundle::{self, Header, OlderHead, Shape};
 use comity_core::access::{PAGE_RECEIVED, PAGE_SENT};
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::merkle::Subtree;
-use comity_core::{MemberId, Timestamp, Violations};
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, MemberId, Timestamp, Violations};
 use comity_store::access_log::{AccessFilter, Order, StoredLeaf};
 use futures::Stream;
 use futures::stream::try_unfold;
@@ -89,7 +90,12 @@ impl AccessLog {
         asked: AccessExport,
     ) -> Result<(u64, impl Stream<Item = Result<Vec<u8>, AppError>> + Send + use<>), AppError> {
         if asked.older.len() > bundle::OLDER_MAX {
-            return Err(Violations::one("older", format!("expected at most {} sizes", bundle::OLDER_MAX)).into());
+            return Err(Violations::one(
+                "older",
+                FieldProblem::TooMany { max: bundle::OLDER_MAX }
+                    .explained(format!("expected at most {} sizes", bundle::OLDER_MAX)),
+            )
+            .into());
         }
         let permit = self.readers.export()?;
         let note = self.checkpoint_to_export(asked.leaves.last().copied()).await?;
@@ -148,8 +154,8 @@ impl AccessLog {
         let holds = segments.into_iter().find(|segment| segment.first <= leaf && leaf < segment.end);
         let file = holds.map_or_else(|| "an archive".to_owned(), |segment| segment.file);
         Ok(AppError::Precondition {
-            reason: "LEAF_ARCHIVED",
-            problem: format!("leaf {leaf} lies in {file}, which proves itself: `comity audit verify` it"),
+            reason: Reason::LeafArchived,
+            problem: format!("leaf {leaf} is in {file}, which can be verified offline"),
         })
     }
 
@@ -257,8 +263,8 @@ impl Writer {
             return Ok(corrupt(leaf, "it is missing".into()).into());
         }
         Ok(AppError::Conflict {
-            reason: "LEAVES_ARCHIVED",
-            problem: format!("leaf {leaf} and others were archived while they were exported: export once more"),
+            reason: Reason::LeavesArchived,
+            problem: format!("leaf {leaf} and others were archived while they were exported: export again"),
         })
     }
 

@@ -7,6 +7,7 @@
 
 use comity_core::SpiffeId;
 use comity_core::access::{AccessRecord, Touched};
+use comity_core::reason::Reason;
 use comity_store::access_log::{AccessFilter, Head, Order};
 use tokio::sync::watch;
 
@@ -180,8 +181,8 @@ impl AccessWatch {
             if archived > begun.max(self.archived) {
                 self.next = begun;
                 return Err(AppError::Conflict {
-                    reason: "LEAVES_ARCHIVED",
-                    problem: format!("leaves before {archived} were archived while they were read: begin again"),
+                    reason: Reason::LeavesArchived,
+                    problem: format!("leaves before {archived} were archived while they were read: start again"),
                 });
             }
         }

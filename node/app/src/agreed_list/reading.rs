@@ -39,7 +39,7 @@ impl From<ReadError> for AppError {
     fn from(error: ReadError) -> Self {
         match error {
             ReadError::Observes(observes) => observes.into(),
-            other => Self::NoQuorum(format!("{other}; `--stale-ok` reads what this node knew")),
+            other => Self::NoQuorum(other.to_string()),
         }
     }
 }

@@ -1,18 +1,17 @@
 //! Describes an action in separate fields, so that a client can show it in any language.
 
+use comity_core::action::{Act, Action};
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Purpose};
 use comity_core::list::Motion;
 use comity_core::proposal::PublicPart;
 
-use crate::action::Action;
-use crate::action::act::Act;
 use crate::approvals::Approvals;
 use crate::error::{AppError, InternalError};
 
 impl Approvals {
-    /// The fields that describe an action, including the names in its summary.
-    pub(super) async fn act(&self, action: &Action) -> Result<Act, AppError> {
+    /// The fields that describe an action, including the names in its summary, and the banner line of its record.
+    pub(super) async fn act(&self, action: &Action) -> Result<(Act, String), AppError> {
         let about = action.about();
         let (entry, records) = (about.entry.clone(), about.records.len());
         let mut act = Act { entry, records, ..action.act() };
@@ -29,19 +28,21 @@ impl Approvals {
         if let (true, Some(text)) = (act.subject.is_empty(), text) {
             act.subject = self.subject_of_text(text).await?;
         }
+        let mut banner = String::new();
         // A partner's record is not among the own ones, so its title and marking stay empty.
         if let [record] = about.records.as_slice()
             && let Some(row) = self.store.records().get(*record).await.map_err(InternalError::Store)?
         {
-            act.banner = row.document.marking().to_string();
+            banner = row.document.marking().to_string();
             if act.subject.is_empty() {
                 act.subject = row.document.title();
+                act.title = Some(row.document.title_code());
             }
             if let Document::Request(request) = &row.document {
                 act.intended_use = Purpose::from_text(&request.purpose).intended_use;
             }
         }
-        Ok(act)
+        Ok((act, banner))
     }
 
     async fn subject_of_text(&self, digest: Hex32) -> Result<String, AppError> {

@@ -1,24 +1,21 @@
-//! The details that an approver sees: the action, the old and the new text, and the partners affected.
+//! Collects the details that an approver sees: the action, the old and the new text, and the partners affected.
 
-use comity_core::canonical::{self, Hex32};
+use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::approval::{Change, Details, RecordDetails};
+use comity_core::canonical;
 use comity_core::document::GrantDecision;
-use comity_core::list::{BallotId, EntryId, ListState, Motion, Statement};
+use comity_core::list::{BallotId, Choice, EntryId, ListState, Motion, Statement};
 use comity_core::proposal::PublicPart;
+use comity_core::reached::Reached;
 use comity_core::release::Share;
-use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, VersionId};
-use serde::Serialize;
+use comity_core::{MemberId, RecordId, SpiffeId, VersionId};
 use serde_json::Value;
 
-use crate::action::Action;
-use crate::action::commands::CommandAction;
-use crate::action::policies::PolicyAction;
-use crate::action::recalls::RecallAction;
-use crate::action::records::RecordAction;
 use crate::approvals::Approvals;
 use crate::ballots::tabling::proposal_of;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
-use crate::policies::releases::{Reached, share_of};
+use crate::policies::releases::share_of;
 use crate::records::custody::is_shared_beyond;
 use crate::records::ensure_not_taken_back;
 use crate::records::view::RecordView;
@@ -29,69 +26,10 @@ const DETAILS_MAX_RECORDS: usize = 20;
 /// The details that an approver sees, and their digest.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ApprovalDetails {
-    /// As JSON.
-    pub document: Vec<u8>,
-    /// Changes whenever the document changes, except for the list of records that a policy affects.
+    /// Sent as JSON.
+    pub details: Details,
+    /// Changes whenever the details change, except for the list of records that a policy affects.
     pub etag: String,
-}
-
-#[derive(Serialize)]
-struct Details<'a> {
-    action: &'a Action,
-    /// What it is about, in the version that is decided on: one record, or the first of many.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    records: Vec<RecordDetails>,
-    /// What the ballot that it acts on decides.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    motion: Option<Motion>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    public_part: Option<PublicPart>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    statement: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    change: Option<Change>,
-    /// What each affected partner sees under the policies in force.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    reaches: Vec<Reached>,
-    /// How many more records a policy affects than are listed.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    reaches_more: Option<u64>,
-    /// The parties that get the tabled text or the recall, regardless of policies.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    parties: Vec<MemberId>,
-    /// Records and policies that changed after the request. Their newer version is shown, and the action can no longer
-    /// be approved.
-    #[serde(skip_serializing_if = "Vec::is_empty")]
-    changed_since: Vec<String>,
-    /// The final state of its ballot, if that has closed. The action can then no longer be approved.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    ballot_closed: Option<String>,
-    /// The choice of another vote of this member that came first. This vote would then not count.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    voted_since: Option<&'static str>,
-}
-
-impl Details<'_> {
-    fn etag(&self) -> String {
-        Hex32(comity_core::sha256(&canonical::to_vec(self))).to_string()
-    }
-}
-
-/// A record as an approver is shown it.
-#[derive(Serialize)]
-struct RecordDetails {
-    id: RecordId,
-    kind: RecordKind,
-    document: Value,
-}
-
-/// The current text and the one that would replace it.
-#[derive(Serialize)]
-struct Change {
-    #[serde(skip_serializing_if = "Option::is_none")]
-    before: Option<Value>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    after: Option<Value>,
 }
 
 impl Approvals {
@@ -109,7 +47,7 @@ impl Approvals {
             details.reaches = reaches;
             details.reaches_more = Some(more).filter(|more| *more > 0);
         }
-        Ok(ApprovalDetails { document: canonical::to_vec(&details), etag })
+        Ok(ApprovalDetails { details, etag })
     }
 
     /// The etag of the current details.
@@ -118,20 +56,13 @@ impl Approvals {
     }
 
     #[boxed]
-    async fn details<'a>(&self, person: &SpiffeId, action: &'a Action) -> Result<Details<'a>, AppError> {
+    async fn details(&self, person: &SpiffeId, action: &Action) -> Result<Details, AppError> {
         let mut details = Details {
-            action,
-            records: Vec::new(),
-            motion: None,
-            public_part: None,
-            statement: None,
             change: self.change(action).await?,
             reaches: self.reaches(action).await?,
-            reaches_more: None,
             parties: self.parties_of(action).await?,
-            changed_since: Vec::new(),
-            ballot_closed: None,
             voted_since: self.voted_since(action),
+            ..Details::new(action.clone())
         };
         let about = action.about();
         if let Action::Policy(action) = action
@@ -145,8 +76,14 @@ impl Approvals {
             self.agreed_list.consensus().read(closed)
         });
         for id in about.records.into_iter().take(DETAILS_MAX_RECORDS) {
-            let document = match self.records.record(person, id).await {
-                Ok(RecordView::Own(own)) => {
+            let view = match self.records.record(person, id).await {
+                // It is deleted, or only retained. The action still shows its id.
+                Err(AppError::NotFound(_)) => continue,
+                view => view?,
+            };
+            let kind = view.kind();
+            let document = match view {
+                RecordView::Own(own) => {
                     let is_taken_back = !is_refusal(action) && ensure_not_taken_back(&own.row).is_err();
                     let is_changed = match action {
                         Action::Record(RecordAction::Custody { parties, .. }) => {
@@ -159,12 +96,9 @@ impl Approvals {
                     }
                     own.row.document.to_json()
                 }
-                Ok(RecordView::Received(copy)) => canonical::to_vec(&copy.body),
-                // It is deleted, or only retained. The action still shows its id.
-                Err(AppError::NotFound(_)) => continue,
-                Err(error) => return Err(error),
+                RecordView::Received(copy) => canonical::to_vec(&copy.body),
             };
-            details.records.push(RecordDetails { id, kind: id.kind(), document: json(&document)? });
+            details.records.push(RecordDetails { id, kind, document: json(&document)? });
         }
         let found = self.agreed_list.consensus().read(|list| match (&about.ballot, &about.entry) {
             (Some(ballot), _) => list.ballot(ballot).map(|b| (Some(b.motion.clone()), b.public_part)),
@@ -180,11 +114,11 @@ impl Approvals {
         Ok(details)
     }
 
-    fn voted_since(&self, action: &Action) -> Option<&'static str> {
+    fn voted_since(&self, action: &Action) -> Option<Choice> {
         let Action::Command(CommandAction::Vote { ballot, replaces, command_id, .. }) = action else { return None };
         self.agreed_list.consensus().read(|list| {
-            let standing = list.ballot(ballot)?.votes.get(&self.members.member())?;
-            (standing.command != *command_id && Some(standing.command) != *replaces).then(|| standing.choice.as_str())
+            let current = list.ballot(ballot)?.votes.get(&self.members.member())?;
+            (current.command != *command_id && Some(current.command) != *replaces).then_some(current.choice)
         })
     }
 

@@ -4,11 +4,12 @@
 use std::collections::BTreeSet;
 
 use comity_core::SpiffeId;
+use comity_core::action::Action;
 use comity_core::dsse::EnvelopeSignature;
+use comity_core::reason::Reason;
 use comity_core::roster::Standing;
 use comity_store::approvals::{Approval, ApprovalSignature, ApprovalState};
 
-use crate::action::Action;
 use crate::approvals::Approvals;
 use crate::approvals::view::{ApprovalView, Signing, ToSign};
 use crate::ballots::Tabled;
@@ -37,7 +38,7 @@ impl Approvals {
             match self.ballots.prepare(command).await {
                 Ok(prepared) => Some(self.to_sign(prepared).await?),
                 // The proposal was edited. People must still be able to see, refuse or withdraw the approval.
-                Err(AppError::Conflict { reason: "VERSION_CHANGED", .. }) => None,
+                Err(AppError::Conflict { reason: Reason::VersionChanged, .. }) => None,
                 Err(error) => return Err(error),
             }
         } else {
@@ -74,16 +75,16 @@ impl Approvals {
         let found = self.approval(author, id).await?;
         if found.approval.author != *author {
             return Err(AppError::Forbidden {
-                reason: "NOT_THE_AUTHOR",
+                reason: Reason::NotTheAuthor,
                 problem: format!(
-                    "{} asked for it, who alone adds this signature: an approver signs as they approve",
+                    "{} requested it, and only they add this signature: an approver signs when approving",
                     found.approval.author
                 ),
             });
         }
         if !matches!(found.action, Action::Command(_)) {
             return Err(AppError::Precondition {
-                reason: "NOTHING_TO_SIGN",
+                reason: Reason::NothingToSign,
                 problem: "it is done within this member: nobody signs it".into(),
             });
         }
@@ -122,18 +123,15 @@ impl Approvals {
         let kept = self.store.approvals().signatures(id).await.map_err(InternalError::Store)?;
         let enrolled =
             self.members.roster(|roster| roster.get(self.members.member()).map(enrolled_keys).unwrap_or_default());
-        let standing: Vec<&ApprovalSignature> =
+        let valid: Vec<&ApprovalSignature> =
             kept.iter().filter(|kept| enrolled.contains(&(kept.person.clone(), kept.keyid))).collect();
         let mut signatures = Vec::with_capacity(SIGNATURES_NEEDED);
-        for (who, next) in [
-            (&waiting.approval.author, format!("they sign it with `comity approve sign {id}`")),
-            (approver, format!("sign as you approve: `comity approve yes {id}` with your signing key")),
-        ] {
-            let signed = standing.iter().find(|kept| kept.person == who.name());
+        for who in [&waiting.approval.author, approver] {
+            let signed = valid.iter().find(|kept| kept.person == who.name());
             let signed = signed.ok_or_else(|| AppError::Precondition {
-                reason: "SIGNATURE_MISSING",
+                reason: Reason::SignatureMissing,
                 problem: format!(
-                    "{} requires two people's signatures, and {} has not signed: {next}",
+                    "{} requires two people's signatures, and {} has not signed",
                     self.members.member(),
                     who.name()
                 ),

@@ -1,6 +1,9 @@
 use comity_core::RecordId;
-use comity_core::canonical::Hex32;
+use comity_core::approval::Details;
+use comity_core::canonical::{self, Hex32};
+use comity_core::code::Code as _;
 use comity_core::list::Choice;
+use comity_core::reason::Reason;
 use comity_core::testing::{command_id, member};
 
 use super::*;
@@ -19,11 +22,16 @@ async fn nobody_approves_their_own_request_even_in_another_role() {
     let (record, id) = waiting_share(&node).await;
     let author = person("approver", operator().name());
     let refused = node.approvals.decide(&author, &id, Decided::Yes(None)).await;
-    assert!(matches!(refused, Err(AppError::Forbidden { reason: "SAME_PERSON", .. })), "{refused:?}");
+    assert!(matches!(refused, Err(AppError::Forbidden { reason: Reason::SamePerson, .. })), "{refused:?}");
     assert!(node.stored(record).await.shares.is_empty());
 
     let done = node.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
     assert_eq!(done.approval.state, ApprovalState::Done);
+    let outcome = Outcome::from_raw(&done.approval.outcome.unwrap().code.unwrap());
+    assert!(
+        matches!(outcome, Some(Outcome::Shared { record: Some(shared), count: 1, .. }) if shared == record),
+        "{outcome:?}"
+    );
     assert!(node.stored(record).await.shares.contains_key(&member("DE")));
 }
 
@@ -33,7 +41,7 @@ async fn a_refused_request_cannot_be_approved_later() {
     let (record, id) = waiting_share(&node).await;
     node.approvals.decide(&approver(), &id, Decided::No("too early".to_owned())).await.unwrap();
     let late = node.approvals.decide(&person("approver", "desk-3"), &id, Decided::Yes(None)).await;
-    assert!(matches!(late, Err(AppError::Conflict { reason: "APPROVAL_DECIDED", .. })), "{late:?}");
+    assert!(matches!(late, Err(AppError::Conflict { reason: Reason::ApprovalDecided, .. })), "{late:?}");
     assert!(node.stored(record).await.shares.is_empty());
 }
 
@@ -42,9 +50,22 @@ async fn only_the_author_withdraws_a_request() {
     let node = TestNode::new().await;
     let (_, id) = waiting_share(&node).await;
     let refused = node.approvals.withdraw(&person("operator", "desk-3"), &id).await;
-    assert!(matches!(refused, Err(AppError::Forbidden { reason: "NOT_THE_AUTHOR", .. })), "{refused:?}");
+    assert!(matches!(refused, Err(AppError::Forbidden { reason: Reason::NotTheAuthor, .. })), "{refused:?}");
     let withdrawn = node.approvals.withdraw(&operator(), &id).await.unwrap();
     assert_eq!(withdrawn.approval.state, ApprovalState::Refused);
+    assert_eq!(withdrawn.approval.outcome.unwrap().code, Some(Outcome::Withdrawn.to_raw()));
+}
+
+#[tokio::test]
+async fn a_client_reads_the_details_as_the_node_wrote_them() {
+    let node = TestNode::new().await;
+    let (record, id) = waiting_share(&node).await;
+    let waiting = node.approvals.approval(&approver(), &id).await.unwrap();
+    let written = node.approvals.approval_details(&approver(), &waiting.action).await.unwrap();
+    let read = Details::from_json(&canonical::to_vec(&written.details)).unwrap();
+    assert_eq!(read.etag(), written.etag);
+    assert_eq!((read.records[0].id, read.reaches[0].party), (record, member("DE")));
+    assert_eq!(read.records[0].own_document(), Some(node.stored(record).await.document));
 }
 
 #[test]
@@ -53,7 +74,7 @@ fn only_a_refused_vote_is_explained_as_one_that_does_not_count() {
     let refused = || AppError::Refused(Refusal::NothingToReplace(command_id));
     let vote = CommandAction::Vote { ballot, choice: Choice::Yes, reason: None, replaces: None, command_id };
     let explained = explain_lost_vote(&vote.into(), refused());
-    assert!(matches!(explained, AppError::Precondition { reason: "NOTHING_TO_REPLACE", .. }), "{explained:?}");
+    assert!(matches!(explained, AppError::Precondition { reason: Reason::NothingToReplace, .. }), "{explained:?}");
     assert!(explained.to_string().starts_with("the vote does not count"), "{explained}");
     let other = explain_lost_vote(&CommandAction::LiftHold { ballot, command_id }.into(), refused());
     assert!(matches!(other, AppError::Refused(_)), "{other:?}");

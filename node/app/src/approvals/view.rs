@@ -5,11 +5,10 @@
 use std::collections::BTreeSet;
 
 use comity_core::MemberId;
+use comity_core::action::{Act, Action};
 use comity_core::dsse::EnvelopeSignature;
 use comity_store::approvals::Approval;
 
-use crate::action::Action;
-use crate::action::act::Act;
 use crate::ballots::Tabled;
 
 /// A pending or decided approval, with its action.
@@ -19,6 +18,8 @@ pub struct ApprovalView {
     pub action: Action,
     /// The action in separate fields, with names looked up.
     pub act: Act,
+    /// The marking of the one record that it is about, as a banner line; empty if it is about none or several.
+    pub banner: String,
     /// The command to sign and its signers, if this member requires personal signatures.
     pub signing: Option<Signing>,
     /// Empty in lists, and after the decision.

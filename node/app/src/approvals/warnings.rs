@@ -2,12 +2,11 @@
 
 use std::collections::BTreeSet;
 
+use comity_core::action::{Action, RecordAction};
 use comity_core::document::{Document, GrantDecision, Purpose};
 use comity_core::marking::Handling;
 use comity_core::{Marking, MemberId, RecordKind};
 
-use crate::action::Action;
-use crate::action::records::RecordAction;
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalWarnings;
 use crate::error::{AppError, InternalError};

@@ -1,25 +1,25 @@
 //! Submits approved commands.
 
 use comity_core::access::{TABLED, Touched};
+use comity_core::action::CommandAction;
 use comity_core::canonical::Hex32;
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::{BallotId, Refusal};
+use comity_core::list::{BallotId, Measure, MeasureStanding, Refusal};
+use comity_core::outcome::{BallotAfter, NotInForce, Outcome};
 use comity_core::{RecordId, VersionId, sha256};
 
-use crate::action::commands::CommandAction;
 use crate::ballots::Ballots;
-use crate::ballots::measures::unless_in_force;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::records::{ensure_not_taken_back, short};
+use crate::records::ensure_not_taken_back;
 
 impl Ballots {
-    /// Submits a command, with the two people's signatures if they are required. Returns a description of the result.
+    /// Submits a command, with the two people's signatures if they are required.
     pub(crate) async fn carry_out(
         &self,
         action: &CommandAction,
         people: Vec<EnvelopeSignature>,
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let prepared = self.prepare(action).await?;
         let ballot = Hex32(sha256(&prepared.command.to_payload()));
         if let CommandAction::Table { proposal, version, .. } = action {
@@ -65,49 +65,47 @@ impl Ballots {
         Ok(())
     }
 
-    /// A description of the result.
-    fn outcome_of(&self, action: &CommandAction, tabled: BallotId, leaf: u64) -> String {
-        let state = |ballot: &BallotId| {
-            let state = self.consensus.read(|list| list.ballot(ballot).map(|b| b.state.to_string()));
-            format!("ballot {}, which is now {}", short(&ballot.to_string()), state.unwrap_or_else(|| "open".into()))
-        };
-        match action {
-            CommandAction::Table { .. } | CommandAction::Motion { .. } => format!("tabled as ballot {tabled}"),
+    fn outcome_of(&self, action: &CommandAction, tabled: BallotId, leaf: u64) -> Outcome {
+        let after =
+            |id: BallotId| BallotAfter { id, outcome: self.consensus.read(|list| list.ballot(&id)?.state.outcome()) };
+        match action.clone() {
+            CommandAction::Table { .. } | CommandAction::Motion { .. } => Outcome::Tabled { ballot: tabled },
             CommandAction::Vote { choice, ballot, command_id, .. } => {
-                let own = self.members.member();
-                let stands = self.consensus.read(|list| {
-                    let vote = list.ballot(ballot)?.votes.get(&own)?;
-                    Some((vote.command == *command_id, vote.choice))
+                let member = self.members.member();
+                let other = self.consensus.read(|list| {
+                    let vote = list.ballot(&ballot)?.votes.get(&member)?;
+                    (vote.command != command_id).then_some(vote.choice)
                 });
-                match stands {
-                    Some((false, other)) => {
-                        format!(
-                            "the vote {choice} does not count: another one of {own} came first, {other}, on {}",
-                            state(ballot)
-                        )
-                    }
-                    _ => format!("voted {choice} on {}", state(ballot)),
+                match other {
+                    Some(counted) => Outcome::VoteNotCounted { choice, member, counted, ballot: after(ballot) },
+                    None => Outcome::Voted { choice, ballot: after(ballot) },
                 }
             }
-            CommandAction::Withdraw { proposal, ballot, .. } => {
-                let proposal = proposal.map(|p| format!("{p} and ")).unwrap_or_default();
-                format!("withdrew {proposal}ballot {}", short(&ballot.to_string()))
-            }
-            CommandAction::Hold { ballot, .. } => format!("placed a hold on {}", state(ballot)),
+            CommandAction::Withdraw { proposal, ballot, .. } => Outcome::BallotWithdrawn { proposal, ballot },
+            CommandAction::Hold { ballot, .. } => Outcome::HoldPlaced { ballot: after(ballot) },
             CommandAction::ExtendHold { ballot, holder, .. } => {
-                format!("consented to the extension of the hold of {holder} on {}", state(ballot))
+                Outcome::HoldExtensionAgreed { holder, ballot: after(ballot) }
             }
-            CommandAction::LiftHold { ballot, .. } => format!("lifted the hold on {}", state(ballot)),
-            CommandAction::Object { ballot, .. } => format!("objected to {}", state(ballot)),
+            CommandAction::LiftHold { ballot, .. } => Outcome::HoldLifted { ballot: after(ballot) },
+            CommandAction::Object { ballot, .. } => Outcome::Objected { ballot: after(ballot) },
             CommandAction::AttachMeasure { entry, measure, .. } => {
-                format!("attached measure {} to {entry}{}", measure.id, unless_in_force(measure))
+                Outcome::MeasureAttached { not_in_force: not_in_force(&measure), measure: measure.id, entry }
             }
             CommandAction::EndMeasure { entry, measure, ended, .. } if ended.is_after(fresh::now()) => {
-                format!("measure {measure} on {entry} ends on {ended}, and not before")
+                Outcome::MeasureEndsLater { measure, entry, ends: ended }
             }
-            CommandAction::EndMeasure { entry, measure, .. } => format!("ended measure {measure} on {entry}"),
-            CommandAction::Review { entry, .. } => format!("recorded the review of {entry}"),
-            CommandAction::Keys { .. } => format!("command {leaf} of the log changed this member's keys or people"),
+            CommandAction::EndMeasure { entry, measure, .. } => Outcome::MeasureEnded { measure, entry },
+            CommandAction::Review { entry, .. } => Outcome::Reviewed { entry },
+            CommandAction::Keys { .. } => Outcome::KeysChanged { leaf },
         }
+    }
+}
+
+fn not_in_force(measure: &Measure) -> Option<NotInForce> {
+    match measure.standing(None, fresh::now()) {
+        MeasureStanding::InForce(_) => None,
+        MeasureStanding::Begins(from) => Some(NotInForce::Begins(from)),
+        MeasureStanding::Over(last) => Some(NotInForce::Ended(last)),
+        MeasureStanding::ImposesNothing => Some(NotInForce::ImposesNothing),
     }
 }

@@ -1,14 +1,16 @@
 //! The only place where an action becomes a command, so that the same command is shown, signed and submitted.
 
+use comity_core::action::{CommandAction, KeySignature};
+use comity_core::document::DocumentVersion;
 use comity_core::dsse::{Envelope, EnvelopeSignature};
 use comity_core::list::{
     Accepted, AttachMeasure, Command, CommandId, EndMeasure, ExtendHold, Hold, LiftHold, Motion, Object, PublicText,
     Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
 };
+use comity_core::reason::Reason;
 use comity_core::view::commitment;
-use comity_core::{KeyId, Violations};
+use comity_core::{FieldProblem, KeyId, Violations};
 
-use crate::action::commands::{CommandAction, KeySignature};
 use crate::ballots::Ballots;
 use crate::ballots::tabling::proposal_of;
 use crate::error::{AppError, InternalError};
@@ -57,8 +59,8 @@ impl Ballots {
                 let mut views = self.store.outbox().views(&[proposal]).await.map_err(InternalError::Store)?;
                 let views = views.remove(&proposal).filter(|views| views.version == version);
                 let views = views.ok_or_else(|| changed(proposal))?;
-                let text =
-                    PublicText { salt, bytes: comity_core::canonical::to_vec(&proposal_of(&row)?.public_part()) };
+                let public_part = proposal_of(&row)?.public_part();
+                let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&public_part) };
                 let motion = match amends {
                     None => Motion::List { proposal },
                     Some(entry) => Motion::Amend { entry, proposal },
@@ -67,11 +69,11 @@ impl Ballots {
                     commitment(views.read_salt, &views.read),
                     commitment(views.read_sources_salt, &views.read_sources),
                 ];
-                return Ok(self.tabling(motion, text, commitments, command_id));
+                return Ok(self.tabling(motion, (text, public_part.document_version()), commitments, command_id));
             }
             CommandAction::Motion { motion, statement, command_id, salt } => {
                 let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&Statement { statement }) };
-                return Ok(self.tabling(motion, text, Vec::new(), command_id));
+                return Ok(self.tabling(motion, (text, DocumentVersion::FIRST), Vec::new(), command_id));
             }
             CommandAction::Keys { payload_type, payload, signatures } => {
                 return key_command(&payload_type, &payload, &signatures);
@@ -110,7 +112,7 @@ impl Ballots {
     fn tabling(
         &self,
         motion: Motion,
-        text: PublicText,
+        (text, version): (PublicText, DocumentVersion),
         commitments: Vec<comity_core::canonical::Hex32>,
         command_id: CommandId,
     ) -> Prepared {
@@ -121,6 +123,7 @@ impl Ballots {
             motion,
             public_part: text.digest(),
             commitments,
+            text_version: version.declared(),
         });
         Prepared { command, text: Some(text), signatures: Vec::new() }
     }
@@ -132,10 +135,10 @@ impl Ballots {
         let submission = Submission { envelope, public_text: prepared.text.clone() };
         match check_submission(self.members.genesis.federation(), &submission) {
             Ok(_) => Ok(()),
-            Err(Refusal::Field { field, problem }) => {
+            Err(Refusal::Field { field, code, problem }) => {
                 // The request has its motion in the field `motion_json`.
                 let in_motion = field.strip_prefix("motion.").map(|inner| format!("motion_json.{inner}"));
-                Err(Violations::one(in_motion.unwrap_or(field), problem).into())
+                Err(Violations::one(in_motion.unwrap_or(field), code.explained(problem)).into())
             }
             Err(refusal) => Err(refusal.into()),
         }
@@ -179,7 +182,7 @@ impl Ballots {
             .roster(|roster| roster.get(self.members.member()).map(|own| KeyId::of(&own.row.decision_key.0)));
         match expected {
             Some(expected) if expected != held => Err(AppError::Precondition {
-                reason: "KEY_NOT_HERE",
+                reason: Reason::KeyNotHere,
                 problem: format!(
                     "this node holds decision key {held}, the roster names {expected}: an administrator puts that key in \
                      place (keys.decision) and restarts the node"
@@ -197,16 +200,23 @@ pub(crate) fn key_command(
     signatures: &[KeySignature],
 ) -> Result<Prepared, AppError> {
     let known = Command::from_payload(payload_type, payload.as_bytes());
-    let command = known.ok_or_else(|| Violations::one("command.payload_type", "is no command's"))?;
-    let command = command.map_err(|e| Violations::one("command.payload", e.to_string()))?;
+    let command = known
+        .ok_or_else(|| Violations::one("command.payload_type", FieldProblem::Invalid.explained("is no command's")))?;
+    let command =
+        command.map_err(|e| Violations::one("command.payload", FieldProblem::Invalid.explained(e.to_string())))?;
     if command.to_payload() != payload.as_bytes() {
         let problem = "is not in its one text form: compact JSON, fields in the order of the documents";
-        return Err(Violations::one("command.payload", problem).into());
+        return Err(Violations::one("command.payload", FieldProblem::Invalid.explained(problem)).into());
     }
     let read = |(i, signature): (usize, &KeySignature)| {
         let mut sig = [0; 64];
         let digits = hex::decode_to_slice(&signature.sig, &mut sig);
-        digits.map_err(|_| Violations::one(format!("signatures[{i}].sig"), "expected 64 bytes"))?;
+        digits.map_err(|_| {
+            Violations::one(
+                format!("signatures[{i}].sig"),
+                FieldProblem::InvalidSignature.explained("expected 64 bytes"),
+            )
+        })?;
         Ok(EnvelopeSignature { keyid: signature.keyid, sig })
     };
     let signatures = signatures.iter().enumerate().map(read).collect::<Result<_, Violations>>()?;

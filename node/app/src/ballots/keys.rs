@@ -1,12 +1,12 @@
 //! Commands about this member's keys, people and address. An administrator prepares them on the machine that has the
 //! keys.
 
+use comity_core::action::{CommandAction, KeySignature};
 use comity_core::dsse::{Envelope, EnvelopeSignature};
 use comity_core::list::{Command, Submission, check_submission};
-use comity_core::{KeyId, MemberId, SpiffeId, Violations};
+use comity_core::{FieldProblem, KeyId, MemberId, SpiffeId, Violations};
 
 use crate::action::Asked;
-use crate::action::commands::{CommandAction, KeySignature};
 use crate::ballots::Ballots;
 use crate::ballots::commands::key_command;
 use crate::boxed::boxed;
@@ -25,14 +25,19 @@ impl Ballots {
         payload: Vec<u8>,
         signatures: Vec<EnvelopeSignature>,
     ) -> Result<Asked, AppError> {
-        let payload = String::from_utf8(payload).map_err(|_| Violations::one("command.payload", "is no JSON"))?;
+        let payload = String::from_utf8(payload)
+            .map_err(|_| Violations::one("command.payload", FieldProblem::Invalid.explained("is no JSON")))?;
         let signatures: Vec<KeySignature> = signatures
             .iter()
             .map(|signature| KeySignature { keyid: signature.keyid, sig: hex::encode(signature.sig) })
             .collect();
         if signatures.len() > Envelope::MAX_SIGNATURES {
             let problem = format!("{}: at most {}", signatures.len(), Envelope::MAX_SIGNATURES);
-            return Err(Violations::one("signatures", problem).into());
+            return Err(Violations::one(
+                "signatures",
+                FieldProblem::TooMany { max: Envelope::MAX_SIGNATURES }.explained(problem),
+            )
+            .into());
         }
         let prepared = key_command(&payload_type, &payload, &signatures)?;
         self.ensure_own(&prepared.command)?;
@@ -49,7 +54,7 @@ impl Ballots {
             if envelope.verify_among(&key.0).is_err() {
                 let problem =
                     format!("the new {field} key {} must prove that it is held: sign with it", KeyId::of(&key.0));
-                return Err(Violations::one("signatures", problem).into());
+                return Err(Violations::one("signatures", FieldProblem::InvalidSignature.explained(problem)).into());
             }
         }
         Ok(Asked::new(author, CommandAction::Keys { payload_type, payload, signatures }, summary, None))
@@ -64,7 +69,7 @@ impl Ballots {
     pub async fn submit_signed(&self, envelope: Vec<u8>) -> Result<u64, AppError> {
         let submission = Submission { envelope, public_text: None };
         let checked = check_submission(self.members.genesis.federation(), &submission)
-            .map_err(|refusal| Violations::one("envelope", refusal.to_string()))?;
+            .map_err(|refusal| Violations::one("envelope", FieldProblem::Invalid.explained(refusal.to_string())))?;
         let command = checked.command();
         let problem = match command {
             Command::ReplaceNode(_) => None,
@@ -73,12 +78,12 @@ impl Ballots {
                 Some(format!("is a command of {}: each member revokes its own keys", command.member()))
             }
             _ => Some(format!(
-                "is a command `{}`: only revoke-keys and replace-node are handed in as they are",
+                "is a command `{}`: only revoke-keys and replace-node are submitted as they are",
                 command.name()
             )),
         };
         if let Some(problem) = problem {
-            return Err(Violations::one("envelope", problem).into());
+            return Err(Violations::one("envelope", FieldProblem::Invalid.explained(problem)).into());
         }
         Ok(self.consensus.submit(submission).await?.leaf)
     }
@@ -87,11 +92,11 @@ impl Ballots {
         if command.federation() != self.members.genesis.federation() {
             let (found, expected) = (command.federation(), self.members.genesis.federation());
             let problem = format!("is for federation {found}; this is {expected}");
-            return Err(Violations::one("command.payload.federation", problem).into());
+            return Err(Violations::one("command.payload.federation", FieldProblem::Invalid.explained(problem)).into());
         }
         if command.member() != self.members.member() {
             let problem = format!("is {}; this is a node of {}", command.member(), self.members.member());
-            return Err(Violations::one("command.payload.member", problem).into());
+            return Err(Violations::one("command.payload.member", FieldProblem::Invalid.explained(problem)).into());
         }
         Ok(())
     }
@@ -139,7 +144,7 @@ fn about(command: &Command, member: MemberId) -> Result<(String, NewKeys), AppEr
                 "is a command `{}`: expected rotate-keys, change-contact, enroll-person, revoke-person or require-signatures",
                 other.name()
             );
-            return Err(Violations::one("command.payload_type", problem).into());
+            return Err(Violations::one("command.payload_type", FieldProblem::Invalid.explained(problem)).into());
         }
     })
 }

@@ -1,11 +1,11 @@
 //! Measures and reviews: this member's own facts about an entry, which no ballot decides.
 
+use comity_core::action::CommandAction;
 use comity_core::edtf::{DateRange, PartialDate};
 use comity_core::list::{AttachedMeasure, Entry, EntryId, EntryStatus, ListState, Measure, MeasureId, Refusal};
-use comity_core::{MemberId, SpiffeId, Violations};
+use comity_core::{FieldProblem, MemberId, SpiffeId, Violations};
 
 use crate::action::Asked;
-use crate::action::commands::CommandAction;
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -77,7 +77,11 @@ impl Ballots {
         // A measure cannot be ended after its own expiry date.
         let days = |date: PartialDate| DateRange::single(date).span();
         if let Some(until) = own.measure.until.filter(|until| days(*until).1 < days(ended).0) {
-            violations.push("ended", format!("{ended} is after {until}, when the measure ends by itself"));
+            violations.push(
+                "ended",
+                FieldProblem::DateAfter { date: ended.to_string(), latest: until.to_string() }
+                    .explained(format!("{ended} is after {until}, when the measure ends by itself")),
+            );
         }
         violations.into_result()?;
         let summary = format!("end measure {measure} on {entry}, as of {ended}");
@@ -99,7 +103,7 @@ impl Ballots {
 }
 
 /// The end of a sentence about a new measure that is not in force today; empty for one that is.
-pub(super) fn unless_in_force(measure: &Measure) -> String {
+fn unless_in_force(measure: &Measure) -> String {
     let standing = measure.standing(None, fresh::now());
     if standing.is_in_force() { String::new() } else { format!(": {standing}") }
 }

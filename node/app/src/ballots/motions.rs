@@ -1,10 +1,10 @@
 //! Tabling motions that have no proposal, and withdrawing ballots.
 
+use comity_core::action::CommandAction;
 use comity_core::list::{Motion, Refusal, Statement};
-use comity_core::{SpiffeId, Violations};
+use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::action::Asked;
-use crate::action::commands::CommandAction;
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -17,18 +17,24 @@ impl Ballots {
     /// The motion is invalid, needs a proposal, or cannot be carried out in the current state.
     #[boxed]
     pub async fn ask_motion(&self, author: &SpiffeId, motion: &[u8], statement: String) -> Result<Asked, AppError> {
-        let motion: Motion = comity_core::canonical::from_slice(motion)
-            .map_err(|e| Violations::one(format!("motion_json.{}", e.path), e.problem))?;
+        let motion: Motion = comity_core::canonical::from_slice(motion).map_err(|e| {
+            Violations::one(format!("motion_json.{}", e.path), FieldProblem::Invalid.explained(e.problem))
+        })?;
         if motion.has_subject() {
-            let problem = "a listing or an amendment comes from a proposal: table that (`comity proposal table`)";
-            return Err(Violations::one("motion_json", problem).into());
+            let problem = "a listing or an amendment comes from a proposal: table that";
+            return Err(Violations::one("motion_json", FieldProblem::Invalid.explained(problem)).into());
         }
         Statement::from_json(&comity_core::canonical::to_vec(&Statement { statement: statement.clone() }))?;
         self.consensus.read(|list| list.enactable(&motion))?;
         if let Motion::Suspend { target } | Motion::Expel { target } = &motion
             && *target == self.members.member()
         {
-            return Err(Violations::one("motion_json", "is about this member itself: another member tables it").into());
+            return Err(Violations::one(
+                "motion_json",
+                FieldProblem::OwnMember { party: self.members.member() }
+                    .explained("is about this member itself: another member tables it"),
+            )
+            .into());
         }
         let warning = match &motion {
             Motion::Delist { ground, .. } if ground.annuls() => {
@@ -36,7 +42,7 @@ impl Ballots {
             }
             _ => "",
         };
-        let summary = format!("lay before all members: {motion}{warning}");
+        let summary = format!("table a motion: {motion}{warning}");
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
         Ok(Asked::new(author, CommandAction::Motion { motion, statement, command_id, salt }, summary, None))
     }
@@ -51,7 +57,7 @@ impl Ballots {
         if ballot.proposer != self.members.member() {
             return Err(Refusal::NotTheProposer { ballot: ballot.id, proposer: ballot.proposer }.into());
         }
-        let summary = format!("take back: {}", self.about(&ballot).await?);
+        let summary = format!("withdraw: {}", self.about(&ballot).await?);
         let (proposal, ballot, command_id) = (ballot.proposal(), ballot.id, fresh::command_id()?);
         Ok(Asked::new(author, CommandAction::Withdraw { proposal, ballot, command_id }, summary, None))
     }

@@ -2,7 +2,7 @@
 
 use comity_core::dsse::{Envelope, EnvelopeSignature};
 use comity_core::list::Command;
-use comity_core::{SpiffeId, Violations};
+use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::ballots::Ballots;
 use crate::error::AppError;
@@ -21,7 +21,9 @@ impl Ballots {
         command: &Command,
         signature: &EnvelopeSignature,
     ) -> Result<String, AppError> {
-        let field = |field: &str, problem: String| AppError::from(Violations::one(field, problem));
+        let field = |field: &str, problem: String| {
+            AppError::from(Violations::one(field, FieldProblem::InvalidSignature.explained(problem)))
+        };
         let EnvelopeSignature { keyid, .. } = signature;
         let person = self.members.roster(|roster| {
             let own = roster.get(self.members.member())?;
@@ -29,10 +31,7 @@ impl Ballots {
         });
         let person = person.ok_or_else(|| {
             let member = self.members.member();
-            let problem = format!(
-                "no enrolled person of {member} has key {keyid}: an administrator enrols it first; `comity member show {member}` has \
-                 those that are enrolled"
-            );
+            let problem = format!("no enrolled person of {member} has key {keyid}: an administrator enrols it first");
             field("signature.keyid", problem)
         })?;
         if person.name.as_str() != who.name() {

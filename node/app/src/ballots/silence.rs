@@ -1,11 +1,12 @@
 //! Actions in the silence procedure. One person acknowledges a ballot; holds and objections need two.
 
+use comity_core::action::CommandAction;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{Acknowledge, Ballot, Command, CommandId, Refusal, SilenceState};
+use comity_core::reason::Reason;
 use comity_core::{MemberId, SpiffeId};
 
 use crate::action::Asked;
-use crate::action::commands::CommandAction;
 use crate::ballots::commands::Prepared;
 use crate::ballots::{BallotView, Ballots};
 use crate::boxed::boxed;
@@ -54,7 +55,7 @@ impl Ballots {
             }
             (true, None) => {
                 return Err(AppError::Precondition {
-                    reason: "SIGNATURE_MISSING",
+                    reason: Reason::SignatureMissing,
                     problem: format!(
                         "{} requires its people's signatures: sign the acknowledgement with your signing key",
                         self.members.member()
@@ -97,7 +98,7 @@ impl Ballots {
         let hold = hold.ok_or(Refusal::NoHold(holder))?;
         let problem = match hold {
             _ if holder == by => Some("a member's own hold is extended by the others"),
-            hold if hold.extended => Some("the hold was extended already: once is all"),
+            hold if hold.extended => Some("the hold was already extended: that is possible only once"),
             hold if hold.extension_by.contains(&by) => Some("has consented to the extension already"),
             _ => None,
         };

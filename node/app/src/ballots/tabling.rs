@@ -1,13 +1,13 @@
 //! Requests to table a proposal.
 
+use comity_core::action::CommandAction;
 use comity_core::document::Document;
 use comity_core::list::{EntryId, Motion};
 use comity_core::proposal::Proposal;
-use comity_core::{RecordId, SpiffeId, VersionId, Violations};
+use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::StoredRecord;
 
 use crate::action::Asked;
-use crate::action::commands::CommandAction;
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -42,12 +42,12 @@ impl Ballots {
         self.consensus.read(|list| list.enactable(&motion))?;
         let name = proposal.subject.primary_name();
         let aim = amends.as_ref().map_or("list it".to_owned(), |entry| format!("amend {entry}"));
-        let mut summary = format!("lay the public part of {id} ({name}) before all members, to {aim}");
+        let mut summary = format!("table the public part of {id} ({name}), to {aim}");
         if amends.is_none() {
             let already = self.listed_already(id, &proposal.public_part()).await?;
             if !already.is_empty() {
                 summary = format!(
-                    "{summary}. The subject seems to be there already: see {}. To give an entry this text instead, table it with `--amends`",
+                    "{summary}. The subject seems to be listed or tabled already: see {}. To give an entry this text instead, table it as an amendment",
                     already.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
                 );
             }
@@ -62,6 +62,10 @@ impl Ballots {
 pub(crate) fn proposal_of(row: &StoredRecord) -> Result<&Proposal, AppError> {
     match &row.document {
         Document::Proposal(proposal) => Ok(proposal),
-        other => Err(Violations::one("id", format!("{} is a {}: expected a proposal", row.id, other.kind())).into()),
+        other => Err(Violations::one(
+            "id",
+            FieldProblem::Invalid.explained(format!("{} is a {}: expected a proposal", row.id, other.kind())),
+        )
+        .into()),
     }
 }

@@ -1,5 +1,6 @@
 use comity_core::RecordKind;
 use comity_core::list::{Choice, Refusal};
+use comity_core::reason::Reason;
 
 use crate::approvals::view::Decided;
 use crate::error::AppError;
@@ -31,7 +32,7 @@ async fn a_proposal_that_was_edited_after_the_request_is_not_tabled() {
     let approval = node.approvals.ask(asked).await.unwrap().approval.id;
     node.records.update_record(&author, draft.id, draft.version, proposal("Edited").as_bytes()).await.unwrap();
     let refused = node.approvals.decide(&approver(), &approval, Decided::Yes(None)).await;
-    assert!(matches!(refused, Err(AppError::Conflict { reason: "VERSION_CHANGED", .. })), "{refused:?}");
+    assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
     assert!(node.ballots.ballots(false, None, 10).await.unwrap().is_empty());
 }
 

@@ -1,10 +1,11 @@
 //! Votes: asking that this member vote.
 
 use comity_core::SpiffeId;
+use comity_core::action::CommandAction;
 use comity_core::list::Choice;
+use comity_core::reason::Reason;
 
 use crate::action::Asked;
-use crate::action::commands::CommandAction;
 use crate::ballots::Ballots;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -31,14 +32,14 @@ impl Ballots {
             (Some(vote), true) => Some(vote.command),
             (Some(vote), false) => {
                 return Err(AppError::Precondition {
-                    reason: "ALREADY_VOTED",
-                    problem: format!("this member voted {} already: correct it with --correct", vote.choice),
+                    reason: Reason::AlreadyVoted,
+                    problem: format!("this member voted {} already: a second vote must be a correction", vote.choice),
                 });
             }
             (None, true) => {
                 return Err(AppError::Precondition {
-                    reason: "NOTHING_TO_REPLACE",
-                    problem: "this member has not voted yet: vote without --correct".into(),
+                    reason: Reason::NothingToReplace,
+                    problem: "this member has not voted yet: there is no vote to correct".into(),
                 });
             }
             (None, false) => None,

@@ -12,7 +12,7 @@ use comity_core::genesis::Genesis;
 use comity_core::roster::Voter;
 
 use crate::boxed::boxed;
-use crate::confirmation::standing::WitnessHealth;
+use crate::confirmation::serving_state::WitnessHealth;
 use crate::confirmation::{Confirmation, replace_heads};
 use crate::error::{AppError, InternalError};
 use crate::fresh;

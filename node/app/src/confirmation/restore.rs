@@ -4,23 +4,22 @@
 use std::sync::PoisonError;
 
 use comity_core::access::{AccessRecord, DeclaredLoss, LOST_RANGES_MAX, LostRange, Touched, log_origin};
+use comity_core::action::LogAction;
 use comity_core::checkpoint::Checkpoint;
-use comity_core::{MemberId, SpiffeId, Violations};
+use comity_core::outcome::{NodeAfterLoss, Outcome};
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, MemberId, SpiffeId, Violations};
 use comity_store::LostWrites;
 use comity_store::access_log::Head;
 
 use crate::action::Asked;
-use crate::action::access_log::LogAction;
 use crate::boxed::boxed;
-use crate::confirmation::standing::Standing;
+use crate::confirmation::serving_state::ServingState;
 use crate::confirmation::{Confirmation, check_reason, consensus_restored};
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 
-/// A reminder that partners still have copies of lost records.
-const HELD_BY_PARTNERS: &str = "What partners were given of records that are lost here they go on holding: `comity recall lost` shows it, and it can be recalled";
-
-/// What is lost besides leaves, if the store went back in time.
+/// What is lost besides leaves, if the store was rolled back.
 const LAST_WRITES: &str = "the last writes to the national store";
 
 impl Confirmation {
@@ -31,17 +30,22 @@ impl Confirmation {
     #[boxed]
     pub async fn ask_declare_loss(&self, author: &SpiffeId, reason: String) -> Result<Asked, AppError> {
         check_reason(&reason)?;
-        let (lost, known_by) = match self.standing() {
-            Standing::Behind { lost, known_by } => {
+        let (lost, known_by) = match self.serving_state() {
+            ServingState::Behind { lost, known_by } => {
                 self.ensure_enough_heard()?;
                 (lost, known_by)
             }
             // INVARIANT: declaring a loss never lets the node run with a restored `consensus.db`.
-            Standing::PutBack { .. } => return Err(consensus_restored()),
-            Standing::Waiting { .. } | Standing::Serving => return Err(nothing_lost()),
+            ServingState::ConsensusRolledBack { .. } => return Err(consensus_restored()),
+            ServingState::Waiting { .. } | ServingState::Serving => return Err(nothing_lost()),
         };
         if lost.len() > LOST_RANGES_MAX {
-            return Err(Violations::one("lost", format!("{} heads: at most {LOST_RANGES_MAX}", lost.len())).into());
+            return Err(Violations::one(
+                "lost",
+                FieldProblem::TooMany { max: LOST_RANGES_MAX }
+                    .explained(format!("{} heads: at most {LOST_RANGES_MAX}", lost.len())),
+            )
+            .into());
         }
         let names: Vec<String> = known_by.iter().map(ToString::to_string).collect();
         let mut ranges: Vec<String> = lost.iter().map(range).collect();
@@ -52,7 +56,7 @@ impl Confirmation {
         Ok(Asked::new(author, LogAction::DeclareLoss { lost, reason }, summary, None))
     }
 
-    /// If this node has noticed that its store went back in time: the leaves that are lost, which may be none.
+    /// If this node has noticed that its store was rolled back: the leaves that are lost, which may be none.
     pub(crate) fn lost_by_own_account(&self) -> Option<Vec<LostRange>> {
         let losses = self.access_log.stored.undeclared_losses();
         let ranges = losses.iter().filter(|lost| lost.kept < lost.reached.size).map(|&LostWrites { reached, kept }| {
@@ -106,9 +110,9 @@ impl Confirmation {
             return Ok(());
         }
         let problem = format!(
-            "{heard} members have said what they saw of the access log, {needed} must have: the others could not cosign it; see `comity node status`"
+            "{heard} members have said what they saw of the access log, {needed} must have: the others could not cosign it"
         );
-        Err(AppError::Precondition { reason: "TOO_FEW_HEARD", problem })
+        Err(AppError::Precondition { reason: Reason::TooFewHeard, problem })
     }
 
     /// Opens a new incarnation of the access log with the declaration, and checks again whether this node may serve.
@@ -118,8 +122,8 @@ impl Confirmation {
         approver: &SpiffeId,
         lost: Vec<LostRange>,
         reason: String,
-    ) -> Result<String, AppError> {
-        if !matches!(self.standing(), Standing::Behind { .. }) {
+    ) -> Result<Outcome, AppError> {
+        if !matches!(self.serving_state(), ServingState::Behind { .. }) {
             return Err(nothing_lost());
         }
         self.ensure_enough_heard()?;
@@ -145,14 +149,14 @@ impl Confirmation {
             ..AccessRecord::new(fresh::now(), "this node", "declare loss")
         };
         let leaf = self.access_log.stored.open_incarnation(record).await.map_err(InternalError::from)?;
-        self.decide_standing().await?;
-        let stands = match self.standing() {
-            Standing::Serving => "the node serves",
-            Standing::Waiting { .. } => "the node waits for more members",
-            Standing::Behind { .. } => "a member saw more meanwhile: it is to be declared, too",
-            Standing::PutBack { .. } => "it serves nothing: consensus.db was put back",
+        self.decide_serving_state().await?;
+        let node = match self.serving_state() {
+            ServingState::Serving => NodeAfterLoss::Serving,
+            ServingState::Waiting { .. } => NodeAfterLoss::WaitingForMembers,
+            ServingState::Behind { .. } => NodeAfterLoss::MoreLost,
+            ServingState::ConsensusRolledBack { .. } => NodeAfterLoss::ConsensusRolledBack,
         };
-        Ok(format!("leaf {leaf} opened incarnation {incarnation} of the access log; {stands}. {HELD_BY_PARTNERS}"))
+        Ok(Outcome::LossDeclared { leaf, incarnation, node })
     }
 
     /// Carries out an approved action.
@@ -161,7 +165,7 @@ impl Confirmation {
         action: &LogAction,
         author: &SpiffeId,
         approver: &SpiffeId,
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         match action {
             LogAction::DeclareLoss { lost, reason } => {
                 self.declare_loss(author, approver, lost.clone(), reason.clone()).await
@@ -176,9 +180,7 @@ fn range(lost: &LostRange) -> String {
 
 fn nothing_lost() -> AppError {
     AppError::Precondition {
-        reason: "NOTHING_LOST",
-        problem:
-            "no member that has answered knows more of the access log than this node has: see `comity node status`"
-                .into(),
+        reason: Reason::NothingLost,
+        problem: "no member that has answered knows more of the access log than this node has".into(),
     }
 }

@@ -6,7 +6,7 @@ use comity_core::access::Touched;
 use comity_core::canonical;
 use comity_core::release::Action as View;
 use comity_core::view::{Change, DiscoverView, LinksView, PageItem, PageStatement, ProvenItem, ViewName};
-use comity_core::{MemberId, RecordId, Timestamp, Violations};
+use comity_core::{FieldProblem, MemberId, RecordId, Timestamp, Violations};
 use comity_store::outbox::{Candidate, HeldDecisions, HeldRecord, PartyAccess};
 use ed25519_dalek::VerifyingKey;
 
@@ -56,7 +56,7 @@ impl Exchange {
     ) -> Result<(), AppError> {
         let state = self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         if self.loss_notice(partner).await?.held_up_to == 0 {
-            return Err(Violations::one("held", "was not asked for").into());
+            return Err(Violations::one("held", FieldProblem::NotAllowed.explained("was not asked for")).into());
         }
         let mut keys = self.members.node_keys_ever(self.members.member());
         keys.push(self.members.keys.node.verifying_key());
@@ -141,12 +141,12 @@ impl Exchange {
                     if (statement.federation, statement.from, statement.to) == expected {
                         records.extend(held_record(&read).map(|held| (held.record, held)));
                     } else {
-                        tracing::warn!(%partner, "it says that it holds what was released to another: passed over");
+                        tracing::warn!(%partner, "skipped a reported copy that was released to another party");
                     }
                     page = Some((&item.page, statement));
                 }
                 Err(error) => {
-                    tracing::warn!(%partner, %error, "it says that it holds what it does not prove: passed over");
+                    tracing::warn!(%partner, %error, "skipped a reported copy without a valid proof");
                 }
             }
         }

@@ -5,6 +5,7 @@ use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use comity_core::peer_problem::ExchangeProblem;
 use comity_core::view::PAGE_MAX_ITEMS;
 use comity_core::{RecordId, Timestamp, VersionId};
 use comity_store::StoreError;
@@ -50,7 +51,7 @@ pub struct PeerHealth {
     /// Whether it had nothing more to send at that time.
     pub up_to_date: bool,
     /// Why the last stream failed. Cleared when the next one works.
-    pub problem: Option<String>,
+    pub problem: Option<ExchangeProblem>,
     /// How many of its records this node holds that its own store has lost, according to its last notice.
     pub lost: u64,
     /// When its store was restored from a copy or replaced by an empty one, according to its last notice.

@@ -2,7 +2,7 @@
 
 use comity_core::dsse::Envelope;
 use comity_core::view::verify_receipt;
-use comity_core::{MemberId, Violations};
+use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::outbox::{OutboxError, Receipt};
 
 use crate::error::AppError;
@@ -22,7 +22,8 @@ impl Exchange {
         receipt: &[u8],
         underway: impl IntoIterator<Item = SentPage>,
     ) -> Result<u64, AppError> {
-        let refuse = |problem: String| AppError::from(Violations::one("receipt", problem));
+        let refuse =
+            |problem: String| AppError::from(Violations::one("receipt", FieldProblem::Invalid.explained(problem)));
         self.partner_state(partner).ok_or(AppError::NotFound("partner"))?;
         let node_key = self.members.node_key_of(partner)?;
         let envelope = Envelope::from_bytes(receipt).map_err(|e| refuse(e.to_string()))?;

@@ -5,7 +5,7 @@ use comity_core::dsse::Envelope;
 use comity_core::view::{
     self, Change, DiscoverView, PageStatement, ProvenItem, ReceiptStatement, SealedItem, sign_receipt, verify_page,
 };
-use comity_core::{MemberId, Violations};
+use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::copies::{CopyError, Progress, ReceivedItem, ReceivedPage};
 
 use crate::boxed::boxed;
@@ -82,7 +82,8 @@ impl Exchange {
         items: Vec<SealedItem>,
         next_cursor: Vec<u8>,
     ) -> Result<VerifiedPage, AppError> {
-        let refuse = |problem: String| AppError::from(Violations::one("page", problem));
+        let refuse =
+            |problem: String| AppError::from(Violations::one("page", FieldProblem::Invalid.explained(problem)));
         self.partner_state(from).ok_or(AppError::NotFound("partner"))?;
         let (node_key, ceiling) = (self.members.node_key_of(from)?, self.members.roster_row().ceiling);
         let envelope = Envelope::from_bytes(&page).map_err(|e| refuse(e.to_string()))?;
@@ -131,7 +132,7 @@ impl Exchange {
         self.access_log.record_access(record).await?;
         self.store.copies().apply_page(page).await.map_err(|error| match error {
             CopyError::Store(error) => AppError::Internal(InternalError::Store(error)),
-            other => Violations::one("page", other.to_string()).into(),
+            other => Violations::one("page", FieldProblem::Invalid.explained(other.to_string())).into(),
         })?;
         let receipt = ReceiptStatement {
             federation: statement.federation,

@@ -3,7 +3,7 @@
 
 use std::sync::atomic::Ordering;
 
-use comity_core::{MemberId, Violations};
+use comity_core::{FieldProblem, MemberId, Violations};
 use comity_store::outbox::{PartyPosition, Restored, ResumePoint};
 
 use crate::boxed::boxed;
@@ -118,7 +118,11 @@ impl Exchange {
             return Ok(Position::Lost(stored));
         }
         self.note_position_unknown(partner, true);
-        Err(Violations::one("cursor", "not a cursor that this node gave you: begin with an empty one").into())
+        Err(Violations::one(
+            "cursor",
+            FieldProblem::Invalid.explained("not a cursor that this node gave you: begin with an empty one"),
+        )
+        .into())
     }
 }
 

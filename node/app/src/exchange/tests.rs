@@ -1,7 +1,10 @@
 use comity_core::access::Outcome;
+use comity_core::document::DocumentVersion;
+use comity_core::obstacle::Obstacle;
+use comity_core::reached::Reached;
 use comity_core::testing::member;
 use comity_core::view::{Change, PageItem, ViewName};
-use comity_core::{RecordId, canonical};
+use comity_core::{RecordId, RecordKind, canonical};
 use comity_store::access_log::AccessFilter;
 
 use crate::test_node::{TestNode, operator, policy, policy_officer};
@@ -41,6 +44,53 @@ async fn a_page_has_only_shared_records_and_only_the_views_that_the_policy_allow
     let id = shared(&node).await;
     assert_eq!(first_page(&node, "DE").await, [(1, id, vec![ViewName::Discover, ViewName::Read])]);
     assert_eq!(first_page(&node, "CA").await, [(1, id, vec![ViewName::Discover])]);
+}
+
+/// A refusal to delist that is shared with DE. It needs the second version.
+async fn shared_refusal(node: &TestNode) -> RecordId {
+    let about = node.draft().await.id;
+    let document = format!(
+        r#"{{"marking":{{"tier":"official","releasable_to":["DE"]}},"about":"{about}","request":"DE-O-0000000000000001","reason":"No."}}"#
+    );
+    let created =
+        node.records.create_record(&operator(), RecordKind::DelistingRefusal, document.as_bytes(), None).await;
+    let id = created.unwrap().row.id;
+    node.approve(node.records.ask_share(&operator(), vec![(id, None)], vec![member("DE")], None).await.unwrap()).await;
+    id
+}
+
+#[tokio::test]
+async fn what_a_partner_cannot_read_gets_no_number_until_its_upgrade() {
+    let (node, de) = (TestNode::new().await, member("DE"));
+    allow(&node, "DE", &["discover"]).await;
+    let (newer, readable) = (shared_refusal(&node).await, shared(&node).await);
+    let preview = node.records.preview_share(&operator(), vec![(newer, None)], vec![de], None).await.unwrap();
+    let (needed, supported) = (DocumentVersion::SECOND, DocumentVersion::FIRST);
+    assert_eq!(preview, [Reached::new(de, newer, None, &[Obstacle::DocumentVersion { party: de, needed, supported }])]);
+    assert_eq!(first_page(&node, "DE").await, [(1, readable, vec![ViewName::Discover])]);
+    node.exchange.record_refusals(de).await.unwrap();
+    assert!(node.exchange.next_page(de, 1).await.unwrap().is_none());
+
+    node.exchange.note_document_version(de, needed).await.unwrap();
+    assert_eq!(node.exchange.next_page(de, 1).await.unwrap().unwrap().sent.last_number, 2);
+    assert_eq!(first_page(&node, "DE").await[1], (2, newer, vec![ViewName::Discover]));
+    // It goes back before it has stored the page.
+    node.exchange.note_document_version(de, supported).await.unwrap();
+    assert_eq!(first_page(&node, "DE").await[1], (2, newer, Vec::new()));
+}
+
+#[tokio::test]
+async fn a_policy_for_opinions_decides_a_refusal_to_delist() {
+    let (node, de) = (TestNode::new().await, member("DE"));
+    node.exchange.note_document_version(de, DocumentVersion::CURRENT).await.unwrap();
+    let id = shared_refusal(&node).await;
+    for (operator_in_cedar, is_allowed) in [("==", true), ("!=", false)] {
+        let text =
+            format!(r#"permit(principal, action, resource) when {{ resource.kind {operator_in_cedar} "opinion" }};"#);
+        node.approve(node.policies.ask_policy(&policy_officer(), de, text, None).await.unwrap()).await;
+        let preview = node.records.preview_share(&operator(), vec![(id, None)], vec![de], None).await.unwrap();
+        assert_eq!(preview[0].sees.is_some(), is_allowed);
+    }
 }
 
 #[tokio::test]

@@ -1,10 +1,12 @@
 //! What follows from a roster for the node of one member, `own`: who its partners are, and which keys count.
 
+use comity_core::document::DocumentVersion;
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
+use comity_core::reason::Reason;
 use comity_core::release::{Party, PartyStatus};
 use comity_core::roster::{MemberStatus, Roster};
-use comity_core::{MemberId, Violations};
+use comity_core::{FieldProblem, MemberId, Violations};
 
 use crate::error::AppError;
 
@@ -19,14 +21,14 @@ pub(super) fn own_rows(roster: &Roster, configured: &RosterMember) -> Vec<Roster
     if has_new_key && row != *configured { vec![row, configured.clone()] } else { vec![row] }
 }
 
-pub(super) fn party(roster: &Roster, member: MemberId) -> Option<Party> {
+pub(super) fn party(roster: &Roster, member: MemberId, document_version: DocumentVersion) -> Option<Party> {
     let standing = roster.get(member)?;
     let status = match standing.status {
         MemberStatus::Active => PartyStatus::Active,
         MemberStatus::Suspended => PartyStatus::Suspended,
         MemberStatus::Expelled => PartyStatus::Expelled,
     };
-    Some(Party { member, status, ceiling: standing.row.ceiling, voting: standing.row.voting })
+    Some(Party { member, status, ceiling: standing.row.ceiling, voting: standing.row.voting, document_version })
 }
 
 pub(super) fn partners(roster: &Roster, own: MemberId) -> impl Iterator<Item = &RosterMember> {
@@ -54,17 +56,17 @@ pub(super) fn ensure_partner(roster: &Roster, own: MemberId, party: MemberId, fi
     if party == own || !known {
         let others: Vec<String> = partners(roster, own).map(|row| row.member.to_string()).collect();
         let problem = format!("{party} is not a partner in this federation: expected one of {}", others.join(", "));
-        return Err(Violations::one(field, problem).into());
+        return Err(Violations::one(field, FieldProblem::NotAPartner { party }.explained(problem)).into());
     }
     Ok(())
 }
 
 pub(super) fn ensure_in_roster(roster: &Roster, own: MemberId, party: MemberId, field: &str) -> Result<(), AppError> {
     if party == own {
-        return Err(Violations::one(field, format!("{party} is this member itself")).into());
+        return Err(Violations::one(field, FieldProblem::OwnMember { party }).into());
     }
     if roster.get(party).is_none() {
-        return Err(Violations::one(field, format!("{party} is not in this federation's roster")).into());
+        return Err(Violations::one(field, FieldProblem::NotAPartner { party }).into());
     }
     Ok(())
 }
@@ -73,7 +75,7 @@ pub(super) fn node_key_of(roster: &Roster, partner: MemberId) -> Result<PublicKe
     let standing = roster.get(partner).ok_or(AppError::NotFound("partner"))?;
     if standing.node_revoked {
         return Err(AppError::Precondition {
-            reason: "KEY_REVOKED",
+            reason: Reason::KeyRevoked,
             problem: format!(
                 "the node key of {partner} was revoked: nothing that it signs counts until it is replaced"
             ),
@@ -154,7 +156,10 @@ mod tests {
     #[test]
     fn the_release_decision_gets_status_ceiling_and_vote_from_the_roster() {
         let history = history();
-        let of = |code| party(history.state.roster(), member(code)).map(|it| (it.status, it.ceiling, it.voting));
+        let of = |code| {
+            party(history.state.roster(), member(code), DocumentVersion::FIRST)
+                .map(|it| (it.status, it.ceiling, it.voting))
+        };
         assert_eq!(of("OPCW"), Some((PartyStatus::Active, Tier::Restricted, false)));
         assert_eq!(of("CA"), Some((PartyStatus::Suspended, Tier::Secret, true)));
         assert_eq!(of("AU"), Some((PartyStatus::Expelled, Tier::Secret, true)));
@@ -168,7 +173,7 @@ mod tests {
         assert_eq!(node_key_of(history.state.roster(), de).unwrap(), key);
         history.say(de, Say::Revoke(false, true));
         let roster = history.state.roster();
-        assert!(matches!(node_key_of(roster, de), Err(AppError::Precondition { reason: "KEY_REVOKED", .. })));
+        assert!(matches!(node_key_of(roster, de), Err(AppError::Precondition { reason: Reason::KeyRevoked, .. })));
         assert!(matches!(node_key_of(roster, member("JP")), Err(AppError::NotFound("partner"))));
     }
 

@@ -1,8 +1,9 @@
 //! Takes a person's decision on a match, unless it contradicts earlier ones.
 
+use comity_core::reason::Reason;
 use comity_core::same_subject::{Contradiction, Decision};
 use comity_core::subject::SourceRecord;
-use comity_core::{SpiffeId, Violations};
+use comity_core::{FieldProblem, SpiffeId, Violations};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -25,12 +26,15 @@ impl OfficialLists {
     ) -> Result<(MatchDecided, Vec<MatchDecided>), AppError> {
         let mut violations = Violations::default();
         if decision.a == decision.b {
-            violations.push("b", "is the same record as the other: name two");
+            violations.push("b", FieldProblem::Duplicate.explained("is the same record as the other: name two"));
         }
         check_because(&decision.because, &mut violations);
         for (field, record) in [("a", &decision.a), ("b", &decision.b)] {
             if !self.has_record(record).await? {
-                violations.push(field, format!("{record}: no imported list has this record"));
+                violations.push(
+                    field,
+                    FieldProblem::NotFound.explained(format!("{record}: no imported list has this record")),
+                );
             }
         }
         violations.into_result()?;
@@ -84,21 +88,21 @@ fn refusal(contradiction: &Contradiction) -> AppError {
             a.id, b.id
         ),
         Contradiction::Decisions { decisions, through } => {
-            let said =
+            let in_words =
                 |a, b, is_same| format!("{a} and {b} are {}", if is_same { "one subject" } else { "two subjects" });
             let mut decided: Vec<String> =
-                decisions.iter().take(NAMED_MAX).map(|it| said(&it.a, &it.b, it.is_same)).collect();
+                decisions.iter().take(NAMED_MAX).map(|it| in_words(&it.a, &it.b, it.is_same)).collect();
             if decisions.len() > NAMED_MAX {
                 decided.push(format!("and {} more", decisions.len() - NAMED_MAX));
             }
-            let through: Vec<String> = through.iter().take(NAMED_MAX).map(|[a, b]| said(a, b, true)).collect();
+            let through: Vec<String> = through.iter().take(NAMED_MAX).map(|[a, b]| in_words(a, b, true)).collect();
             let through = if through.is_empty() { String::new() } else { format!(", because {}", through.join(", ")) };
             format!(
                 "this contradicts what was decided before ({}){through}: first decide again on the pair that is wrong, or \
-                 withdraw what is in brackets with --anyway",
+                 force this decision, which withdraws those in brackets",
                 decided.join("; ")
             )
         }
     };
-    AppError::Precondition { reason: "CONTRADICTS", problem }
+    AppError::Precondition { reason: Reason::Contradicts, problem }
 }

@@ -1,7 +1,8 @@
 //! Judgements: the stored form of what people decide about lists.
 
+use comity_core::reason::Reason;
 use comity_core::scope::Scope;
-use comity_core::{SpiffeId, Violations, canonical};
+use comity_core::{FieldProblem, SpiffeId, Violations, canonical};
 use comity_store::judgements::{Judgement, JudgementError};
 
 use crate::error::{AppError, InternalError};
@@ -23,7 +24,8 @@ pub(crate) fn check_because(because: &str, violations: &mut Violations) {
     let chars = because.chars().count();
     if because.trim().is_empty() || chars > Scope::BECAUSE_MAX_CHARS {
         let problem = format!("expected the reason, in 1 to {} characters", Scope::BECAUSE_MAX_CHARS);
-        violations.push("because", problem);
+        violations
+            .push("because", FieldProblem::empty_or_too_long(because, Scope::BECAUSE_MAX_CHARS).explained(problem));
     }
 }
 
@@ -32,10 +34,10 @@ impl From<JudgementError> for AppError {
         let problem = error.to_string();
         match error {
             JudgementError::Conflict => Self::Conflict {
-                reason: "VERSION_CHANGED",
-                problem: format!("{problem}: see how it stands now, then try again"),
+                reason: Reason::VersionChanged,
+                problem: format!("{problem}: check its current state, then try again"),
             },
-            JudgementError::TooMany => Self::Exhausted { reason: "TOO_MANY", problem },
+            JudgementError::TooMany => Self::Exhausted { reason: Reason::TooMany, problem },
             JudgementError::Store(error) => InternalError::Store(error).into(),
         }
     }

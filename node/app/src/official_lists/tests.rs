@@ -45,7 +45,7 @@ async fn report(node: &TestNode) -> GapReport {
 async fn an_incomplete_import_makes_no_snapshot() {
     let node = TestNode::new().await;
     let refused = import(&node).await.finish(3, None, BTreeMap::new()).await.unwrap_err();
-    assert!(refused.to_string().contains("cut short"), "{refused}");
+    assert!(refused.to_string().contains("truncated"), "{refused}");
     assert!(node.official_lists.snapshots(None, None).await.unwrap().is_empty());
 }
 

@@ -33,14 +33,14 @@ pub enum PolicyFilesError {
 pub enum WrongFile {
     #[error(
         "{path}: is not the policy that was approved (version {version}): it was changed by hand. Put the approved text back, \
-         remove the file to have it written anew, or apply the change with `comity policy apply`"
+         remove the file to have it written again, or apply the change as a new policy"
     )]
     Changed {
         path: PathBuf,
         /// The version that was approved.
         version: u64,
     },
-    #[error("{path}: nobody approved a policy for {party}: move the file away and apply it with `comity policy apply`")]
+    #[error("{path}: nobody approved a policy for {party}: move the file away and apply it as a new policy")]
     Unapproved { path: PathBuf, party: MemberId },
     #[error("{path}: expected one file for each partner, named by its code, such as DE.cedar")]
     Name { path: PathBuf },

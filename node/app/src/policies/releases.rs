@@ -2,14 +2,15 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
+use comity_core::obstacle::Obstacle;
+use comity_core::reached::Reached;
 use comity_core::release::{Action as View, Party, RecordHeader, Share};
 use comity_core::{MemberId, RecordId, Timestamp};
 use comity_policy::Level;
 use comity_store::outbox::Candidate;
 use comity_store::records::StoredShare;
-use serde::Serialize;
 
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -18,15 +19,13 @@ use crate::policies::Policies;
 /// The most denials that are explained.
 const EXPLAINED_MAX: usize = 20;
 
-/// How much a partner sees of a record that is shared with it.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub struct Reached {
-    pub party: MemberId,
-    pub record: RecordId,
-    /// `discover`, `read` or `read_sources`; `None` if it sees nothing.
-    pub sees: Option<&'static str>,
-    /// The reasons, if it sees nothing.
-    pub missing: Vec<String>,
+/// Why a share gives its party nothing.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum NoAccess {
+    /// No policy allows it, it has expired, or the record was withdrawn or recalled.
+    Denied,
+    /// The party's node cannot read the record, and nothing else prevents the release.
+    HeldBack,
 }
 
 impl Policies {
@@ -43,7 +42,7 @@ impl Policies {
     pub(crate) fn candidate_header(&self, candidate: &Candidate) -> RecordHeader {
         let header = RecordHeader::new(candidate.record, candidate.marking.as_ref().clone());
         let tier = self.equivalences.tier(candidate.record.originator(), &header.marking, candidate.written);
-        RecordHeader { tier, about: candidate.about, ..header }
+        RecordHeader { tier, about: candidate.about, document_version: candidate.document_version, ..header }
     }
 
     /// What partners see of records by the policies in force, once those are shared on these terms.
@@ -57,35 +56,43 @@ impl Policies {
         let (mut reached, mut explained) = (Vec::new(), 0);
         for party in parties.iter().filter_map(|party| self.members.party(*party)) {
             for (header, sees) in self.seen_by(&party, records, &terms, now).await? {
-                let mut missing = Vec::new();
-                if sees.is_none() && explained < EXPLAINED_MAX {
-                    explained += 1;
-                    missing = policies.explain(self.members.member(), &party, &header, Some(&terms), now).missing;
-                }
-                let (party, record, sees) = (party.member, header.id, sees.map(View::as_str));
-                reached.push(Reached { party, record, sees, missing });
+                let missing = match sees {
+                    Err(NoAccess::HeldBack) => {
+                        let (needed, supported) = (header.document_version, party.document_version);
+                        vec![Obstacle::DocumentVersion { party: party.member, needed, supported }]
+                    }
+                    Err(NoAccess::Denied) if explained < EXPLAINED_MAX => {
+                        explained += 1;
+                        policies.explain(self.members.member(), &party, &header, Some(&terms), now).missing
+                    }
+                    Ok(_) | Err(NoAccess::Denied) => Vec::new(),
+                };
+                reached.push(Reached::new(party.member, header.id, sees.ok(), &missing));
             }
         }
         Ok(reached)
     }
 
-    /// The shares that give a partner no access: no policy allows it, they have expired, or the record was taken back.
+    /// The shares that give a partner no access.
     pub(crate) async fn shares_without_access(
         &self,
         shares: Vec<(RecordId, MemberId, Share)>,
-    ) -> Result<BTreeSet<(RecordId, MemberId)>, AppError> {
+    ) -> Result<BTreeMap<(RecordId, MemberId), NoAccess>, AppError> {
         // Most shares have no terms of their own, and are decided together.
         let mut alike: BTreeMap<(MemberId, Option<Timestamp>, bool), Vec<RecordId>> = BTreeMap::new();
         for (record, party, Share { until, granted }) in shares {
             alike.entry((party, until, granted)).or_default().push(record);
         }
-        let (mut blind, now) = (BTreeSet::new(), fresh::now());
+        let (mut blind, now) = (BTreeMap::new(), fresh::now());
         for ((member, until, granted), records) in alike {
-            blind.extend(records.iter().map(|record| (*record, member)));
+            blind.extend(records.iter().map(|record| ((*record, member), NoAccess::Denied)));
             let Some(party) = self.members.party(member) else { continue };
             let found = self.seen_by(&party, &records, &Share { until, granted }, now).await?;
-            for (header, _) in found.iter().filter(|(_, sees)| sees.is_some()) {
-                blind.remove(&(header.id, member));
+            for (header, sees) in found {
+                match sees {
+                    Ok(_) => blind.remove(&(header.id, member)),
+                    Err(why) => blind.insert((header.id, member), why),
+                };
             }
         }
         Ok(blind)
@@ -98,12 +105,18 @@ impl Policies {
         records: &[RecordId],
         terms: &Share,
         now: Timestamp,
-    ) -> Result<Vec<(RecordHeader, Option<View>)>, AppError> {
+    ) -> Result<Vec<(RecordHeader, Result<View, NoAccess>)>, AppError> {
         let (policies, us) = (self.in_force.load_full(), self.members.member());
         let found = self.store.outbox().candidates(party.member, records).await.map_err(InternalError::Store)?;
         let seen = found.into_iter().map(|candidate| {
             let header = self.candidate_header(&candidate);
-            let sees = policies.level(us, party, &header, Some(terms), now).action.filter(|_| !candidate.taken_back);
+            let level = |party: &Party| {
+                policies.level(us, party, &header, Some(terms), now).action.filter(|_| !candidate.taken_back)
+            };
+            let sees = level(party).ok_or_else(|| {
+                let upgraded = Party { document_version: header.document_version, ..party.clone() };
+                if level(&upgraded).is_some() { NoAccess::HeldBack } else { NoAccess::Denied }
+            });
             (header, sees)
         });
         Ok(seen.collect())

@@ -1,3 +1,4 @@
+use comity_core::reason::Reason;
 use comity_core::testing::member;
 
 use crate::approvals::view::Decided;
@@ -72,11 +73,11 @@ async fn a_change_of_an_older_version_is_refused_when_it_is_asked_for_and_when_i
         let late = node.approvals.ask(ask(is_people, false, 0).await.unwrap()).await.unwrap();
         node.approve(ask(is_people, true, 0).await.unwrap()).await;
         let refused = ask(is_people, false, 0).await;
-        assert!(matches!(refused, Err(AppError::Conflict { reason: "VERSION_CHANGED", .. })), "{refused:?}");
+        assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
         let details = node.approvals.approval_details(&approver(), &late.action).await.unwrap();
-        assert!(String::from_utf8(details.document).unwrap().contains("changed_since"));
+        assert!(!details.details.changed_since.is_empty());
         let refused = node.approvals.decide(&approver(), &late.approval.id, Decided::Yes(None)).await;
-        assert!(matches!(refused, Err(AppError::Conflict { reason: "VERSION_CHANGED", .. })), "{refused:?}");
+        assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
         node.approve(ask(is_people, false, 1).await.unwrap()).await;
     }
 }

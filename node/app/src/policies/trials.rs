@@ -2,6 +2,8 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+use comity_core::obstacle::Obstacle;
+use comity_core::reached::Reached;
 use comity_core::release::{Action as View, Party};
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp};
 use comity_policy::{CaseOutcome, Cases, Explanation, InvalidPolicy, PartnerPolicy, Policies as PolicySet};
@@ -11,7 +13,7 @@ use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::policies::Policies;
-use crate::policies::releases::{Reached, share_of};
+use crate::policies::releases::share_of;
 
 /// How many records are decided in one step.
 const STEP_RECORDS: usize = 1_000;
@@ -92,7 +94,7 @@ impl Policies {
         let mut explained =
             self.in_force.load().explain(self.members.member(), &party, &header, share.as_ref(), fresh::now());
         if candidate.taken_back {
-            explained.missing.insert(0, format!("{record} was withdrawn or recalled: nobody is given it"));
+            explained.missing.insert(0, Obstacle::Withdrawn { record });
         }
         Ok(explained)
     }
@@ -145,9 +147,8 @@ impl Policies {
             Err(error) => return Err(error),
         };
         let reached = simulation.changes.into_iter().map(|change| {
-            let missing =
-                if change.after.is_none() { vec!["this policy ends what it sees now".to_owned()] } else { vec![] };
-            Reached { party, record: change.record, sees: change.after.map(View::as_str), missing }
+            let missing = change.after.is_none().then_some(Obstacle::EndedByNewPolicy);
+            Reached::new(party, change.record, change.after, missing.as_slice())
         });
         Ok((reached.collect(), simulation.unnamed))
     }

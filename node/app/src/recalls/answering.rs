@@ -2,8 +2,9 @@
 
 use comity_core::access::Touched;
 use comity_core::dsse::Envelope;
+use comity_core::reason::Reason;
 use comity_core::recall::{Answer, AnswerStatement, sign_answer, verify_recall};
-use comity_core::{MemberId, RecordId, Violations};
+use comity_core::{FieldProblem, MemberId, RecordId, Violations};
 use comity_store::StoreError;
 use comity_store::recalls::{NewAnswer, NewReceivedRecall, ReceivedRecall, TakenRecall};
 
@@ -23,7 +24,8 @@ impl Recalls {
     /// It is not signed by the originator, not about its own record, or the copy could not be deleted.
     #[boxed]
     pub async fn carry_out_recall(&self, origin: MemberId, envelope: &[u8]) -> Result<(), AppError> {
-        let refuse = |problem: String| AppError::from(Violations::one("recall", problem));
+        let refuse =
+            |problem: String| AppError::from(Violations::one("recall", FieldProblem::Invalid.explained(problem)));
         let key = self.members.node_key_of(origin)?;
         let signed = Envelope::from_bytes(envelope).map_err(|e| refuse(e.to_string()))?;
         let statement =
@@ -65,7 +67,7 @@ impl Recalls {
                 return Ok(());
             }
         }
-        Err(AppError::Exhausted { reason: "TOO_BUSY", problem: "holds on the copy come and go: try again".into() })
+        Err(AppError::Exhausted { reason: Reason::TooBusy, problem: "holds on the copy come and go: try again".into() })
     }
 
     /// Removes what was deleted from the store's files, and then answers the recalls of those copies. Returns `false` if a reader of the

@@ -1,11 +1,12 @@
 //! Copies that this member must retain, and recalls that it cannot comply with.
 
+use comity_core::action::RecallAction;
+use comity_core::outcome::Outcome;
 use comity_core::recall::{Answer, BECAUSE_MAX_CHARS};
-use comity_core::{RecordId, SpiffeId, Violations};
+use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 use comity_store::recalls::CopyHold;
 
 use crate::action::Asked;
-use crate::action::recalls::RecallAction;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -29,13 +30,17 @@ impl Recalls {
             Some(because) => {
                 ensure_reason(because)?;
                 if record.originator() == self.members.member() {
-                    return Err(Violations::one("record", "is this member's own: nobody recalls it from here").into());
+                    return Err(Violations::one(
+                        "record",
+                        FieldProblem::OwnRecord.explained("is this member's own: nobody recalls it from here"),
+                    )
+                    .into());
                 }
                 self.records.record(author, record).await?;
                 format!("retain the copy of {record} against its recall")
             }
             None if held && self.records.may_know(author, record).await? => {
-                format!("let the copy of {record} be given up again")
+                format!("stop retaining the copy of {record}")
             }
             None => return Err(AppError::NotFound("hold")),
         };
@@ -48,7 +53,7 @@ impl Recalls {
         because: Option<String>,
         author: &SpiffeId,
         approver: &SpiffeId,
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let recalls = self.store.received_recalls();
         let Some(because) = because else {
             recalls.lift_hold(record).await.map_err(InternalError::Store)?;
@@ -58,11 +63,11 @@ impl Recalls {
                     self.answer(recall.origin, recall.recall, record, Vec::new(), None).await?;
                 }
             }
-            return Ok(format!("the copy of {record} is given up on request"));
+            return Ok(Outcome::CopyNoLongerRetained { record });
         };
         let hold = CopyHold { record, because, author: author.clone(), approver: approver.clone(), at: fresh::now() };
         recalls.put_hold(hold).await.map_err(InternalError::Store)?;
-        Ok(format!("the copy of {record} is retained"))
+        Ok(Outcome::CopyRetained { record })
     }
 
     /// Asks that a recall be answered with "cannot comply", because a copy is outside this member's control.
@@ -86,17 +91,22 @@ impl Recalls {
         Ok(Asked::new(author, RecallAction::CannotComply { recall: found.recall, because }, summary, None))
     }
 
-    pub(crate) async fn cannot_comply(&self, recall: RecordId, because: String) -> Result<String, AppError> {
+    pub(crate) async fn cannot_comply(&self, recall: RecordId, because: String) -> Result<Outcome, AppError> {
         let found = self.store.received_recalls().list(Some(recall), 1).await.map_err(InternalError::Store)?;
         let found = found.first().ok_or(AppError::NotFound("recall"))?;
         self.answer(found.origin, found.recall, found.record, Vec::new(), Some(because)).await?;
-        Ok(format!("{} is told that its recall of {} cannot be complied with", found.origin, found.record))
+        Ok(Outcome::CannotComply { originator: found.origin, record: found.record })
     }
 }
 
 fn ensure_reason(because: &str) -> Result<(), AppError> {
     if because.trim().is_empty() || because.chars().count() > BECAUSE_MAX_CHARS {
-        return Err(Violations::one("because", format!("expected 1 to {BECAUSE_MAX_CHARS} characters")).into());
+        return Err(Violations::one(
+            "because",
+            FieldProblem::empty_or_too_long(because, BECAUSE_MAX_CHARS)
+                .explained(format!("expected 1 to {BECAUSE_MAX_CHARS} characters")),
+        )
+        .into());
     }
     Ok(())
 }

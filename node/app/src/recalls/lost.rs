@@ -1,14 +1,16 @@
 //! Records that this node's store has lost and partners hold: seeing which they are, and recalling them, one by one or all at once.
 
+use comity_core::action::RecallAction;
 use comity_core::canonical::Hex32;
 use comity_core::counted;
 use comity_core::document::{Document, Recall};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, sha256};
 use comity_store::lost::LostRecord;
 use comity_store::records::NewRecord;
 
 use crate::action::Asked;
-use crate::action::recalls::RecallAction;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -113,7 +115,7 @@ impl Recalls {
         until: Timestamp,
         reason: &str,
         seed: Hex32,
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let lost = self.store.lost_records();
         let records = match record {
             Some(record) => vec![record],
@@ -126,9 +128,7 @@ impl Recalls {
         }
         self.notify_recalls();
         let left = lost.to_recall(until, 1).await.map_err(InternalError::Store)?.len();
-        let more = if record.is_none() && left > 0 { "; there are more: ask again" } else { "" };
-        let records = if recalled == 1 { "record is" } else { "records are" };
-        Ok(format!("{recalled} lost {records} recalled{more}"))
+        Ok(Outcome::LostRecordsRecalled { count: recalled, has_more: record.is_none() && left > 0 })
     }
 
     /// The recall of a lost record. Its id, version and salts are derived from `seed`, so that a retry makes the same
@@ -153,7 +153,7 @@ impl Recalls {
 
 fn not_cleared() -> AppError {
     AppError::Forbidden {
-        reason: "NOT_CLEARED",
+        reason: Reason::NotCleared,
         problem:
             "how secret a lost record was is lost, too: only who is cleared for this node's highest tier sees them"
                 .into(),
@@ -162,7 +162,7 @@ fn not_cleared() -> AppError {
 
 fn nothing_lost() -> AppError {
     AppError::Precondition {
-        reason: "NOTHING_TO_RECALL",
+        reason: Reason::NothingToRecall,
         problem:
             "no partner has said that it holds a record which this node's store has lost and which is not recalled"
                 .into(),

@@ -1,7 +1,7 @@
 //! Remembers which entry a draft is meant to amend. The request to table it must name the entry again.
 
 use comity_core::list::EntryId;
-use comity_core::{RecordId, RecordKind, SpiffeId, Violations, canonical};
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations, canonical};
 use comity_store::judgements::Judgement;
 use serde::{Deserialize, Serialize};
 
@@ -35,7 +35,7 @@ impl Records {
         entry: &EntryId,
     ) -> Result<OwnRecord, AppError> {
         if self.consensus.read(|list| list.entry(entry).is_none()) {
-            return Err(Violations::one("amends", format!("{entry} is not on the agreed list")).into());
+            return Err(Violations::one("amends", FieldProblem::NotListed { entry: entry.to_string() }).into());
         }
         let created = self.create_record(author, RecordKind::Proposal, document, request_id).await?;
         self.note_amended(author, created.row.id, entry).await?;

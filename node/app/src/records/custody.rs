@@ -1,12 +1,13 @@
 //! Handovers of the material of an evidence reference. Unlike other changes, they keep the reference's shares.
 
+use comity_core::action::RecordAction;
 use comity_core::canonical::{self, Hex32};
 use comity_core::document::{CustodyEvent, Document};
-use comity_core::{MemberId, RecordId, SpiffeId, VersionId, Violations};
+use comity_core::outcome::Outcome;
+use comity_core::{FieldProblem, MemberId, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::{Revision, StoredRecord};
 
 use crate::action::Asked;
-use crate::action::records::RecordAction;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -28,8 +29,8 @@ impl Records {
         event: &[u8],
     ) -> Result<Option<Asked>, AppError> {
         let row = self.own_row(author, id).await?;
-        let event: CustodyEvent =
-            canonical::from_slice(event).map_err(|error| Violations::one("event", error.to_string()))?;
+        let event: CustodyEvent = canonical::from_slice(event)
+            .map_err(|error| Violations::one("event", FieldProblem::Invalid.explained(error.to_string())))?;
         let document = with_event(&row, &event)?;
         let (version, salts) = (fresh::version()?, [fresh::salt()?, fresh::salt()?]);
         let parties = holders(&row);
@@ -53,7 +54,7 @@ impl Records {
         event: &CustodyEvent,
         parties: &[MemberId],
         salts: [Hex32; 2],
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let records = self.store.records();
         let row = records.get(id).await.map_err(InternalError::Store)?;
         let mut row = row.ok_or(AppError::NotFound(id.kind().as_str()))?;
@@ -66,20 +67,18 @@ impl Records {
             let revision = Revision { version, document, author: author.clone(), at: fresh::now(), salts };
             row = records.revise_for(id, row.version, revision, parties.iter().copied().collect()).await?;
         }
-        Ok(match holders(&row).as_slice() {
-            [] => format!("the handover is added to {id}, which is no longer shared"),
-            holders => format!(
-                "the handover is added to {id}, which stays shared with {}, as far as the policy for each allows",
-                joined(holders)
-            ),
-        })
+        Ok(Outcome::HandoverAdded { record: id, parties: holders(&row) })
     }
 }
 
 /// The document of a reference, with one more event.
 fn with_event(row: &StoredRecord, event: &CustodyEvent) -> Result<Document, AppError> {
     let Document::Evidence(mut evidence) = row.document.clone() else {
-        return Err(Violations::one("id", "expected an evidence reference, such as FR-E-8K3M9QXT2V4N6R7W").into());
+        return Err(Violations::one(
+            "id",
+            FieldProblem::Invalid.explained("expected an evidence reference, such as FR-E-8K3M9QXT2V4N6R7W"),
+        )
+        .into());
     };
     ensure_not_taken_back(row)?;
     evidence.custody.push(event.clone());

@@ -1,26 +1,29 @@
 //! Requests for delisting. The member that receives one registers it, and the member that proposed the entry answers.
-//! Request and answer are stored as opinions on the entry's proposal.
+//! Each request and refusal is one record. Its form is chosen when it is written, by the version that the other member reads, and never
+//! changes. It is not written again while it is held back from that member. So nobody gets it in two forms.
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_core::delisting::{DelistingRefusal, DelistingRequest, NOTE_MAX_CHARS};
-use comity_core::document::{Document, Opinion, ReadBody, Stance};
-use comity_core::list::{BallotId, BallotState, Motion};
-use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, Violations};
+use comity_core::delisting::{self, DelistingRefusal, DelistingRequest, NOTE_MAX_CHARS};
+use comity_core::document::{Document, DocumentVersion, ReadBody};
+use comity_core::list::{BallotId, BallotState, EntryId, Motion};
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Tier, Timestamp, Violations};
 use comity_store::judgements::{Judgement, JudgementError};
 use comity_store::records::RecordState;
+use jiff::civil::Date;
 
 use crate::action::Asked;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
-use crate::policies::releases::share_of;
+use crate::policies::releases::{NoAccess, share_of};
 use crate::records::Records;
 use crate::records::view::ReceivedCopy;
 
-/// How many opinions are read in one step, and the most steps.
+/// How many records are read in one step, and the most steps.
 const READ_AT_ONCE: usize = 200;
 const READS_MAX: usize = 50;
 /// The kind of the stored note that names the petitioner. It is never shared.
@@ -29,8 +32,11 @@ const PETITIONER: &str = "delisting_wrote";
 /// A request to register.
 #[derive(Debug, Clone)]
 pub struct NewDelistingRequest {
-    /// What the other member is told.
-    pub request: DelistingRequest,
+    pub entry: EntryId,
+    pub received: Date,
+    pub due: Date,
+    /// For the member that answers.
+    pub note: String,
     /// Who wrote, and how they can be reached. It stays on this node.
     pub from: String,
 }
@@ -52,9 +58,7 @@ pub enum DelistingOutcome {
 /// A request and its status.
 #[derive(Debug, Clone)]
 pub struct DelistingView {
-    /// The opinion that holds it.
     pub id: RecordId,
-    pub marking: Marking,
     pub request: DelistingRequest,
     /// Who has to answer it.
     pub proposer: MemberId,
@@ -66,7 +70,7 @@ pub struct DelistingView {
 /// The status of a request for delisting.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum DelistingState {
-    /// The proposer has not been told yet: another person has to approve that.
+    /// The proposer does not see it: nobody has approved it yet, no policy allows it, or the proposer's node cannot read it.
     NotSent,
     /// The proposer has not answered.
     Waiting,
@@ -78,36 +82,29 @@ pub enum DelistingState {
     Refused(String),
 }
 
-/// An opinion that is a request or an answer to one.
-struct DelistingOpinion {
+/// A request or a refusal, in either form.
+struct DelistingRecord {
     id: RecordId,
-    marking: Marking,
-    about: RecordId,
-    content: Content,
-    /// For this member's opinion, the partners that see it; `None` for a received one.
+    content: ReadBody,
+    /// For this member's record, the partners that see it; `None` for a received one.
     shown_to: Option<BTreeSet<MemberId>>,
+    /// The partners that get it once their node is upgraded.
+    held_back_from: BTreeSet<MemberId>,
 }
 
-enum Content {
-    Request(DelistingRequest),
-    Refusal(DelistingRefusal),
-}
-
-impl Content {
-    fn read(opinion: &Opinion) -> Option<Self> {
-        let text = opinion.text.as_deref()?;
-        let request = DelistingRequest::from_text(text).map(Self::Request);
-        request.or_else(|| DelistingRefusal::from_text(text).map(Self::Refusal))
+impl DelistingRecord {
+    /// `None` for any other record.
+    fn read(id: RecordId, body: ReadBody, shown_to: Option<BTreeSet<MemberId>>) -> Option<Self> {
+        let content = body.upgraded();
+        matches!(content, ReadBody::DelistingRequest(_) | ReadBody::DelistingRefusal(_)).then_some(Self {
+            id,
+            content,
+            shown_to,
+            held_back_from: BTreeSet::new(),
+        })
     }
-}
 
-/// Whether an opinion is a request or an answer to one.
-pub(super) fn is_about(opinion: &Opinion) -> bool {
-    Content::read(opinion).is_some()
-}
-
-impl DelistingOpinion {
-    /// Whether a member knows this opinion. Only then does it have an effect for that member.
+    /// Whether a member knows this record. Only then does it have an effect for that member.
     fn is_visible_to(&self, member: MemberId) -> bool {
         self.id.originator() == member || self.shown_to.as_ref().is_none_or(|parties| parties.contains(&member))
     }
@@ -118,81 +115,120 @@ impl Records {
     /// approved.
     ///
     /// # Errors
-    /// The entry is not on the list, its proposer is no longer active, or a field is invalid.
+    /// The entry is not on the list, its proposer is no longer active, a field is invalid, or the same request is held back.
     #[boxed]
     pub async fn register_delisting(
         &self,
         author: &SpiffeId,
         new: NewDelistingRequest,
     ) -> Result<DelistingOutcome, AppError> {
-        let NewDelistingRequest { request, from } = new;
+        let NewDelistingRequest { entry, received, due, note, from } = new;
         // In another time zone it may already be tomorrow.
         let today = fresh::now().to_jiff().to_zoned_datetime(jiff::tz::TimeZone::UTC).date();
-        request.check(today.tomorrow().unwrap_or(today))?;
-        if from.chars().count() > NOTE_MAX_CHARS {
-            return Err(Violations::one("from", format!("longer than {NOTE_MAX_CHARS} characters")).into());
+        let mut violations = Violations::default();
+        if received > today.tomorrow().unwrap_or(today) {
+            let description =
+                format!("{received} is in the future: expected the day on which the request was received");
+            violations.push("received", FieldProblem::InFuture.explained(description));
         }
-        let found =
-            self.consensus.read(|list| list.entry(&request.entry).map(|it| (it.proposal, it.proposer, it.is_listed())));
+        delisting::check_request(received, due, &note, &mut violations);
+        if from.chars().count() > NOTE_MAX_CHARS {
+            violations.push("from", FieldProblem::TooLong { max: NOTE_MAX_CHARS });
+        }
+        violations.into_result()?;
+        let found = self.consensus.read(|list| list.entry(&entry).map(|it| (it.proposal, it.proposer, it.is_listed())));
         let (proposal, proposer, is_listed) = found.ok_or(AppError::NotFound("entry"))?;
         if !is_listed {
-            let problem = format!("{} is not on the list any more: there is nothing to ask for", request.entry);
-            return Err(AppError::Precondition { reason: "NOT_LISTED", problem });
+            let problem = format!("{entry} is no longer listed: there is nothing to request");
+            return Err(AppError::Precondition { reason: Reason::NotListed, problem });
         }
         if proposer != self.members.member() && !self.members.exchanges_with(proposer) {
-            let problem = format!(
-                "{proposer} proposed {} and takes part no more: table the delisting yourself, with `comity list delist`",
-                request.entry
-            );
-            return Err(AppError::Precondition { reason: "PROPOSER_LEFT", problem });
+            let problem =
+                format!("{proposer} proposed {entry} and is no longer a member: table the delisting yourself");
+            return Err(AppError::Precondition { reason: Reason::ProposerLeft, problem });
         }
-        self.store_and_ask_share(author, proposal, proposer, (Stance::Question, request.to_text()), from).await
+        self.ensure_not_held_back(author, proposer, |earlier| {
+            matches!(earlier, ReadBody::DelistingRequest(it) if it.about == proposal && it.entry == entry && it.received == received)
+        })
+        .await?;
+        let request =
+            DelistingRequest { marking: self.marking_for(proposer), about: proposal, entry, received, due, note };
+        self.store_and_ask_share(author, Document::DelistingRequest(request), proposer, from).await
     }
 
     /// Answers that an entry stays on the list.
     ///
     /// # Errors
-    /// There is no such request that this member has to answer, or it was answered already.
+    /// There is no such request that this member has to answer, it was answered already, or a refusal of it is held back.
     #[boxed]
     pub async fn refuse_delisting(
         &self,
         author: &SpiffeId,
         id: RecordId,
-        because: String,
+        reason: String,
     ) -> Result<DelistingOutcome, AppError> {
-        let refusal = DelistingRefusal { request: id, because };
-        refusal.check()?;
+        let mut violations = Violations::default();
+        delisting::check_reason("because", &reason, &mut violations);
+        violations.into_result()?;
         let requests = self.delisting_requests(author).await?;
         let request = requests.into_iter().find(|it| it.id == id && it.proposer == self.members.member());
         let request = request.ok_or(AppError::NotFound("request"))?;
         if request.state != DelistingState::Waiting {
             return Err(AppError::Conflict {
-                reason: "ALREADY_ANSWERED",
+                reason: Reason::AlreadyAnswered,
                 problem: format!("{id} was answered already"),
             });
         }
-        let proposal = self.consensus.read(|list| list.entry(&request.request.entry).map(|entry| entry.proposal));
-        let proposal = proposal.ok_or(AppError::NotFound("entry"))?;
-        self.store_and_ask_share(author, proposal, id.originator(), (Stance::Support, refusal.to_text()), String::new())
-            .await
+        let to = id.originator();
+        self.ensure_not_held_back(
+            author,
+            to,
+            |earlier| matches!(earlier, ReadBody::DelistingRefusal(it) if it.request == id),
+        )
+        .await?;
+        let refusal =
+            DelistingRefusal { marking: self.marking_for(to), about: request.request.about, request: id, reason };
+        self.store_and_ask_share(author, Document::DelistingRefusal(refusal), to, String::new()).await
     }
 
-    /// Stores an opinion, and asks to share it with `to`.
+    /// Refuses to write again what is held back from `to`, which would get both records after its upgrade.
+    async fn ensure_not_held_back(
+        &self,
+        author: &SpiffeId,
+        to: MemberId,
+        is_same: impl Fn(&ReadBody) -> bool,
+    ) -> Result<(), AppError> {
+        let all = self.delisting_records(author).await?;
+        let Some(earlier) = all.iter().find(|it| it.held_back_from.contains(&to) && is_same(&it.content)) else {
+            return Ok(());
+        };
+        let problem = format!("this was approved already as {}, which {to} gets once its node is upgraded", earlier.id);
+        Err(AppError::Conflict { reason: Reason::HeldBack, problem })
+    }
+
+    fn marking_for(&self, to: MemberId) -> Marking {
+        let releasable_to = if to == self.members.member() { [].into() } else { [to].into() };
+        Marking { releasable_to, ..Marking::originator_only(Tier::Official) }
+    }
+
+    /// Stores a request or refusal in a form that `to` reads, and asks to share it with `to`.
     async fn store_and_ask_share(
         &self,
         author: &SpiffeId,
-        about: RecordId,
+        document: Document,
         to: MemberId,
-        (stance, text): (Stance, String),
         from: String,
     ) -> Result<DelistingOutcome, AppError> {
         let is_own = to == self.members.member();
-        let releasable_to = if is_own { [].into() } else { [to].into() };
-        let marking = Marking { releasable_to, ..Marking::originator_only(Tier::Official) };
         let mut violations = Violations::default();
-        self.check_marking(author, &marking, &mut violations);
+        self.check_marking(author, document.marking(), &mut violations);
         violations.into_result()?;
-        let document = Document::Opinion(Opinion { marking, about, stance, text: Some(text) });
+        let version = if is_own {
+            DocumentVersion::CURRENT
+        } else {
+            self.members.document_version_of(to).unwrap_or(DocumentVersion::FIRST)
+        };
+        let document = document.for_version(version);
         document.check()?;
         let new = self.new_record(author, document)?;
         if !from.is_empty() {
@@ -207,7 +243,7 @@ impl Records {
             };
             self.store.judgements().add(vec![wrote], None).await.map_err(|error| match error {
                 JudgementError::Store(error) => AppError::from(InternalError::Store(error)),
-                other => AppError::Exhausted { reason: "TOO_MANY_REQUESTS", problem: other.to_string() },
+                other => AppError::Exhausted { reason: Reason::TooManyRequests, problem: other.to_string() },
             })?;
         }
         let row = self.store.records().create(new).await?;
@@ -225,38 +261,38 @@ impl Records {
     /// The store cannot be read.
     #[boxed]
     pub async fn delisting_requests(&self, person: &SpiffeId) -> Result<Vec<DelistingView>, AppError> {
-        let all = self.delisting_opinions(person).await?;
+        let all = self.delisting_records(person).await?;
         // INVARIANT: a refusal counts only if it is the proposer's, and is visible to the member that asked.
         let refusals: BTreeMap<(RecordId, RecordId), &str> = all
             .iter()
             .filter_map(|found| match &found.content {
-                Content::Refusal(refusal) => Some((found, refusal)),
-                Content::Request(_) => None,
+                ReadBody::DelistingRefusal(refusal) => Some((found, refusal)),
+                _ => None,
             })
             .filter(|(found, refusal)| {
-                found.id.originator() == found.about.originator() && found.is_visible_to(refusal.request.originator())
+                found.id.originator() == refusal.about.originator() && found.is_visible_to(refusal.request.originator())
             })
-            .map(|(found, refusal)| ((refusal.request, found.about), refusal.because.as_str()))
+            .map(|(_, refusal)| ((refusal.request, refusal.about), refusal.reason.as_str()))
             .collect();
         let wrote = self.store.judgements().in_force(PETITIONER).await.map_err(InternalError::Store)?;
         let read = |it: Judgement| (it.matter, String::from_utf8_lossy(&it.document).into_owned());
         let mut wrote: BTreeMap<String, String> = wrote.into_iter().map(read).collect();
         let mut views = Vec::new();
         for found in &all {
-            let Content::Request(request) = &found.content else { continue };
+            let ReadBody::DelistingRequest(request) = &found.content else { continue };
             let entry = self.consensus.read(|list| {
                 let entry = list.entry(&request.entry)?;
                 Some((entry.proposal, entry.proposer, entry.is_listed()))
             });
-            // If it is not about the entry's own proposal, it is an ordinary opinion.
-            let Some((_, proposer, is_listed)) = entry.filter(|(proposal, ..)| *proposal == found.about) else {
+            // If it is not about the entry's own proposal, it has no effect.
+            let Some((_, proposer, is_listed)) = entry.filter(|(proposal, ..)| *proposal == request.about) else {
                 continue;
             };
             let state = if let Some(ballot) = self.delisting_ballot(request) {
                 DelistingState::Tabled(ballot)
             } else if !is_listed {
                 DelistingState::LeftList
-            } else if let Some(because) = refusals.get(&(found.id, found.about)) {
+            } else if let Some(because) = refusals.get(&(found.id, request.about)) {
                 DelistingState::Refused((*because).to_owned())
             } else if !found.is_visible_to(proposer) {
                 DelistingState::NotSent
@@ -264,8 +300,7 @@ impl Records {
                 DelistingState::Waiting
             };
             let from = wrote.remove(&found.id.to_string()).unwrap_or_default();
-            let (marking, request) = (found.marking.clone(), request.clone());
-            views.push(DelistingView { id: found.id, marking, request, proposer, from, state });
+            views.push(DelistingView { id: found.id, request: request.clone(), proposer, from, state });
         }
         views.sort_by_key(|view| (view.request.due, view.id));
         Ok(views)
@@ -292,8 +327,8 @@ impl Records {
         })
     }
 
-    /// Requests and answers that were not taken back, this member's and partners', as far as a person may see them.
-    async fn delisting_opinions(&self, person: &SpiffeId) -> Result<Vec<DelistingOpinion>, AppError> {
+    /// Requests and answers that were not withdrawn or recalled, this member's and partners', as far as a person may see them.
+    async fn delisting_records(&self, person: &SpiffeId) -> Result<Vec<DelistingRecord>, AppError> {
         let (mut all, mut shares, mut below) = (Vec::new(), Vec::new(), None);
         for _ in 0..READS_MAX {
             let rows = self.store.records().list(Some(RecordKind::Opinion), below, READ_AT_ONCE).await;
@@ -301,25 +336,27 @@ impl Records {
             let last = rows.len() < READ_AT_ONCE;
             below = rows.last().map(|row| row.position);
             for row in rows {
-                let Document::Opinion(opinion) = &row.document else { continue };
-                let stands = row.recalled.is_none() && row.state != RecordState::Withdrawn;
-                if stands
+                let is_current = row.recalled.is_none() && row.state != RecordState::Withdrawn;
+                let shown_to = Some(row.shares.keys().copied().collect());
+                if is_current
                     && self.may_see_own(person, &row)
-                    && let Some(content) = Content::read(opinion)
+                    && let Some(found) = DelistingRecord::read(row.id, row.document.read_body(), shown_to)
                 {
                     shares.extend(row.shares.iter().map(|(party, share)| (row.id, *party, share_of(share))));
-                    let (marking, shown_to) = (opinion.marking.clone(), Some(row.shares.keys().copied().collect()));
-                    all.push(DelistingOpinion { id: row.id, marking, about: opinion.about, content, shown_to });
+                    all.push(found);
                 }
             }
             if last {
                 break;
             }
         }
-        // INVARIANT: a share that no policy allows does not count as sent.
+        // INVARIANT: a share that gives no access does not count as sent.
         let blind = self.policies.shares_without_access(shares).await?;
-        for DelistingOpinion { id, shown_to, .. } in &mut all {
-            shown_to.iter_mut().for_each(|parties| parties.retain(|party| !blind.contains(&(*id, *party))));
+        for DelistingRecord { id, shown_to, held_back_from, .. } in &mut all {
+            let Some(parties) = shown_to else { continue };
+            held_back_from
+                .extend(parties.iter().filter(|party| blind.get(&(*id, **party)) == Some(&NoAccess::HeldBack)));
+            parties.retain(|party| !blind.contains_key(&(*id, *party)));
         }
         below = None;
         for _ in 0..READS_MAX {
@@ -329,18 +366,8 @@ impl Records {
             below = copies.last().map(|copy| copy.position);
             for copy in copies {
                 let copy = ReceivedCopy::read(copy)?;
-                if self.may_see_copy(person, &copy)
-                    && let Some(ReadBody::Opinion(opinion)) = &copy.body
-                    && let Some(content) = Content::read(opinion)
-                {
-                    let marking = copy.discover.marking.clone();
-                    all.push(DelistingOpinion {
-                        id: copy.record,
-                        marking,
-                        about: opinion.about,
-                        content,
-                        shown_to: None,
-                    });
+                if self.may_see_copy(person, &copy) {
+                    all.extend(copy.body.and_then(|body| DelistingRecord::read(copy.record, body, None)));
                 }
             }
             if last {

@@ -5,14 +5,16 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
+use comity_core::action::RecordAction;
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Grant, GrantDecision, IntendedUse, Purpose, ReadBody, Request, answer_marking};
+use comity_core::outcome::Outcome;
+use comity_core::reason::Reason;
 use comity_core::release::Share;
-use comity_core::{Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations};
+use comity_core::{FieldProblem, Marking, MemberId, RecordId, RecordKind, SpiffeId, Timestamp, VersionId, Violations};
 use comity_store::records::{NewRecord, NewShare, Onward, StoredShare};
 
 use crate::action::Asked;
-use crate::action::records::RecordAction;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
@@ -104,7 +106,11 @@ impl Records {
         until: Option<Timestamp>,
     ) -> Result<Asked, AppError> {
         let RecordView::Received(copy) = self.record(author, record).await? else {
-            return Err(Violations::one("record", format!("{record} is this member's own: share it")).into());
+            return Err(Violations::one(
+                "record",
+                FieldProblem::OwnRecord.explained(format!("{record} is this member's own: share it")),
+            )
+            .into());
         };
         self.members.ensure_in_roster(to, "to")?;
         let marking = answer_marking(record, &copy.discover.marking);
@@ -131,8 +137,12 @@ impl Records {
             RecordKind::Request => Some(self.request(author, new.about).await?),
             _ => None,
         };
-        let missing =
-            |field: &str| AppError::from(Violations::one(field, "is missing: there is no request that says it"));
+        let missing = |field: &str| {
+            AppError::from(Violations::one(
+                field,
+                FieldProblem::Required.explained("is missing: there is no request that says it"),
+            ))
+        };
         let record = request.as_ref().map_or(new.about, |request| request.about);
         let to = new.to.or(request.as_ref().map(|request| request.to)).ok_or_else(|| missing("to"))?;
         let requested = request.as_ref().map(|request| Purpose::from_text(&request.purpose));
@@ -155,7 +165,7 @@ impl Records {
         let row = self.current(author, record, None).await?;
         ensure_not_taken_back(&row)?;
         if until.is_some_and(|until| until <= fresh::now()) {
-            return Err(Violations::one("until", "is past: expected an instant to come").into());
+            return Err(Violations::one("until", FieldProblem::InPast).into());
         }
         self.members.ensure_in_roster(to, "to")?;
         if new.decision == GrantDecision::Granted {
@@ -188,9 +198,11 @@ impl Records {
     /// A request that reached this node and is about a record of this member.
     async fn request(&self, person: &SpiffeId, id: RecordId) -> Result<Request, AppError> {
         let RecordView::Received(copy) = self.record(person, id).await? else {
-            return Err(
-                Violations::one("about", format!("{id} is this member's own: its originator answers it")).into()
-            );
+            return Err(Violations::one(
+                "about",
+                FieldProblem::OwnRecord.explained(format!("{id} is this member's own: its originator answers it")),
+            )
+            .into());
         };
         match copy.body {
             Some(ReadBody::Request(request)) if request.about.originator() == self.members.member() => Ok(request),
@@ -217,9 +229,9 @@ impl Records {
         if level.action.is_some() {
             return Ok(());
         }
-        let missing = explained.missing.join("; ");
+        let missing = explained.missing.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ");
         Err(AppError::Precondition {
-            reason: "NOT_RELEASABLE",
+            reason: Reason::NotReleasable,
             problem: format!("{record} would not go to {to}: {missing}"),
         })
     }
@@ -230,7 +242,7 @@ impl Records {
         grant: &Grant,
         ids: (RecordId, VersionId, VersionId),
         salts: [Hex32; 2],
-    ) -> Result<String, AppError> {
+    ) -> Result<Outcome, AppError> {
         let (id, version, grant_version) = ids;
         let now = fresh::now();
         let document = Document::Grant(grant.clone());
@@ -262,14 +274,14 @@ impl Records {
             });
         }
         self.store.records().create_and_share(vec![new], shares).await?;
-        let said = match grant.decision {
-            GrantDecision::Granted => format!("{} is released onward to {} by {id}", grant.about, grant.to),
-            GrantDecision::Refused => format!("{} is not released to {}: {id}", grant.about, grant.to),
-        };
-        let Some(asked_by) = grant.request.map(|request| request.originator()) else { return Ok(said) };
-        let plain = Share { until: None, granted: false };
-        let unheard = self.who_sees_nothing(&[asked_by], &[id], plain).await?;
-        Ok(if unheard.is_empty() { said } else { format!("{said}. Of this answer{}", unheard.trim_start_matches(';')) })
+        let requester = grant.request.map(|request| request.originator());
+        let reached = self.policies.reached(requester.as_slice(), &[id], Share::PLAIN).await?;
+        let unseen_by = reached.iter().find(|it| it.sees.is_none()).map(|it| it.party);
+        let (record, to) = (grant.about, grant.to);
+        Ok(match grant.decision {
+            GrantDecision::Granted => Outcome::Released { record, to, grant: id, unseen_by },
+            GrantDecision::Refused => Outcome::ReleaseRefused { record, to, grant: id, unseen_by },
+        })
     }
 
     /// Requests that this member made and those that reached it, each with its answer, newest first.
@@ -362,11 +374,11 @@ fn ensure_use_allowed(record: RecordId, marking: &Marking, intended_use: Option<
         return Ok(());
     }
     let problem = format!(
-        "{record} may never be used in proceedings (marking.handling: never): it can be released as a lead, with --use lead. \
+        "{record} may never be used in proceedings (marking.handling: never): it can be released as a lead. \
          Only {} can change the marking",
         record.originator()
     );
-    Err(AppError::Precondition { reason: "NEVER_IN_PROCEEDINGS", problem })
+    Err(AppError::Precondition { reason: Reason::NeverInProceedings, problem })
 }
 
 fn state_of(grant: &Grant, now: Timestamp) -> OnwardState {

@@ -1,7 +1,7 @@
 //! Opinions: what this member thinks of a partner's proposal, for that partner alone.
 
 use comity_core::document::{Document, Opinion, Stance, answer_marking};
-use comity_core::{RecordId, SpiffeId, Violations};
+use comity_core::{FieldProblem, RecordId, SpiffeId, Violations};
 
 use crate::action::Asked;
 use crate::boxed::boxed;
@@ -24,9 +24,11 @@ impl Records {
         text: Option<String>,
     ) -> Result<Asked, AppError> {
         let RecordView::Received(copy) = self.record(author, about).await? else {
-            return Err(
-                Violations::one("about", format!("{about} is this member's own: opinions are its partners'")).into()
-            );
+            return Err(Violations::one(
+                "about",
+                FieldProblem::OwnRecord.explained(format!("{about} is this member's own: opinions are its partners'")),
+            )
+            .into());
         };
         let marking = answer_marking(about, &copy.discover.marking);
         let document = Document::Opinion(Opinion { marking, about, stance, text });

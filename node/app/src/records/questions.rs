@@ -6,8 +6,8 @@ use comity_core::document::{Document, ReadBody, Stance};
 use comity_core::{RecordId, RecordKind, SpiffeId, Timestamp};
 
 use crate::error::{AppError, InternalError};
+use crate::records::Records;
 use crate::records::view::ReceivedCopy;
-use crate::records::{Records, delistings};
 
 /// How many rows of each kind are looked at; the newest ones.
 const ROWS_MAX: usize = 200;
@@ -34,13 +34,9 @@ impl Records {
     }
 
     fn asks(&self, copy: &ReceivedCopy) -> bool {
-        let about = match &copy.body {
-            // Requests for delisting have a due date and their own reminders.
-            Some(ReadBody::Opinion(opinion))
-                if opinion.stance == Stance::Question && !delistings::is_about(opinion) =>
-            {
-                opinion.about
-            }
+        let about = match copy.body.clone().map(ReadBody::upgraded) {
+            // Requests for delisting are no opinions here: they have a due date and their own reminders.
+            Some(ReadBody::Opinion(opinion)) if opinion.stance == Stance::Question => opinion.about,
             Some(ReadBody::Request(request)) => request.about,
             _ => return false,
         };

@@ -1,8 +1,10 @@
+use comity_core::action::Action;
 use comity_core::document::{Document, GrantDecision, IntendedUse};
+use comity_core::reason::Reason;
 use comity_core::testing::member;
 use comity_core::{RecordId, RecordKind, Timestamp};
 
-use crate::action::{Action, Asked};
+use crate::action::Asked;
 use crate::approvals::view::Decided;
 use crate::error::AppError;
 use crate::records::onward::NewGrant;
@@ -15,7 +17,7 @@ async fn an_edit_of_an_older_version_is_refused() {
     let (text, other_text) = (proposal("Second"), proposal("Third"));
     let second = node.records.update_record(&author, first.id, first.version, text.as_bytes()).await.unwrap();
     let refused = node.records.update_record(&author, first.id, first.version, other_text.as_bytes()).await;
-    assert!(matches!(refused, Err(AppError::Conflict { reason: "VERSION_CHANGED", .. })), "{refused:?}");
+    assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
     assert_eq!(node.stored(first.id).await.document, second.row.document);
 }
 
@@ -28,7 +30,7 @@ async fn a_request_id_makes_only_one_draft() {
     let again = node.records.create_record(&author, kind, text.as_bytes(), request()).await.unwrap();
     assert_eq!(again.row.id, first.row.id);
     let refused = node.records.create_record(&author, kind, other_text.as_bytes(), request()).await;
-    assert!(matches!(refused, Err(AppError::Conflict { reason: "REQUEST_ID_REUSED", .. })), "{refused:?}");
+    assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::RequestIdReused, .. })), "{refused:?}");
 }
 
 #[tokio::test]
@@ -112,7 +114,7 @@ async fn a_handover_goes_to_no_party_that_its_author_did_not_know_of() {
     let waiting = node.approvals.ask(hand_over(&node, id, "The court").await.unwrap()).await.unwrap();
     node.approve(grant_to_ca(&node, id, None).await.unwrap()).await;
     let refused = node.approvals.decide(&approver(), &waiting.approval.id, Decided::Yes(None)).await;
-    assert!(matches!(refused, Err(AppError::Conflict { reason: "VERSION_CHANGED", .. })), "{refused:?}");
+    assert!(matches!(refused, Err(AppError::Conflict { reason: Reason::VersionChanged, .. })), "{refused:?}");
     assert!(receivers(&node, id).await.is_empty());
 }
 
@@ -122,7 +124,7 @@ async fn only_a_record_marked_never_is_refused_for_proceedings_and_warned_of_wit
     for handling in ["free", "with_consent", "never"] {
         let (id, is_never) = (evidence(&node, handling).await, handling == "never");
         let refused = grant_to_ca(&node, id, Some(IntendedUse::Proceedings)).await;
-        assert_eq!(matches!(refused, Err(AppError::Precondition { reason: "NEVER_IN_PROCEEDINGS", .. })), is_never);
+        assert_eq!(matches!(refused, Err(AppError::Precondition { reason: Reason::NeverInProceedings, .. })), is_never);
         for intended_use in [None, Some(IntendedUse::Lead)] {
             let waiting = node.approvals.ask(grant_to_ca(&node, id, intended_use).await.unwrap()).await.unwrap();
             assert_eq!(waiting.act.intended_use, intended_use);

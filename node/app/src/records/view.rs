@@ -2,9 +2,9 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 
-use comity_core::document::{LinkTarget, ReadBody};
+use comity_core::document::{LinkTarget, ReadBody, Title};
 use comity_core::list::BallotId;
 use comity_core::view::{Change, DiscoverView, ItemDocument, LinksView, ReadView, ViewName};
 use comity_core::{MemberId, RecordId, RecordKind, Timestamp};
@@ -12,6 +12,7 @@ use comity_store::copies::StoredCopy;
 use comity_store::records::{RecordState, StoredRecord};
 
 use crate::error::InternalError;
+use crate::policies::releases::NoAccess;
 
 /// One of this member's records, with its ballot.
 #[derive(Debug, Clone)]
@@ -19,9 +20,8 @@ pub struct OwnRecord {
     pub row: StoredRecord,
     /// The ballot, if it is a proposal that is tabled.
     pub ballot: Option<BallotId>,
-    /// The partners with which it is shared but that see nothing of it: no policy allows it, the share has expired, or
-    /// the record was taken back.
-    pub blind: BTreeSet<MemberId>,
+    /// The partners with which it is shared but that see nothing of it.
+    pub blind: BTreeMap<MemberId, NoAccess>,
 }
 
 /// A record that this node's people may see.
@@ -50,6 +50,11 @@ pub struct ReceivedCopy {
 }
 
 impl ReceivedCopy {
+    /// The kind of its content. If only its existence was released, the base kind.
+    pub fn kind(&self) -> RecordKind {
+        self.body.as_ref().map_or(self.record.kind(), ReadBody::kind)
+    }
+
     pub(crate) fn read(copy: StoredCopy) -> Result<Self, InternalError> {
         let corrupt = |problem: String| InternalError::Corrupt { what: "received copy", problem };
         let Change::Upsert(documents) = copy.item.change else { return Err(corrupt("it is a retraction".into())) };
@@ -82,7 +87,7 @@ pub enum RecordStanding {
 /// Which records are wanted. All of it must match; what is left out matches everything.
 #[derive(Debug, Clone, Default)]
 pub struct RecordFilter {
-    /// Of this kind.
+    /// Of this kind or base kind.
     pub kind: Option<RecordKind>,
     /// Responses to this record, and evidence about it.
     pub about: Option<RecordId>,
@@ -99,9 +104,11 @@ impl RecordFilter {
     pub(super) fn wants(&self, record: &RecordView, may_know: bool) -> bool {
         let id = record.id().to_string();
         let begins = |text: &str| text.starts_with(&self.id_begins);
-        let title = || record.title().to_lowercase().contains(&self.title.to_lowercase());
+        let has_text = |title: String| title.to_lowercase().contains(&self.title.to_lowercase());
+        let title = || has_text(record.title()) || record.title_code().is_some_and(|title| has_text(title.to_string()));
         let is_about = |about| record.about() == Some(about) || (may_know && record.bears_on(about));
-        self.about.is_none_or(is_about)
+        self.kind.is_none_or(|kind| kind == record.id().kind() || kind == record.upgraded_kind())
+            && self.about.is_none_or(is_about)
             && (begins(&id) || id.rsplit_once('-').is_some_and(|(_, digits)| begins(digits)))
             && (self.title.is_empty() || title())
             && self.standing.is_none_or(|standing| record.standing() == standing)
@@ -125,7 +132,7 @@ impl OwnRecord {
             _ if self.ballot.is_some() => RecordStanding::Tabled,
             RecordState::Draft => RecordStanding::Draft,
             // INVARIANT: a record that no partner can see is not reported as shared.
-            RecordState::Shared if self.row.shares.keys().all(|party| self.blind.contains(party)) => {
+            RecordState::Shared if self.row.shares.keys().all(|party| self.blind.contains_key(party)) => {
                 RecordStanding::Draft
             }
             RecordState::Shared => RecordStanding::Shared,
@@ -147,6 +154,30 @@ impl RecordView {
         match self {
             Self::Own(own) => own.row.document.title(),
             Self::Received(copy) => copy.body.as_ref().map(|body| body.title()).unwrap_or_default(),
+        }
+    }
+
+    /// `None` if only its existence was released.
+    pub fn title_code(&self) -> Option<Title> {
+        match self {
+            Self::Own(own) => Some(own.row.document.title_code()),
+            Self::Received(copy) => copy.body.as_ref().map(ReadBody::title_code),
+        }
+    }
+
+    /// The kind of its document. If only its existence was released, the base kind.
+    pub fn kind(&self) -> RecordKind {
+        match self {
+            Self::Own(own) => own.row.document.kind(),
+            Self::Received(copy) => copy.kind(),
+        }
+    }
+
+    /// The kind of its document's newest form.
+    fn upgraded_kind(&self) -> RecordKind {
+        match self {
+            Self::Own(own) => own.row.document.clone().upgraded().kind(),
+            Self::Received(copy) => copy.body.clone().map_or(copy.record.kind(), |body| body.upgraded().kind()),
         }
     }
 

@@ -1,14 +1,13 @@
 //! Partners whose withdrawals or recalls this node has failed to fetch for some time. Until it succeeds, people here can
-//! read what the partner has taken back.
+//! read what the partner has withdrawn or recalled.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_core::MemberId;
+use comity_core::warning::Warning;
 use tokio::time::Instant;
-
-use crate::upkeep::warning::Warning;
 
 /// What a node fetches from a partner.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -52,20 +51,7 @@ impl FailingFetches {
         let since = self.since();
         let long = since.iter().filter(|(_, since)| now.saturating_duration_since(**since) >= self.warn_after);
         let partners: BTreeSet<MemberId> = long.map(|((partner, _), _)| *partner).collect();
-        let warning = |partner: MemberId| {
-            let next = if is_recipient {
-                format!(
-                    "If {partner}'s keys, authority or address have changed, this node needs a newer invitation from any member: \
-                     comity member join INVITE --member CODE --endpoint HOST:PORT --dir FOLDER, with the folder of its node.toml"
-                )
-            } else {
-                "Look at its row in comity node status".to_owned()
-            };
-            let message = format!(
-                "this node cannot fetch {partner}'s changes: what {partner} has withdrawn or recalled meanwhile can still be read here. {next}"
-            );
-            Warning { reason: "CHANGES_NOT_FETCHED", message, within_days: None }
-        };
+        let warning = |partner| Warning::ChangesNotFetched { partner, this_node_is_recipient: is_recipient };
         partners.into_iter().map(warning).collect()
     }
 }
@@ -85,8 +71,10 @@ mod tests {
         assert!(fetches.warnings(false, start + minute / 2).is_empty());
         assert_eq!(fetches.warnings(false, start + minute).len(), 1);
         fetches.succeeded(fr, Fetch::Pages);
-        assert!(fetches.warnings(true, start + minute)[0].message.contains("comity member join"));
-        assert!(!fetches.warnings(false, start + minute)[0].message.contains("comity member join"));
+        for this_node_is_recipient in [true, false] {
+            let expected = Warning::ChangesNotFetched { partner: fr, this_node_is_recipient };
+            assert_eq!(fetches.warnings(this_node_is_recipient, start + minute), [expected]);
+        }
         fetches.succeeded(fr, Fetch::Recalls);
         assert!(fetches.warnings(false, start + minute).is_empty());
     }

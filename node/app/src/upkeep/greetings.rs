@@ -6,12 +6,11 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use comity_consensus::{Detour, FARTHEST_ROUND_TRIP_MS, Timing};
-use comity_core::counted;
+use comity_core::warning::{ClockEvidence, Warning};
 use comity_core::{MemberId, Timestamp};
 use tokio::time::Instant;
 
 use crate::fresh;
-use crate::upkeep::warning::Warning;
 
 /// If clocks differ by more, two nodes disagree about list time, certificates and expiry times.
 pub(super) const CLOCKS_APART_MAX: Duration = Duration::from_secs(30);
@@ -26,9 +25,9 @@ pub struct Greeting {
     pub round_trip: Duration,
     /// The partner's time, half a round trip ago; `None` if it does not report it.
     pub clock: Option<Timestamp>,
-    /// How its consensus is timed; `None` if it takes no part or does not say.
+    /// How its consensus is timed; `None` if it does not participate or does not report it.
     pub timing: Option<Timing>,
-    /// When its certificate ends; `None` if it does not say.
+    /// When its certificate expires; `None` if it does not report it.
     pub certificate_ends: Option<Timestamp>,
 }
 
@@ -133,7 +132,7 @@ impl Greetings {
         partner.timing = greeting.timing;
     }
 
-    pub(super) fn line(&self, member: MemberId, now: Moment) -> PartnerConnection {
+    pub(super) fn connection(&self, member: MemberId, now: Moment) -> PartnerConnection {
         let known = self.known();
         known.get(&member).map_or_else(PartnerConnection::default, |partner| PartnerConnection {
             round_trip: partner.round_trips.iter().min().copied(),
@@ -183,94 +182,51 @@ impl Greetings {
     pub(super) fn warnings(&self, own: Option<Timing>, now: Moment) -> Vec<Warning> {
         let (apart, wrong) = self.clocks_apart(now);
         let mut warnings = Vec::new();
+        let own_clock = |evidence| Warning::ClockWrong { evidence };
         match wrong {
-            WrongClock::Own { ahead_s } => warnings.push(Warning {
-                reason: "CLOCK_WRONG",
-                within_days: None,
-                message: format!("this node's clock is {} those of most other members' nodes: {SET_CLOCK}", apart_by(ahead_s)),
-            }),
-            WrongClock::BeforeCertificate { begins } => warnings.push(Warning {
-                reason: "CLOCK_WRONG",
-                within_days: None,
-                message: format!(
-                    "this node's clock is {} {begins}, when its own certificate begins, and it refuses certificates of that age. Unless \
-                     the certificate was issued for later, the clock is wrong: {SET_CLOCK}",
-                    apart_by(now.clock.as_seconds() - begins.as_seconds())
-                ),
-            }),
-            WrongClock::RefusedByMost => warnings.push(Warning {
-                reason: "CLOCK_WRONG",
-                within_days: None,
-                message: format!(
-                    "most other members' nodes refuse this node's certificate as expired or not yet valid, and by this node's clock it is \
-                     valid. So the clock is wrong: {SET_CLOCK}. Then issue another certificate with `comity pki issue --role node`"
-                ),
-            }),
-            WrongClock::OneOfTwo => warnings.extend(apart.iter().map(|(member, ahead)| Warning {
-                reason: "CLOCK_WRONG",
-                within_days: None,
-                message: format!(
-                    "this node's clock is {} that of {member}'s node, and one of the two is wrong. If it is this one: {SET_CLOCK}",
-                    apart_by(-ahead)
-                ),
-            })),
-            WrongClock::Partners => warnings.extend(apart.iter().map(|(member, ahead)| Warning {
-                reason: "PARTNER_CLOCK_WRONG",
-                within_days: None,
-                message: format!("the clock of {member}'s node is {} this one's: tell its administrator", apart_by(*ahead)),
-            })),
-        }
-        if wrong == WrongClock::Partners {
-            warnings.extend(self.refusing().into_iter().map(|member| Warning {
-                reason: "PARTNER_CLOCK_WRONG",
-                within_days: None,
-                message: format!(
-                    "the clock of {member}'s node is far from this one's: it refuses this node's certificate as expired or not yet valid, \
-                     and by this clock it is valid. If this clock is right, tell its administrator"
-                ),
-            }));
+            WrongClock::Own { ahead_s } => warnings.push(own_clock(ClockEvidence::MostPartners { ahead_s })),
+            WrongClock::BeforeCertificate { begins: valid_from } => {
+                let ahead_s = now.clock.as_seconds() - valid_from.as_seconds();
+                warnings.push(own_clock(ClockEvidence::BeforeCertificate { valid_from, ahead_s }));
+            }
+            WrongClock::RefusedByMost => warnings.push(own_clock(ClockEvidence::CertificateRefused)),
+            WrongClock::OneOfTwo => warnings.extend(
+                apart
+                    .into_iter()
+                    .map(|(partner, ahead_s)| own_clock(ClockEvidence::OnlyPartner { partner, ahead_s: -ahead_s })),
+            ),
+            WrongClock::Partners => {
+                let measured = apart.into_iter().map(|(partner, ahead_s)| (partner, Some(ahead_s)));
+                let wrong = measured.chain(self.refusing().into_iter().map(|partner| (partner, None)));
+                warnings.extend(wrong.map(|(partner, ahead_s)| Warning::PartnerClockWrong { partner, ahead_s }));
+            }
         }
         for (member, partner) in self.known().iter() {
-            warnings.extend(partner.detour.iter().map(|Detour { through, problem }| Warning {
-                reason: "PARTNER_RELAYED",
-                within_days: None,
-                message: format!(
-                    "{member}'s node is reached only through {through}'s. The direct connection fails: {problem}"
-                ),
+            warnings.extend(partner.detour.iter().map(|Detour { through, problem }| Warning::PartnerRelayed {
+                partner: *member,
+                through: *through,
+                cause: problem.clone(),
             }));
         }
         let Some(own) = own else { return warnings };
         for (member, partner) in self.known().iter() {
             // The first call waits for the connection.
             let known = partner.round_trips.iter().min().filter(|_| partner.round_trips.len() > 1);
-            let away = known.map_or(0, Duration::as_millis);
-            if away > u128::from(own.reaches_ms()) {
-                let why = if away > u128::from(FARTHEST_ROUND_TRIP_MS) && own == Timing::default() {
-                    format!("comity works up to {FARTHEST_ROUND_TRIP_MS} ms: look at the line to it")
-                } else {
-                    USE_DEFAULT_TIMING.to_owned()
-                };
-                warnings.push(Warning {
-                    reason: "PARTNER_TOO_FAR",
-                    within_days: None,
-                    message: format!(
-                        "{member}'s node is {away} ms away, and with consensus.heartbeat_ms = {} this one can lead nodes up to {} ms away; {why}",
-                        own.heartbeat_ms,
-                        own.reaches_ms()
-                    ),
+            let round_trip_ms = known.map_or(0, |known| u64::try_from(known.as_millis()).unwrap_or(u64::MAX));
+            if round_trip_ms > own.reaches_ms() {
+                let is_unsupported = round_trip_ms > FARTHEST_ROUND_TRIP_MS && own == Timing::default();
+                warnings.push(Warning::PartnerTooFar {
+                    partner: *member,
+                    round_trip_ms,
+                    heartbeat_ms: own.heartbeat_ms,
+                    allowed_ms: own.reaches_ms(),
+                    supported_ms: is_unsupported.then_some(FARTHEST_ROUND_TRIP_MS),
                 });
             }
             if let Some(theirs) = partner.timing.filter(|it| !it.fits_follower(&own) || !own.fits_follower(it)) {
-                warnings.push(Warning {
-                    reason: "TIMING_DIFFERS",
-                    within_days: None,
-                    message: format!(
-                        "the [consensus] times here ({}) don't go together with those of {member}'s node ({}): the slower leader is taken for a lost \
-                         one; {USE_DEFAULT_TIMING}",
-                        shown(&own),
-                        shown(&theirs)
-                    ),
-                });
+                let [own_ms, partner_ms] =
+                    [own, theirs].map(|it| [it.heartbeat_ms, it.election_min_ms, it.election_max_ms]);
+                warnings.push(Warning::TimingDiffers { partner: *member, own_ms, partner_ms });
             }
         }
         warnings
@@ -292,29 +248,11 @@ enum WrongClock {
     Partners,
 }
 
-const SET_CLOCK: &str = "set it, and have the system keep it by NTP (`timedatectl set-ntp true`)";
-const USE_DEFAULT_TIMING: &str =
-    "leave heartbeat_ms, election_min_ms and election_max_ms out of the configuration: the default works for all";
-
-fn shown(timing: &Timing) -> String {
-    format!("{}, {}, {} ms", timing.heartbeat_ms, timing.election_min_ms, timing.election_max_ms)
-}
-
-/// For example `3 h ahead of`.
-pub(super) fn apart_by(ahead_s: i64) -> String {
-    let (seconds, side) = (ahead_s.unsigned_abs(), if ahead_s < 0 { "behind" } else { "ahead of" });
-    let span = match seconds {
-        0..=599 => format!("{seconds} s"),
-        600..=35_999 => format!("{} min", (seconds + 30) / 60),
-        36_000..=863_999 => format!("{} h", (seconds + 1_800) / 3_600),
-        _ => counted((seconds + 43_200) / 86_400, "day"),
-    };
-    format!("{span} {side}")
-}
-
 #[cfg(test)]
 mod tests {
     use std::sync::LazyLock;
+
+    use comity_core::code::Code as _;
 
     use super::*;
 
@@ -345,7 +283,7 @@ mod tests {
     }
 
     fn reasons(greetings: &Greetings, own: Timing) -> Vec<&'static str> {
-        greetings.warnings(Some(own), now()).iter().map(|warning| warning.reason).collect()
+        greetings.warnings(Some(own), now()).iter().map(Warning::code).collect()
     }
 
     #[test]
@@ -354,15 +292,17 @@ mod tests {
         // One of two partners differs: its clock is wrong.
         let one = greetings(&[("DE", 1, 0), ("CA", 90, 86_400)]);
         assert_eq!(reasons(&one, Timing::default()), ["PARTNER_CLOCK_WRONG"]);
-        assert!(one.warnings(None, now())[0].message.contains("CA's node is 24 h ahead of"));
+        assert!(one.warnings(None, now())[0].to_string().contains("CA's node is 24 h ahead of"));
         // Both partners differ: this node's clock is wrong.
         let own = greetings(&[("DE", 1, -86_400), ("CA", 90, -86_401)]);
         assert_eq!(reasons(&own, Timing::default()), ["CLOCK_WRONG"]);
-        assert!(own.warnings(None, now())[0].message.contains("this node's clock is 24 h ahead of"));
+        assert!(own.warnings(None, now())[0].to_string().contains("this node's clock is 24 h ahead of"));
         // With two nodes, either may be wrong.
         let two = greetings(&[("DE", 1, 45)]);
         assert!(
-            two.warnings(None, now())[0].message.contains("45 s behind that of DE's node, and one of the two is wrong")
+            two.warnings(None, now())[0]
+                .to_string()
+                .contains("45 s behind that of DE's node, and one of the two is wrong")
         );
     }
 
@@ -373,7 +313,7 @@ mod tests {
         assert_eq!(behind.clocks_agree(now()), (true, true));
         *behind.certificate_begins() = Some("2026-11-02T11:55:00Z".parse().unwrap());
         assert_eq!(reasons(&behind, Timing::default()), ["CLOCK_WRONG"]);
-        assert!(behind.warnings(None, now())[0].message.contains("clock is 24 h behind 2026-11-02T11:55:00Z"));
+        assert!(behind.warnings(None, now())[0].to_string().contains("clock is 24 h behind 2026-11-02T11:55:00Z"));
         assert_eq!(behind.clocks_agree(now()), (false, true));
 
         let other = greetings(&[("DE", 1, 0), ("CA", 90, 0)]);
@@ -397,7 +337,7 @@ mod tests {
         let detour = Detour { through: member("DE"), problem: "connection refused".to_owned() };
         greetings.known().entry(member("CA")).or_default().detour = Some(detour);
         assert_eq!(reasons(&greetings, Timing::default()), ["PARTNER_RELAYED"]);
-        assert!(greetings.warnings(None, now())[0].message.starts_with("CA's node is reached only through DE's"));
+        assert!(greetings.warnings(None, now())[0].to_string().starts_with("CA's node is reached only through DE's"));
     }
 
     #[test]
@@ -414,11 +354,11 @@ mod tests {
     #[test]
     fn the_shortest_of_the_last_round_trips_is_shown() {
         let greetings = greetings(&[("JP", 400, 0), ("JP", 250, 0), ("JP", 900, 0)]);
-        assert_eq!(greetings.line(member("JP"), now()).round_trip, Some(Duration::from_millis(250)));
-        assert_eq!(greetings.line(member("CA"), now()), PartnerConnection::default());
+        assert_eq!(greetings.connection(member("JP"), now()).round_trip, Some(Duration::from_millis(250)));
+        assert_eq!(greetings.connection(member("CA"), now()), PartnerConnection::default());
         greetings.unanswered(member("JP"), Unanswered::Slow);
-        assert_eq!(greetings.line(member("JP"), now()).round_trip, Some(Duration::from_millis(250)));
+        assert_eq!(greetings.connection(member("JP"), now()).round_trip, Some(Duration::from_millis(250)));
         greetings.unanswered(member("JP"), Unanswered::Unreachable);
-        assert_eq!(greetings.line(member("JP"), now()).round_trip, None);
+        assert_eq!(greetings.connection(member("JP"), now()).round_trip, None);
     }
 }

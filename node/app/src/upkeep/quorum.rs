@@ -3,9 +3,8 @@
 use std::time::Duration;
 
 use comity_core::genesis::Genesis;
+use comity_core::warning::Warning;
 use comity_core::{MemberId, Timestamp};
-
-use crate::upkeep::warning::Warning;
 
 /// After this long without enough cosignatures, agreement has stalled even if the nodes answer.
 const UNAGREED_MAX: Duration = Duration::from_secs(60);
@@ -46,29 +45,15 @@ impl Quorum {
     }
 
     pub(super) fn warning(&self) -> Option<Warning> {
-        if !self.is_stalled() {
-            return None;
-        }
-        let (nodes, reachable, decide, agree) =
-            (self.nodes, self.reachable, self.needed_to_decide(), self.needed_to_agree());
-        let since = self.last_agreed.map_or_else(|| "yet".to_owned(), |at| format!("since {at}"));
-        let effect = match self.lacks(decide) {
-            true => "Nothing can be decided.",
-            false => "Ballots are still adopted, but only annulments reach the published list.",
-        };
-        let unreachable: Vec<&str> = self.unreachable.iter().map(MemberId::as_str).collect();
-        let next = match self.lacks(agree) {
-            true => format!("Check this node's network, then tell the administrators of {}", unreachable.join(", ")),
-            false => {
-                "Too few of these nodes cosign: ask the other members' administrators for their `comity node status`"
-                    .to_owned()
-            }
-        };
-        let message = format!(
-            "nothing has been agreed {since}: {reachable} of {nodes} nodes are reachable, {decide} are needed to decide and {agree} to agree. \
-             {effect} {next}"
-        );
-        Some(Warning { reason: "NOT_AGREED", message, within_days: None })
+        self.is_stalled().then(|| Warning::NotAgreed {
+            since: self.last_agreed,
+            nodes: self.nodes,
+            reachable: self.reachable,
+            needed_to_decide: self.needed_to_decide(),
+            needed_to_agree: self.needed_to_agree(),
+            can_decide: !self.lacks(self.needed_to_decide()),
+            unreachable: if self.lacks(self.needed_to_agree()) { self.unreachable.clone() } else { Vec::new() },
+        })
     }
 }
 
@@ -86,7 +71,7 @@ mod tests {
     #[test]
     fn the_warning_begins_when_too_few_are_left_to_agree() {
         assert_eq!((with_down(5, 1).warning(), with_down(40, 13).warning()), (None, None));
-        let message = |nodes, down| with_down(nodes, down).warning().unwrap().message;
+        let message = |nodes, down| with_down(nodes, down).warning().unwrap().to_string();
         let expected =
             "26 of 40 nodes are reachable, 21 are needed to decide and 27 to agree. Ballots are still adopted";
         assert!(message(40, 14).contains(expected) && message(40, 14).contains("since 2026-12-01T10:00:00"));
@@ -97,7 +82,7 @@ mod tests {
     fn nodes_that_answer_and_do_not_cosign_cause_the_warning_too() {
         let quorum = |seconds| Quorum { unagreed_for: Duration::from_secs(seconds), ..with_down(5, 0) };
         assert_eq!(quorum(10).warning(), None);
-        assert!(quorum(61).warning().unwrap().message.contains("Too few of these nodes cosign"));
+        assert!(quorum(61).warning().unwrap().to_string().contains("Too few of these nodes cosign"));
     }
 
     #[test]

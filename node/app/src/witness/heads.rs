@@ -3,7 +3,7 @@
 use comity_core::access::witness::{Opening, OtherWitnesses, incarnation_of};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
 use comity_core::roster::Voters;
-use comity_core::{MemberId, TrustDomain, Violations};
+use comity_core::{FieldProblem, MemberId, TrustDomain, Violations};
 use comity_store::witness::WitnessedLog;
 use ed25519_dalek::VerifyingKey;
 
@@ -11,7 +11,8 @@ use crate::confirmation::offering::has_cosigned;
 use crate::error::AppError;
 
 pub(super) fn parse(note: &[u8]) -> Result<SignedCheckpoint, AppError> {
-    SignedCheckpoint::from_bytes(note).map_err(|e| Violations::one("note", e.to_string()).into())
+    SignedCheckpoint::from_bytes(note)
+        .map_err(|e| Violations::one("note", FieldProblem::Invalid.explained(e.to_string())).into())
 }
 
 /// Checks that a head belongs to the access log of this trust domain, and that one of these keys signed it. Returns
@@ -23,7 +24,7 @@ pub(super) fn verify(
     trust_domain: &TrustDomain,
     keys: &[VerifyingKey],
 ) -> Result<(SignedCheckpoint, u64), AppError> {
-    let refuse = |problem: String| AppError::from(Violations::one("note", problem));
+    let refuse = |problem: String| AppError::from(Violations::one("note", FieldProblem::Invalid.explained(problem)));
     let origin = &note.checkpoint.origin;
     let incarnation = incarnation_of(origin, trust_domain)
         .ok_or_else(|| refuse(format!("is of `{origin}`: expected {trust_domain}/access-log/INCARNATION")))?;

@@ -95,7 +95,7 @@ impl Consensus {
             )
         } else if timing.election_max_ms > LONGEST_ELECTION_MS {
             format!(
-                "election_max_ms = {}: for so long nobody takes the place of a lost leader; expected at most {LONGEST_ELECTION_MS}",
+                "election_max_ms = {}: for so long nobody replaces a failed leader; expected at most {LONGEST_ELECTION_MS}",
                 timing.election_max_ms
             )
         } else {

@@ -51,7 +51,7 @@ fn apply_override(table: &mut toml::Table, variable: &str, value: &str) -> Resul
         let next = at.entry(section.clone()).or_insert_with(|| toml::Value::Table(toml::Table::new()));
         match next {
             toml::Value::Table(next) => at = next,
-            _ => return fail("goes through a key that is no section"),
+            _ => return fail("goes through a key that is not a section"),
         }
     }
     // A number stays a number; everything else is text.

@@ -20,11 +20,11 @@ const ANSWER_MAX_BYTES: u64 = 4 * 1024 * 1024;
 /// Why there was no answer.
 #[derive(Debug, thiserror::Error)]
 pub enum AskError {
-    #[error("no node is running on {}: nothing in its configuration keeps it from starting; its log says why it ended", data_dir.display())]
+    #[error("no node is running on {}: the configuration is valid; its log says why it stopped", data_dir.display())]
     NotRunning { data_dir: PathBuf },
-    #[error("the node on {} answers its own user and root alone: ask as one of them, as with sudo", data_dir.display())]
+    #[error("the node on {} answers only its own user and root: run this as one of them, for example with sudo", data_dir.display())]
     Refused { data_dir: PathBuf },
-    #[error("user {user} answers in the place of the node on {}, whose folder is another's: find out who that is", data_dir.display())]
+    #[error("user {user} answers instead of the node on {}, whose folder belongs to another user: find out who that is", data_dir.display())]
     Stranger { data_dir: PathBuf, user: u32 },
     #[error("the node on {} cannot be asked: {source}", data_dir.display())]
     Failed { data_dir: PathBuf, source: io::Error },

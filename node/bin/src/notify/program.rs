@@ -12,7 +12,7 @@ use tokio::process::Command;
 use super::restrictions;
 
 /// A program that writes more to standard error is taken to be broken.
-const SAID_MAX_BYTES: usize = 1024 * 1024;
+const STDERR_MAX_BYTES: usize = 1024 * 1024;
 /// How much of its standard error is shown.
 const SHOWN_MAX_CHARS: usize = 200;
 
@@ -30,7 +30,7 @@ pub(crate) struct NotTaken {
     program: PathBuf,
     why: Why,
     /// Its standard error, shortened.
-    said: String,
+    error_output: String,
 }
 
 #[derive(Debug)]
@@ -43,8 +43,8 @@ enum Why {
 
 impl NotTaken {
     /// The program's own error output. It may contain addresses.
-    pub(crate) fn said(&self) -> &str {
-        &self.said
+    pub(crate) fn error_output(&self) -> &str {
+        &self.error_output
     }
 
     /// A hint about the node's restricted rights, to be added to the message.
@@ -59,11 +59,11 @@ impl fmt::Display for NotTaken {
         match &self.why {
             Why::NotStarted(error) => write!(f, "{program}: {error}"),
             Why::Failed(status) => match status.code() {
-                Some(code) => write!(f, "{program} ended with exit code {code}"),
-                None => write!(f, "{program} was ended from outside ({status})"),
+                Some(code) => write!(f, "{program} exited with code {code}"),
+                None => write!(f, "{program} was killed ({status})"),
             },
-            Why::TooSlow(limit) => write!(f, "{program} did not end within {} s and was stopped", limit.as_secs()),
-            Why::TooMuch => write!(f, "{program} wrote more than {SAID_MAX_BYTES} bytes of errors and was stopped"),
+            Why::TooSlow(limit) => write!(f, "{program} did not exit within {} s and was stopped", limit.as_secs()),
+            Why::TooMuch => write!(f, "{program} wrote more than {STDERR_MAX_BYTES} bytes of errors and was stopped"),
         }
     }
 }
@@ -80,7 +80,7 @@ pub(crate) async fn run(call: Call, limit: Duration) -> Result<(), NotTaken> {
     for (name, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"COMITY")) {
         command.env_remove(name);
     }
-    let mut said = Vec::new();
+    let mut error_output = Vec::new();
     let ended = async {
         let mut child = command.spawn().map_err(Why::NotStarted)?;
         let mut group = Group::of(child.id());
@@ -92,7 +92,7 @@ pub(crate) async fn run(call: Call, limit: Duration) -> Result<(), NotTaken> {
             }
             child.wait().await
         };
-        let listening = listen(stderr, &mut said);
+        let listening = listen(stderr, &mut error_output);
         tokio::pin!(work, listening);
         let mut heard_all = false;
         let status = tokio::time::timeout(limit, async {
@@ -115,21 +115,21 @@ pub(crate) async fn run(call: Call, limit: Duration) -> Result<(), NotTaken> {
         if status.success() { Ok(()) } else { Err(Why::Failed(status)) }
     };
     let ended = ended.await;
-    let line = String::from_utf8_lossy(&said).lines().next().unwrap_or_default().to_owned();
-    let said = line.chars().take(SHOWN_MAX_CHARS).collect::<String>().escape_debug().to_string();
-    ended.map_err(|why| NotTaken { program, why, said })
+    let line = String::from_utf8_lossy(&error_output).lines().next().unwrap_or_default().to_owned();
+    let error_output = line.chars().take(SHOWN_MAX_CHARS).collect::<String>().escape_debug().to_string();
+    ended.map_err(|why| NotTaken { program, why, error_output })
 }
 
 /// Reads a program's output and keeps its beginning. Returns whether there was too much.
-async fn listen(stderr: Option<impl AsyncRead + Unpin>, said: &mut Vec<u8>) -> bool {
+async fn listen(stderr: Option<impl AsyncRead + Unpin>, error_output: &mut Vec<u8>) -> bool {
     let Some(mut stderr) = stderr else { return false };
     let (mut all, mut part) = (0, [0; 4_096]);
     while let Ok(read @ 1..) = stderr.read(&mut part).await {
         all += read;
-        if said.len() < 4 * SHOWN_MAX_CHARS {
-            said.extend(part.iter().take(read));
+        if error_output.len() < 4 * SHOWN_MAX_CHARS {
+            error_output.extend(part.iter().take(read));
         }
-        if all > SAID_MAX_BYTES {
+        if all > STDERR_MAX_BYTES {
             return true;
         }
     }
@@ -175,8 +175,8 @@ mod tests {
         run(shell("exit 0"), LIMIT).await.unwrap();
         let failed = run(shell("echo 'no such mailbox' >&2; exit 67"), LIMIT).await.unwrap_err();
         assert_eq!(
-            (failed.to_string().as_str(), failed.said()),
-            ("/bin/sh ended with exit code 67", "no such mailbox")
+            (failed.to_string().as_str(), failed.error_output()),
+            ("/bin/sh exited with code 67", "no such mailbox")
         );
         let missing = Call { program: "/no/such/program".into(), ..shell("") };
         assert!(run(missing, LIMIT).await.unwrap_err().to_string().starts_with("/no/such/program: "));
@@ -188,7 +188,7 @@ mod tests {
         let file = folder.path().join("pid");
         let hangs = format!("sleep 600 & echo $! > '{}'; wait", file.display());
         let slow = run(shell(&hangs), Duration::from_secs(2)).await.unwrap_err();
-        assert!(slow.to_string().contains("did not end within 2 s"), "{slow}");
+        assert!(slow.to_string().contains("did not exit within 2 s"), "{slow}");
         let started = std::fs::read_to_string(&file).unwrap();
         // It has ended, or is a zombie.
         let state = || std::fs::read_to_string(format!("/proc/{}/stat", started.trim())).unwrap_or_default();

@@ -109,7 +109,7 @@ impl Notify {
         for person in &self.people {
             person.check().map_err(|problem| ("notify.people", format!("{person}: {problem}")))?;
             if !known.insert((person.role, &person.name)) {
-                return fail("notify.people", format!("{person}: is there twice"));
+                return fail("notify.people", format!("{person}: is duplicated"));
             }
         }
         Ok(())
@@ -124,7 +124,7 @@ impl Notify {
         };
         match std::fs::metadata(&program) {
             Ok(found) if found.is_file() && found.permissions().mode() & 0o111 != 0 => Ok(()),
-            Ok(_) => Err((key, format!("{}: is no program that can be started", program.display()))),
+            Ok(_) => Err((key, format!("{}: is not an executable program", program.display()))),
             Err(error) => Err((key, format!("{}: {error}{}", program.display(), restrictions::hint(&program)))),
         }
     }
@@ -219,7 +219,7 @@ mod tests {
             ("\"approver\"", "\"auditor\"", "auditor/desk-2: nothing ever waits"),
             ("\"approver\"", "\"king\"", "expected node, operator"),
             ("\"desk-2\"", "\"Desk 2\"", "Desk 2: name: expected"),
-            ("\"desk-1\"\n        role = \"operator\"", "\"desk-2\"\n        role = \"approver\"", "is there twice"),
+            ("\"desk-1\"\n        role = \"operator\"", "\"desk-2\"\n        role = \"approver\"", "is duplicated"),
             ("\"fr\"", "\"de\"", "unknown variant `de`"),
             ("from = ", "interval_s = 0\nfrom = ", "notify.interval_s"),
             ("from = ", "time_limit_s = 601\nfrom = ", "notify.time_limit_s"),
@@ -239,7 +239,7 @@ mod tests {
         let path = folder.path().join("send");
         assert_eq!(notify.check_program().unwrap_err().0, "notify.sendmail");
         std::fs::write(&path, "#!/bin/sh\n").unwrap();
-        assert!(notify.check_program().unwrap_err().1.contains("no program"));
+        assert!(notify.check_program().unwrap_err().1.contains("not an executable program"));
         std::fs::set_permissions(&path, std::fs::Permissions::from_mode(0o700)).unwrap();
         notify.check_program().unwrap();
     }

@@ -17,7 +17,7 @@ pub struct Access {
 /// The node sent access records that cannot be used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidAccess {
-    #[error("what the node sent as leaf {leaf} is no access record: {field}")]
+    #[error("what the node sent as leaf {leaf} is not a valid access record: {field}")]
     Record { leaf: u64, field: &'static str },
     #[error("the node sent leaf {leaf} after leaf {} and all before it", next.saturating_sub(1))]
     Order { leaf: u64, next: u64 },
@@ -40,8 +40,9 @@ impl Access {
         let touched: BTreeSet<_> = record.touched.iter().map(key).collect();
         let versioned = touched.iter().filter(|(_, version, ..)| !version.is_empty());
         let versioned: BTreeSet<&String> = versioned.map(|(resource, ..)| resource).collect();
-        let is_said_elsewhere = |resource: &String, version: &str| version.is_empty() && versioned.contains(resource);
-        let touches = touched.iter().filter(|(resource, version, ..)| !is_said_elsewhere(resource, version));
+        let is_named_with_version =
+            |resource: &String, version: &str| version.is_empty() && versioned.contains(resource);
+        let touches = touched.iter().filter(|(resource, version, ..)| !is_named_with_version(resource, version));
         let touches: Vec<Touch> = touches.map(|thing| self.touch(thing.clone())).collect();
         if touches.is_empty() { vec![self.touch(Default::default())] } else { touches }
     }
@@ -51,14 +52,14 @@ impl Access {
         let part = match (record.outcome, record.action.as_str(), &record.who) {
             // Nobody saw what was withheld.
             (Outcome::Denied | Outcome::Failed | Outcome::Withheld, ..) => Part::Refused,
-            (_, PAGE_SENT, _) if view == "retract" => Part::TakenBack,
+            (_, PAGE_SENT, _) if view == "retract" => Part::Withdrawn,
             (_, PAGE_SENT | TABLED, _) => Part::Sent,
             (_, PAGE_RECEIVED, _) => Part::Received,
             (.., Some(who)) if who.role() != Role::Node => Part::Person,
             _ => Part::Other,
         };
         let who = match (&record.who, part) {
-            (_, Part::Sent | Part::TakenBack | Part::Received) => String::new(),
+            (_, Part::Sent | Part::Withdrawn | Part::Received) => String::new(),
             (Some(who), _) => who.to_string(),
             (None, _) => record.from.clone(),
         };
@@ -121,8 +122,8 @@ fn non_empty(text: String) -> Option<String> {
 pub enum Part {
     /// Something was sent to a party.
     Sent,
-    /// Something was retracted from a party.
-    TakenBack,
+    /// Something was withdrawn from a party.
+    Withdrawn,
     /// By one of this member's people.
     Person,
     /// Something came from its originator.

@@ -5,7 +5,7 @@ use comity_core::canonical::Hex32;
 use comity_proto::v1;
 
 #[derive(Debug, Clone)]
-pub enum SentLeaf {
+pub(crate) enum SentLeaf {
     Whole(AccessLeaf),
     /// The leaf is in an archive, and the node has only its hash.
     Archived(Hex32),
@@ -13,7 +13,7 @@ pub enum SentLeaf {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvalidLeaf {
-    #[error("the hash of archived leaf {leaf} is none")]
+    #[error("the hash of archived leaf {leaf} is invalid")]
     Hash { leaf: u64 },
     #[error("leaf {leaf} has a salt of {bytes} bytes, expected 32")]
     Salt { leaf: u64, bytes: usize },

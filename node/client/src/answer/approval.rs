@@ -1,46 +1,71 @@
 //! Actions that need a second person.
 
+mod calls;
+
+use comity_core::action::{Act, ActKind};
+use comity_core::action_name::ActionName;
+use comity_core::approval::{ApprovalId, ApprovalKind, ApprovalWarning, Details};
 use comity_core::canonical::{self, Hex32};
-use comity_core::document::IntendedUse;
-use comity_core::list::{Command, Motion, PublicText};
+use comity_core::code::RawCode;
+use comity_core::document::Title;
+use comity_core::list::{BallotId, Command, EntryId, Motion, PublicText};
+use comity_core::outcome::Outcome;
 use comity_core::{RecordId, SpiffeId, sha256};
 use comity_proto::v1;
 use jiff::Timestamp;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::Value;
-use tonic::Status;
 
+use crate::coded::Coded;
 use crate::connection::Node;
-use crate::pages::collect;
+use crate::refusal::CallError;
 use crate::signing::{self, InvalidToSign, ToSign};
 use crate::tabled::Tabled;
-use crate::wire::{embedded, instant, lower};
+use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
+
+states! {
+    pub enum ApprovalState from v1::ApprovalState {
+        Pending = "pending",
+        /// It was approved, and is being carried out.
+        Running = "running",
+        Done = "done",
+        /// By an approver, or withdrawn by its author.
+        Refused = "refused",
+        /// It was approved, and could not be carried out.
+        Failed = "failed",
+        Expired = "expired",
+    }
+}
 
 #[derive(Debug, Clone, Serialize)]
 pub struct Approval {
-    /// Such as `A-7K3M9QXT`.
-    pub id: String,
-    /// `share`, `table`, `vote`, `policy`, …
-    pub kind: String,
-    /// `pending`, `running`, `done`, `refused`, `failed` or `expired`.
-    pub state: String,
-    /// The SPIFFE id of the person who asked.
-    pub author: String,
-    /// What will happen, in one line.
+    pub id: ApprovalId,
+    /// `None` for a kind that this client does not know.
+    #[serde(skip)]
+    pub kind: Option<ApprovalKind>,
+    /// The kind as the node names it.
+    #[serde(rename = "kind")]
+    pub kind_name: String,
+    pub state: ApprovalState,
+    pub author: SpiffeId,
+    /// What will happen, in one line of English.
     pub summary: String,
-    /// The record, ballot or party that it is about.
+    /// The record, ballot, entry or party that it is about, or a word for several.
     pub resource: String,
     pub create_time: Option<Timestamp>,
     /// Nobody can decide after this time.
     pub expire_time: Option<Timestamp>,
-    /// The SPIFFE id of the person who decided. Empty if nobody has.
-    pub decided_by: String,
+    #[serde(serialize_with = "or_empty")]
+    pub decided_by: Option<SpiffeId>,
     pub decide_time: Option<Timestamp>,
-    /// The result of the action.
-    pub outcome: String,
-    /// Everything that an approver needs to see. Not in lists.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub details: Option<Value>,
+    #[serde(serialize_with = "english_or_empty")]
+    pub outcome: Option<Coded<Outcome>>,
+    /// Everything that an approver needs to see. `None` in lists, and if [`Self::has_unknown_details`].
+    #[serde(skip)]
+    pub details: Option<Details>,
+    /// The details as the node sent them.
+    #[serde(rename = "details", skip_serializing_if = "Option::is_none")]
+    pub details_json: Option<Value>,
     /// The command that people sign, if there is one. Not in lists.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<Value>,
@@ -48,7 +73,7 @@ pub struct Approval {
     pub signatures_needed: i32,
     /// The pseudonyms of those who have signed.
     pub signed_by: Vec<String>,
-    /// The content of `summary` in separate fields. `None` from older nodes.
+    /// The content of `summary` in separate fields. `None` from older nodes, and if this client cannot read all of them.
     #[serde(skip)]
     pub act: Option<Act>,
     /// The marking of the record that it is about, in one line. Empty if it is about none.
@@ -60,9 +85,9 @@ pub struct Approval {
     /// Entries and open ballots that seem to be about the same subject.
     #[serde(skip)]
     pub listed_already: Vec<ListedAlready>,
-    /// What author and approver should know while it waits. Not in lists.
+    /// What author and approver should know while it is pending. Not in lists.
     #[serde(skip)]
-    pub warnings: v1::ApprovalWarnings,
+    pub warnings: Vec<ApprovalWarning>,
     #[serde(skip)]
     to_sign: Option<v1::SignedCommand>,
     #[serde(skip)]
@@ -70,47 +95,39 @@ pub struct Approval {
 }
 
 impl Approval {
-    pub async fn get(node: &Node, id: &str) -> Result<Self, Status> {
-        Ok(node.approvals().get_approval(v1::GetApprovalRequest { id: id.to_owned() }).await?.into_inner().into())
+    pub(crate) fn read(response: tonic::Response<v1::Approval>) -> Result<Self, CallError> {
+        response.into_inner().try_into()
     }
 
-    /// The newest approvals, and whether there are more. Decided ones only with `all`.
-    pub async fn list(node: &Node, all: bool, limit: usize) -> Result<(Vec<Self>, bool), Status> {
-        collect(limit, |page_size, page_token| async move {
-            let request = v1::ListApprovalsRequest { page_size, page_token, all, ..Default::default() };
-            let page = node.approvals().list_approvals(request).await?.into_inner();
-            Ok((page.approvals.into_iter().map(Self::from).collect(), page.next_page_token))
-        })
-        .await
-    }
-
-    /// Whether this person asked for it, in any role.
+    /// Whether this person requested it, in any role.
     pub fn is_by(&self, person: &SpiffeId) -> bool {
-        self.author.parse::<SpiffeId>().is_ok_and(|author| author.is_same_person(person))
+        self.author.is_same_person(person)
     }
 
-    /// Whether the author took the request back.
-    pub fn is_taken_back(&self) -> bool {
-        self.decided_by.parse().is_ok_and(|decided_by| self.is_by(&decided_by))
+    /// Whether the author withdrew the request.
+    pub fn is_withdrawn(&self) -> bool {
+        self.decided_by.as_ref().is_some_and(|decided_by| self.is_by(decided_by))
     }
 
-    /// Whether what it is about was changed after the request.
-    pub fn is_outdated(&self) -> bool {
-        self.detail("changed_since").is_some()
+    /// The record that it is about, if it is about one.
+    pub fn record(&self) -> Option<RecordId> {
+        self.resource.parse().ok()
     }
 
-    /// The final state of its ballot, if that has closed after the request.
-    pub fn ballot_closed(&self) -> Option<&str> {
-        self.detail("ballot_closed")?.as_str()
+    /// The ballot that it acts on, unless it is about a record too.
+    pub fn ballot(&self) -> Option<BallotId> {
+        self.resource.parse().ok()
     }
 
-    /// The choice of another vote of this member that came first.
-    pub fn voted_since(&self) -> Option<&str> {
-        self.detail("voted_since")?.as_str()
+    /// Whether the node sent details that this client cannot read. An approver must then be shown all of `details_json`.
+    pub fn has_unknown_details(&self) -> bool {
+        self.details.is_none() && self.details_json.is_some()
     }
 
-    fn detail(&self, name: &str) -> Option<&Value> {
-        self.details.as_ref()?.get(name)
+    /// Whether it is meant for partners, none of which would see anything. Only known after [`Self::get`].
+    pub fn reaches_nobody(&self) -> bool {
+        let reaches = self.details.as_ref().map(|details| details.reaches.as_slice()).unwrap_or_default();
+        !reaches.is_empty() && reaches.iter().all(|reach| reach.sees.is_none())
     }
 
     pub fn needs_signature(&self) -> bool {
@@ -141,95 +158,180 @@ impl Approval {
     }
 }
 
-/// What will happen, so that it can be described in other languages.
-#[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Act {
-    /// `share`, `table`, `vote`, `attach_measure`, …
-    pub kind: String,
-    /// The name of the record, of the entry or of the ballot's subject. Empty if it has none.
-    pub subject: String,
-    /// The parties that receive something, or that it is about.
-    pub parties: Vec<String>,
-    /// The entry that it is about or changes.
-    pub entry: String,
-    /// The vote, the answer to a request, or the legal act of a measure.
-    pub word: String,
-    /// The motion that is tabled or acted on.
-    pub motion: Option<Motion>,
-    /// How many records it is about.
-    pub records: i32,
-    /// The use that a request or a grant names.
-    pub intended_use: Option<IntendedUse>,
+fn english_or_empty<S: Serializer>(outcome: &Option<Coded<Outcome>>, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(outcome.as_ref().map_or("", |outcome| &outcome.english))
 }
 
-impl From<v1::ApprovalAct> for Act {
-    fn from(act: v1::ApprovalAct) -> Self {
-        Self {
-            kind: act.kind,
-            subject: act.subject,
-            parties: act.parties,
-            entry: act.entry,
-            word: act.word,
-            motion: canonical::from_slice(&act.motion).ok(),
-            records: act.records,
-            intended_use: act.intended_use.parse().ok(),
-        }
-    }
+/// Which approvals are listed. By default, all that nobody has decided.
+#[derive(Debug, Clone, Default)]
+pub struct ApprovalFilter {
+    /// Also those that were decided.
+    pub decided: bool,
+    /// Only those about this [resource](Approval::resource) or record.
+    pub about: Option<String>,
 }
 
 /// An entry or an open ballot that seems to be about the subject of a proposal. `name` is the subject's name there.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ListedAlready {
-    Entry { id: String, name: String },
-    Ballot { id: String, name: String },
+    Entry { id: EntryId, name: String },
+    Ballot { id: BallotId, name: String },
 }
 
-impl From<v1::ListedAlready> for ListedAlready {
-    fn from(found: v1::ListedAlready) -> Self {
-        let v1::ListedAlready { entry, ballot, name } = found;
-        if entry.is_empty() { Self::Ballot { id: ballot, name } } else { Self::Entry { id: entry, name } }
+impl TryFrom<v1::ListedAlready> for ListedAlready {
+    type Error = CallError;
+
+    fn try_from(v1::ListedAlready { entry, ballot, name }: v1::ListedAlready) -> Result<Self, CallError> {
+        Ok(match parse_optional("listed_already.entry", &entry)? {
+            Some(id) => Self::Entry { id, name },
+            None => Self::Ballot { id: parse("listed_already.ballot", &ballot)?, name },
+        })
     }
 }
 
-impl From<v1::Approval> for Approval {
-    fn from(approval: v1::Approval) -> Self {
-        Self {
-            state: lower(approval.state().as_str_name(), "APPROVAL_STATE"),
+impl TryFrom<v1::Approval> for Approval {
+    type Error = CallError;
+
+    fn try_from(approval: v1::Approval) -> Result<Self, CallError> {
+        let has_outcome = approval.outcome_code.is_some() || !approval.outcome.is_empty();
+        let (state, details) = (approval.state().into(), read_details(&approval.details, approval.obstacles));
+        Ok(Self {
+            id: parse("id", &approval.id)?,
+            kind: approval.kind.parse().ok(),
+            state,
+            author: parse("author", &approval.author)?,
             create_time: instant(approval.create_time.as_ref()),
             expire_time: instant(approval.expire_time.as_ref()),
+            decided_by: parse_optional("decided_by", &approval.decided_by)?,
             decide_time: instant(approval.decide_time.as_ref()),
-            details: embedded(&approval.details),
+            outcome: has_outcome.then(|| Coded::read(approval.outcome_code, approval.outcome)),
+            details_json: embedded(&approval.details),
             command: approval.to_sign.as_ref().and_then(|to_sign| embedded(&to_sign.payload)),
             signatures_needed: approval.signatures_needed,
             signed_by: approval.signed_by,
             banner: approval.act.as_ref().map(|act| act.banner.clone()).unwrap_or_default(),
-            act: approval.act.map(Act::from),
+            act: approval.act.and_then(read_act).map(|act| with_title(act, details.as_ref())),
+            details,
             etag: approval.etag,
-            listed_already: approval.listed_already.into_iter().map(ListedAlready::from).collect(),
-            warnings: approval.warnings.unwrap_or_default(),
+            listed_already: approval.listed_already.into_iter().map(TryInto::try_into).collect::<Result<_, _>>()?,
+            warnings: read_warnings(&approval.warnings.unwrap_or_default())?,
             to_sign: approval.to_sign,
             tabled: approval.tabled,
-            id: approval.id,
-            kind: approval.kind,
-            author: approval.author,
+            kind_name: approval.kind,
             summary: approval.summary,
             resource: approval.resource,
-            decided_by: approval.decided_by,
-            outcome: approval.outcome,
-        }
+        })
     }
+}
+
+fn read_details(json: &[u8], obstacles: Vec<v1::ApprovalObstacles>) -> Option<Details> {
+    let mut details = Details::from_json(json)?;
+    for (reached, obstacles) in details.reaches.iter_mut().zip(obstacles) {
+        let raw = |code: v1::Code| RawCode { code: code.code, arguments: code.arguments };
+        reached.missing_codes = obstacles.codes.into_iter().map(raw).collect();
+    }
+    Some(details)
+}
+
+fn read_act(act: v1::ApprovalAct) -> Option<Act> {
+    Some(Act {
+        kind: ActKind::from_parts(ActionName::from_text(&act.kind)?, &act.word)?,
+        parties: parse_all("parties", &act.parties).ok()?,
+        entry: parse_optional("entry", &act.entry).ok()?,
+        motion: (!act.motion.is_empty()).then(|| canonical::from_slice(&act.motion)).transpose().ok()?,
+        records: act.records.try_into().ok()?,
+        intended_use: parse_optional("intended_use", &act.intended_use).ok()?,
+        title: Coded::read(act.title_code, String::new()).code,
+        subject: act.subject,
+    })
+}
+
+/// Released nodes send no code for the title of a record. Their details have the record.
+fn with_title(act: Act, details: Option<&Details>) -> Act {
+    let from_details = || {
+        let [record] = details?.records.as_slice() else { return None };
+        Some(record.own_document()?.title_code()).filter(|title| !matches!(title, Title::Text { .. }))
+    };
+    Act { title: act.title.or_else(from_details), ..act }
+}
+
+fn read_warnings(warnings: &v1::ApprovalWarnings) -> Result<Vec<ApprovalWarning>, CallError> {
+    let parties = parse_all("warnings.lose_earlier", &warnings.lose_earlier)?;
+    let shortened = (!parties.is_empty()).then_some(ApprovalWarning::ShareShortened(parties));
+    Ok(warnings.use_not_named.then_some(ApprovalWarning::UseNotNamed).into_iter().chain(shortened).collect())
 }
 
 #[cfg(test)]
 mod tests {
+    use serde_json::json;
+
     use super::*;
+
+    fn wire() -> v1::Approval {
+        let author = "spiffe://fr.comity.example/operator/desk-1".to_owned();
+        v1::Approval { id: "A-7K3M9QXT".into(), kind: "recall".into(), author, ..Default::default() }
+    }
+
+    #[test]
+    fn an_outcome_without_a_known_code_keeps_its_english() {
+        let read = |code: Option<&str>| {
+            let outcome_code = code.map(|code| v1::Code { code: code.to_owned(), ..Default::default() });
+            Approval::try_from(v1::Approval { outcome: "text".into(), outcome_code, ..wire() }).unwrap()
+        };
+        assert_eq!(read(Some("WITHDRAWN")).outcome.unwrap().code, Some(Outcome::Withdrawn));
+        for approval in [read(None), read(Some("NEWER"))] {
+            assert_eq!(json!(approval)["outcome"], "text");
+            assert_eq!(approval.outcome.unwrap().code, None);
+        }
+        let pending = json!(Approval::try_from(wire()).unwrap());
+        assert_eq!((&pending["outcome"], &pending["decided_by"]), (&json!(""), &json!("")));
+    }
+
+    #[test]
+    fn details_that_cannot_be_read_are_kept_whole() {
+        let action = json!({ "hold_copy": { "record": "FR-P-0000000000000000" } });
+        for (details, is_unknown) in [
+            (action.clone(), false),
+            (json!({ "action": action }), false),
+            (json!({ "action": action, "also": 1 }), true),
+        ] {
+            let approval = Approval::try_from(v1::Approval { details: details.to_string().into(), ..wire() }).unwrap();
+            assert_eq!((approval.has_unknown_details(), &json!(approval)["details"]), (is_unknown, &details));
+        }
+        assert!(!Approval::try_from(wire()).unwrap().has_unknown_details());
+    }
+
+    #[test]
+    fn an_act_that_is_known_only_in_part_is_left_out_and_its_marking_kept() {
+        let vote = || v1::ApprovalAct {
+            kind: "vote".into(),
+            word: "no".into(),
+            banner: "SECRET".into(),
+            ..Default::default()
+        };
+        let read = |act| Approval::try_from(v1::Approval { act: Some(act), ..wire() }).unwrap();
+        assert!(read(vote()).act.is_some());
+        for newer in [
+            v1::ApprovalAct { word: "veto".into(), ..vote() },
+            v1::ApprovalAct { motion: br#"{"dissolve":{}}"#.to_vec(), ..vote() },
+            v1::ApprovalAct { intended_use: "sale".into(), ..vote() },
+        ] {
+            let approval = read(newer);
+            assert_eq!((approval.act, approval.banner.as_str()), (None, "SECRET"));
+        }
+    }
 
     #[test]
     fn a_subject_without_an_entry_is_in_a_ballot() {
         let read = |entry: &str, ballot: &str| {
-            ListedAlready::from(v1::ListedAlready { entry: entry.into(), ballot: ballot.into(), name: "DOE".into() })
+            ListedAlready::try_from(v1::ListedAlready {
+                entry: entry.into(),
+                ballot: ballot.into(),
+                name: "DOE".into(),
+            })
         };
-        assert_eq!(read("CW-2026-0001", ""), ListedAlready::Entry { id: "CW-2026-0001".into(), name: "DOE".into() });
-        assert_eq!(read("", "7f3a"), ListedAlready::Ballot { id: "7f3a".into(), name: "DOE".into() });
+        assert!(matches!(read("CW-2026-0001", ""), Ok(ListedAlready::Entry { .. })));
+        assert!(matches!(read("", &"7f".repeat(32)), Ok(ListedAlready::Ballot { .. })));
+        assert_eq!(read("", "7f"), Err(CallError::InvalidAnswer { field: "listed_already.ballot" }));
     }
 }

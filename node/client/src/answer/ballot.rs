@@ -1,50 +1,61 @@
 //! A ballot: what it decides, its state, and what happens next.
 
+mod calls;
 mod next;
+mod outcome;
+#[cfg(test)]
+mod tests;
 
-use comity_core::list::BallotId;
+use comity_core::list::{BallotId, BallotOutcome, Choice, CommandId, EntryId};
+use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::Value;
 
+use crate::coded::Coded;
 use crate::connection::Node;
+use crate::refusal::CallError;
 use crate::tabled::{InvalidTabled, Tabled};
-use crate::wire::{embedded, instant, lower};
+use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
 
 /// All times are in list time.
 #[derive(Debug, Clone, Serialize)]
 pub struct Ballot {
-    /// SHA-256 of what was tabled, 64 hexadecimal digits.
-    pub id: String,
-    /// `list`, `amend`, `delist`, `admit`, …
-    pub kind: String,
-    /// A description of the motion.
+    /// SHA-256 of what was tabled.
+    pub id: BallotId,
+    pub kind: BallotKind,
+    /// A description of the motion, in English.
     pub motion: String,
     /// The proposal that it comes from, if there is one.
-    pub proposal: String,
+    #[serde(serialize_with = "or_empty")]
+    pub proposal: Option<RecordId>,
     /// The member that tabled it.
-    pub proposer: String,
-    /// `open`, `adopted`, `rejected` or `withdrawn`.
-    pub state: String,
-    /// Why it ended.
-    pub outcome: String,
+    pub proposer: MemberId,
+    pub state: BallotState,
+    /// How it ended. `None` while it is open.
+    #[serde(serialize_with = "english_or_empty")]
+    pub outcome: Option<Coded<BallotOutcome>>,
     /// The entry that it listed or is about.
-    pub entry: String,
+    #[serde(serialize_with = "or_empty")]
+    pub entry: Option<EntryId>,
     /// Such as `quorum(2/3)`.
     pub rule: String,
     /// The version of the rules that decides it: the one in force when it was tabled. 0 from older nodes.
     pub rules_version: u32,
     /// How many votes of yes adopt it. 0 if silence decides.
     pub needed: i32,
+    /// How many more votes of yes would delist the entry before the period ends. 0 if votes cannot do that.
+    #[serde(skip)]
+    pub early_yes_missing: i32,
     /// Members whose silence does not count, because their nodes were not heard.
-    pub unheard: Vec<String>,
+    pub unheard: Vec<MemberId>,
     /// How many days the period was extended for members whose nodes were not heard.
     pub waited_days: i32,
     /// The dates that do not count as working days by its rule.
     pub days_left_out: Vec<String>,
     /// The members that may vote.
-    pub electorate: Vec<String>,
+    pub electorate: Vec<MemberId>,
     /// The votes that count.
     pub votes: Vec<Vote>,
     /// Pairs of contradicting votes by one member.
@@ -60,7 +71,7 @@ pub struct Ballot {
     pub due_time: Option<Timestamp>,
     /// The list time of the node's answer.
     pub list_time: Option<Timestamp>,
-    /// What happens next, and when.
+    /// What happens next and when, in English.
     pub next: String,
     /// The subject's primary name.
     pub subject: String,
@@ -70,31 +81,52 @@ pub struct Ballot {
     /// The text. Not in lists, and missing if it was erased.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_part: Option<Value>,
+    #[serde(skip)]
+    tabled: Option<v1::Tabled>,
+}
+
+states! {
+    pub enum BallotState from v1::BallotState { Open = "open", Adopted = "adopted", Rejected = "rejected", Withdrawn = "withdrawn" }
+}
+
+states! {
+    /// What a ballot decides. A newer node can have kinds that this client does not know.
+    pub enum BallotKind {
+        List = "list",
+        Amend = "amend",
+        Delist = "delist",
+        Merge = "merge",
+        Admit = "admit",
+        Suspend = "suspend",
+        Expel = "expel",
+        ReplaceKeys = "replace_keys",
+        ChangeRule = "change_rule",
+        RaiseVersion = "raise_version",
+    }
 }
 
 /// A member's vote.
 #[derive(Debug, Clone, Serialize)]
 pub struct Vote {
-    pub member: String,
-    /// `yes`, `no` or `abstain`.
-    pub choice: String,
+    pub member: MemberId,
+    pub choice: Choice,
     pub reason: String,
     /// The command that cast the vote.
-    pub command_id: String,
+    pub command_id: CommandId,
 }
 
 /// Two votes by one member that replace the same earlier vote. The first one counts.
 #[derive(Debug, Clone, Serialize)]
 pub struct Equivocation {
-    pub member: String,
+    pub member: MemberId,
     /// The vote that both replace.
-    pub replaced: String,
+    pub replaced: CommandId,
     /// The command that counts.
-    pub first: String,
+    pub first: CommandId,
     /// The command that does not count.
-    pub second: String,
+    pub second: CommandId,
     /// The vote in the command that does not count.
-    pub second_choice: String,
+    pub second_choice: Choice,
 }
 
 /// The state of the silence procedure.
@@ -104,10 +136,10 @@ pub struct Silence {
     pub acknowledged: Vec<Notice>,
     /// Notice can be acknowledged until this time.
     pub notice_until: Option<Timestamp>,
-    /// Whether that time is over.
+    /// Whether that deadline has passed.
     pub notice_over: bool,
     /// The members that do not count. Before notice ends, those that would not count.
-    pub absent: Vec<String>,
+    pub absent: Vec<MemberId>,
     /// How many members must be present.
     pub presence_needed: i32,
     /// When the silence is complete. `None` while there is a hold.
@@ -123,14 +155,14 @@ pub struct Silence {
 /// A member acknowledged notice.
 #[derive(Debug, Clone, Serialize)]
 pub struct Notice {
-    pub member: String,
+    pub member: MemberId,
     pub time: Option<Timestamp>,
 }
 
 /// A member placed a hold on the ballot.
 #[derive(Debug, Clone, Serialize)]
 pub struct Hold {
-    pub member: String,
+    pub member: MemberId,
     pub reason: String,
     pub place_time: Option<Timestamp>,
     /// The latest time at which it ends.
@@ -138,152 +170,215 @@ pub struct Hold {
     /// Whether others agreed to extend it.
     pub extended: bool,
     /// The members that agreed to extend it.
-    pub extension_by: Vec<String>,
-    /// How it ended. Empty if it has not.
-    pub ended: String,
+    pub extension_by: Vec<MemberId>,
+    #[serde(serialize_with = "or_empty")]
+    pub ended: Option<HoldEnd>,
+}
+
+states! {
+    pub enum HoldEnd { Lifted = "lifted", Lapsed = "lapsed", Suspended = "ended by suspension" }
+}
+
+/// Which ballots are listed. The default is all.
+#[derive(Debug, Clone, Default)]
+pub struct BallotFilter {
+    pub open_only: bool,
+    /// A part of the subject's name. Empty for all.
+    pub name: String,
+    pub state: Option<BallotState>,
+    /// Only those that silence adopted while this member was absent.
+    pub missed_only: bool,
+    /// Only those about one of these proposals, at most 200. Empty for all. Nodes of 0.1.0 and 0.2.0 ignore it.
+    pub proposals: Vec<RecordId>,
+}
+
+/// A ballot that was asked for by the beginning of its id was not found.
+#[derive(Debug, thiserror::Error)]
+pub enum BallotError {
+    #[error(transparent)]
+    Call(#[from] CallError),
+    #[error(transparent)]
+    Wrong(#[from] WrongBallot),
 }
 
 /// The node's answer about a ballot cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum WrongBallot {
-    #[error("the node calls a ballot `{found}`, which is no id")]
-    Id { found: String },
     #[error(transparent)]
     Tabled(#[from] InvalidTabled),
-    #[error("ballot {ballot}: the node says another thing of it than its id stands for")]
+    #[error("ballot {ballot}: the node's description does not match the ballot's id")]
     OtherThing { ballot: BallotId },
-    #[error("ballot {asked} was asked for, the node answers with {found}; nothing was signed")]
+    #[error("ballot {asked} was requested, but the node returned {found}; nothing was done")]
     OtherBallot { asked: String, found: BallotId },
 }
 
 impl Ballot {
-    fn id_of(ballot: &v1::Ballot) -> Result<BallotId, WrongBallot> {
-        ballot.id.parse().map_err(|_| WrongBallot::Id { found: ballot.id.clone() })
+    pub(crate) fn read(wire: v1::Ballot) -> Result<Self, CallError> {
+        let state = BallotState::from(wire.state());
+        let has_code = wire.outcome_code.is_some();
+        let mut ballot = Self {
+            id: parse("id", &wire.id)?,
+            kind: BallotKind::from_word(&wire.kind),
+            motion: wire.motion,
+            proposal: parse_optional("proposal", &wire.proposal)?,
+            proposer: parse("proposer", &wire.proposer)?,
+            state,
+            outcome: (!wire.outcome.is_empty()).then(|| Coded::read(wire.outcome_code, wire.outcome)),
+            entry: parse_optional("entry", &wire.entry)?,
+            rule: wire.rule,
+            rules_version: wire.rules_version,
+            needed: wire.needed,
+            early_yes_missing: wire.early_yes_missing,
+            unheard: parse_all("unheard", &wire.unheard)?,
+            waited_days: wire.waited_days,
+            days_left_out: wire.days_left_out,
+            electorate: parse_all("electorate", &wire.electorate)?,
+            votes: wire.votes.into_iter().map(Vote::read).collect::<Result<_, _>>()?,
+            equivocations: wire.equivocations.iter().map(Equivocation::read).collect::<Result<_, _>>()?,
+            silence: wire.silence.map(Silence::read).transpose()?,
+            reverse_silence_until: instant(wire.reverse_silence_until.as_ref()),
+            table_time: instant(wire.table_time.as_ref()),
+            due_time: instant(wire.due_time.as_ref()),
+            list_time: instant(wire.list_time.as_ref()),
+            next: String::new(),
+            subject: wire.subject,
+            motion_json: embedded(&wire.motion_json),
+            public_part: embedded(&wire.public_part),
+            tabled: wire.tabled,
+        };
+        ballot.next = ballot.next_in_english();
+        if !has_code {
+            let code = ballot.derived_outcome();
+            ballot.outcome = ballot.outcome.map(|outcome| Coded { code, ..outcome });
+        }
+        Ok(ballot)
     }
 
-    /// Reads a node's complete answer. Checks that the motion and the text match the ballot's id.
+    /// The motion and the text, checked against the ballot's id. Ballots from a list do not have them.
     ///
     /// # Errors
-    /// They do not match.
-    pub fn read(node: &Node, ballot: v1::Ballot) -> Result<(Self, Tabled), WrongBallot> {
-        let id = Self::id_of(&ballot)?;
-        let tabled = Tabled::read(node, id, ballot.tabled.as_ref())?;
-        if !tabled.matches_answer(&ballot) {
-            return Err(WrongBallot::OtherThing { ballot: id });
-        }
-        Ok((Self::from(ballot), tabled))
+    /// They are missing, or they or the ballot's description do not match the id.
+    pub fn tabled(&self, node: &Node) -> Result<Tabled, WrongBallot> {
+        let tabled = Tabled::read(node, self.id, self.tabled.as_ref())?;
+        let is_described = self.motion == tabled.motion().to_string()
+            && self.proposer == tabled.member()
+            && self.motion_json == embedded(&canonical::to_vec(tabled.motion()));
+        if is_described { Ok(tabled) } else { Err(WrongBallot::OtherThing { ballot: self.id }) }
     }
 
-    /// Reads only what was tabled from a node's answer about the ballot with the full id `asked`.
-    ///
-    /// # Errors
-    /// The answer is about another ballot, or does not match its id.
-    pub fn tabled(node: &Node, asked: &str, ballot: &v1::Ballot) -> Result<(BallotId, Tabled), WrongBallot> {
-        let found = Self::id_of(ballot)?;
-        if found.to_string() != asked {
-            return Err(WrongBallot::OtherBallot { asked: asked.to_owned(), found });
-        }
-        Ok((found, Tabled::read(node, found, ballot.tabled.as_ref())?))
+    pub fn is_open(&self) -> bool {
+        self.state == BallotState::Open
     }
 
     /// How many members voted so.
-    pub fn count(&self, choice: &str) -> usize {
+    pub fn count(&self, choice: Choice) -> usize {
         self.votes.iter().filter(|vote| vote.choice == choice).count()
     }
 
-    /// The members that may vote and have not.
-    pub fn silent(&self) -> impl Iterator<Item = &str> {
-        let has_voted = |member: &str| self.votes.iter().any(|vote| vote.member == member);
-        self.electorate.iter().map(String::as_str).filter(move |member| !has_voted(member))
+    /// How many more votes of yes adopt it. 0 if silence decides.
+    pub fn yes_missing(&self) -> usize {
+        usize::try_from(self.needed).unwrap_or_default().saturating_sub(self.count(Choice::Yes))
     }
 
-    /// The state in a few characters, for narrow columns.
-    pub fn standing(&self) -> String {
-        match &self.silence {
-            Some(silence) if silence.holds.iter().any(|hold| hold.ended.is_empty()) => "held".into(),
-            Some(silence) if self.state == "adopted" && !silence.absent.is_empty() => {
-                format!("without {}", silence.absent.join(","))
-            }
-            Some(silence) => format!("{}/{} present", silence.acknowledged.len(), silence.presence_needed),
-            None if self.needed > 0 => format!("{}/{} yes", self.count("yes"), self.needed),
-            None => format!("{} keep", self.count("no")),
-        }
+    pub fn vote_of(&self, member: MemberId) -> Option<&Vote> {
+        self.votes.iter().find(|vote| vote.member == member)
+    }
+
+    /// The members that may vote and have not.
+    pub fn silent(&self) -> impl Iterator<Item = MemberId> {
+        self.electorate.iter().copied().filter(|member| self.vote_of(*member).is_none())
+    }
+
+    /// The members that may vote, without the proposer.
+    pub fn others(&self) -> impl Iterator<Item = MemberId> {
+        self.electorate.iter().copied().filter(|member| *member != self.proposer)
+    }
+
+    /// Those of [`Self::others`] that voted no. Under reverse silence, they want to keep the entry.
+    pub fn others_against(&self) -> impl Iterator<Item = MemberId> {
+        self.others().filter(|member| self.vote_of(*member).is_some_and(|vote| vote.choice == Choice::No))
     }
 }
 
-impl From<v1::Silence> for Silence {
-    fn from(silence: v1::Silence) -> Self {
-        let holds = silence.holds.into_iter().map(|hold| Hold {
-            place_time: instant(hold.place_time.as_ref()),
-            until: instant(hold.until.as_ref()),
-            member: hold.member,
-            reason: hold.reason,
-            extended: hold.extended,
-            extension_by: hold.extension_by,
-            ended: hold.ended,
+impl Vote {
+    fn read(vote: v1::MemberVote) -> Result<Self, CallError> {
+        Ok(Self {
+            member: parse("votes.member", &vote.member)?,
+            choice: choice("votes.choice", vote.choice())?,
+            command_id: parse("votes.command_id", &vote.command_id)?,
+            reason: vote.reason,
+        })
+    }
+}
+
+impl Equivocation {
+    fn read(twice: &v1::Equivocation) -> Result<Self, CallError> {
+        Ok(Self {
+            member: parse("equivocations.member", &twice.member)?,
+            replaced: parse("equivocations.replaced", &twice.replaced)?,
+            first: parse("equivocations.first", &twice.first)?,
+            second: parse("equivocations.second", &twice.second)?,
+            second_choice: choice("equivocations.second_choice", twice.second_choice())?,
+        })
+    }
+}
+
+impl Silence {
+    fn read(silence: v1::Silence) -> Result<Self, CallError> {
+        let acknowledged = silence.acknowledged.iter().map(|notice| {
+            Ok(Notice { member: parse("silence.acknowledged", &notice.member)?, time: instant(notice.time.as_ref()) })
         });
-        let acknowledged = silence
-            .acknowledged
-            .into_iter()
-            .map(|notice| Notice { time: instant(notice.time.as_ref()), member: notice.member });
-        Self {
-            acknowledged: acknowledged.collect(),
+        Ok(Self {
+            acknowledged: acknowledged.collect::<Result<_, CallError>>()?,
             notice_until: instant(silence.notice_until.as_ref()),
             notice_over: silence.notice_over,
-            absent: silence.absent,
+            absent: parse_all("silence.absent", &silence.absent)?,
             presence_needed: silence.presence_needed,
             complete_time: instant(silence.complete_time.as_ref()),
             days_left: silence.days_left,
-            holds: holds.collect(),
+            holds: silence.holds.into_iter().map(Hold::read).collect::<Result<_, _>>()?,
             objection: silence.objection,
-        }
+        })
+    }
+
+    pub fn acknowledgement_of(&self, member: MemberId) -> Option<&Notice> {
+        self.acknowledged.iter().find(|notice| notice.member == member)
+    }
+
+    /// How many more members must acknowledge the ballot.
+    pub fn presence_missing(&self) -> usize {
+        usize::try_from(self.presence_needed).unwrap_or_default().saturating_sub(self.acknowledged.len())
+    }
+
+    /// The holds that have not ended.
+    pub fn active_holds(&self) -> impl Iterator<Item = &Hold> {
+        self.holds.iter().filter(|hold| hold.ended.is_none())
     }
 }
 
-impl From<v1::Ballot> for Ballot {
-    fn from(ballot: v1::Ballot) -> Self {
-        let state = lower(ballot.state().as_str_name(), "BALLOT_STATE");
-        let next = next::next(&ballot);
-        let votes = ballot.votes.into_iter().map(|vote| Vote {
-            choice: lower(vote.choice().as_str_name(), "CHOICE"),
-            member: vote.member,
-            reason: vote.reason,
-            command_id: vote.command_id,
-        });
-        let equivocations = ballot.equivocations.into_iter().map(|twice| Equivocation {
-            second_choice: lower(twice.second_choice().as_str_name(), "CHOICE"),
-            member: twice.member,
-            replaced: twice.replaced,
-            first: twice.first,
-            second: twice.second,
-        });
-        Self {
-            state,
-            next,
-            votes: votes.collect(),
-            equivocations: equivocations.collect(),
-            silence: ballot.silence.map(Silence::from),
-            reverse_silence_until: instant(ballot.reverse_silence_until.as_ref()),
-            table_time: instant(ballot.table_time.as_ref()),
-            due_time: instant(ballot.due_time.as_ref()),
-            list_time: instant(ballot.list_time.as_ref()),
-            motion_json: embedded(&ballot.motion_json),
-            public_part: embedded(&ballot.public_part),
-            id: ballot.id,
-            kind: ballot.kind,
-            motion: ballot.motion,
-            proposal: ballot.proposal,
-            proposer: ballot.proposer,
-            outcome: ballot.outcome,
-            entry: ballot.entry,
-            rule: ballot.rule,
-            rules_version: ballot.rules_version,
-            unheard: ballot.unheard,
-            waited_days: ballot.waited_days,
-            days_left_out: ballot.days_left_out,
-            needed: ballot.needed,
-            electorate: ballot.electorate,
-            subject: ballot.subject,
-        }
+impl Hold {
+    fn read(hold: v1::Hold) -> Result<Self, CallError> {
+        Ok(Self {
+            member: parse("silence.holds.member", &hold.member)?,
+            reason: hold.reason,
+            place_time: instant(hold.place_time.as_ref()),
+            until: instant(hold.until.as_ref()),
+            extended: hold.extended,
+            extension_by: parse_all("silence.holds.extension_by", &hold.extension_by)?,
+            ended: (!hold.ended.is_empty()).then(|| HoldEnd::from_word(&hold.ended)),
+        })
     }
+}
+
+fn choice(field: &'static str, choice: v1::Choice) -> Result<Choice, CallError> {
+    match choice {
+        v1::Choice::Yes => Ok(Choice::Yes),
+        v1::Choice::No => Ok(Choice::No),
+        v1::Choice::Abstain => Ok(Choice::Abstain),
+        v1::Choice::Unspecified => Err(CallError::InvalidAnswer { field }),
+    }
+}
+
+fn english_or_empty<S: Serializer>(outcome: &Option<Coded<BallotOutcome>>, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(outcome.as_ref().map_or("", |outcome| &outcome.english))
 }

@@ -1,42 +1,46 @@
 //! A subject on the agreed list.
 
+use comity_core::list::{BallotId, EntryId, Ground};
 use comity_core::proposal::PublicPart;
-use comity_core::{Violations, canonical};
+use comity_core::subject::SubjectKind;
+use comity_core::{MemberId, RecordId, Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
 use serde_json::Value;
-use tonic::Status;
 
+use super::approval::Approval;
 use super::measure::Measure;
 use crate::connection::Node;
-use crate::wire::{embedded, instant};
+use crate::pages::{collect, full_page};
+use crate::refusal::CallError;
+use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
 
 /// All times are in list time.
 #[derive(Debug, Clone, Serialize)]
 pub struct Entry {
-    /// Such as `CW-2026-0001`.
-    pub id: String,
-    /// `listed`, `delisted` or `merged`.
-    pub status: String,
-    /// Why it was delisted.
-    pub ground: String,
+    pub id: EntryId,
+    pub status: EntryStatus,
+    /// Why it was delisted. Also `None` for a ground that this client does not know.
+    #[serde(serialize_with = "or_empty")]
+    pub ground: Option<Ground>,
     /// The entry that it was merged into.
-    pub merged_into: String,
+    #[serde(serialize_with = "or_empty")]
+    pub merged_into: Option<EntryId>,
     /// When it was delisted or merged.
     pub end_time: Option<Timestamp>,
     /// The member that proposed it.
-    pub proposer: String,
+    pub proposer: MemberId,
     /// The ballot that listed it.
-    pub ballot: String,
+    pub ballot: BallotId,
     /// The proposal that it comes from.
-    pub proposal: String,
+    pub proposal: RecordId,
     /// The members that voted yes.
-    pub consents: Vec<String>,
+    pub consents: Vec<MemberId>,
     /// If it was listed by silence, the members that acknowledged notice, and abstained or did not vote.
-    pub silent: Vec<String>,
+    pub silent: Vec<MemberId>,
     /// If it was listed by silence, the members that did not count.
-    pub absent: Vec<String>,
+    pub absent: Vec<MemberId>,
     pub list_time: Option<Timestamp>,
     /// When its next review is due.
     pub review_due_time: Option<Timestamp>,
@@ -44,8 +48,9 @@ pub struct Entry {
     pub agreed: bool,
     /// The subject's primary name.
     pub subject: String,
-    /// `person`, `organization`, `vessel`, `aircraft` or `public_body`.
-    pub subject_kind: String,
+    /// `None` if the text was erased, or this client does not know the kind.
+    #[serde(serialize_with = "kind_or_empty")]
+    pub subject_kind: Option<SubjectKind>,
     /// The measures of all members, including those that have ended.
     pub measures: Vec<Measure>,
     /// How many measures are in force now.
@@ -62,9 +67,48 @@ pub struct Entry {
     bytes: Vec<u8>,
 }
 
+states! {
+    pub enum EntryStatus { Listed = "listed", Delisted = "delisted", Merged = "merged" }
+}
+
+/// Which entries are listed. The default is those that are on the list now.
+#[derive(Debug, Clone, Default)]
+pub struct EntryFilter {
+    /// Also those that were delisted or merged.
+    pub all: bool,
+    /// A part of one of the subject's names. Empty for all.
+    pub name: String,
+    pub status: Option<EntryStatus>,
+}
+
 impl Entry {
-    pub async fn get(node: &Node, id: &str) -> Result<Self, Status> {
-        Ok(node.list().get_entry(v1::GetEntryRequest { id: id.to_owned() }).await?.into_inner().into())
+    pub async fn get(node: &Node, id: &EntryId) -> Result<Self, CallError> {
+        Self::read(node.list().get_entry(v1::GetEntryRequest { id: id.to_string() }).await?.into_inner())
+    }
+
+    /// Up to `limit` entries, and whether there are more.
+    pub async fn list(node: &Node, filter: &EntryFilter, limit: usize) -> Result<(Vec<Self>, bool), CallError> {
+        collect(limit, |size, token| list_entries(node, filter, size, token)).await
+    }
+
+    /// One page of entries, and the token of the next page. The first and the last token are empty.
+    pub async fn page(
+        node: &Node,
+        filter: &EntryFilter,
+        size: usize,
+        token: &str,
+    ) -> Result<(Vec<Self>, String), CallError> {
+        full_page(size, token, |size, token| list_entries(node, filter, size, token)).await
+    }
+
+    /// Requests approval for recording that this member has reviewed an entry and keeps it.
+    pub async fn review(node: &Node, id: &EntryId) -> Result<Approval, CallError> {
+        let request = v1::ReviewEntryRequest { entry: id.to_string(), request_id: node.request_id() };
+        Approval::try_from(node.list().review_entry(request).await?.into_inner())
+    }
+
+    pub fn is_listed(&self) -> bool {
+        self.status == EntryStatus::Listed
     }
 
     /// The text, checked by the rules for public parts.
@@ -76,34 +120,48 @@ impl Entry {
     pub fn unchecked_text(&self) -> Option<PublicPart> {
         canonical::from_slice(&self.bytes).ok()
     }
-}
 
-impl From<v1::Entry> for Entry {
-    fn from(entry: v1::Entry) -> Self {
-        let measures: Vec<Measure> = entry.measures.into_iter().map(Measure::from).collect();
-        Self {
-            measures_in_force: measures.iter().filter(|measure| measure.is_in_force()).count(),
-            measures,
-            list_time: instant(entry.list_time.as_ref()),
+    pub(crate) fn read(entry: v1::Entry) -> Result<Self, CallError> {
+        let measures: Vec<Measure> = entry.measures.into_iter().map(Measure::read).collect::<Result<_, _>>()?;
+        Ok(Self {
+            id: parse("id", &entry.id)?,
+            status: EntryStatus::from_word(&entry.status),
+            ground: entry.ground.parse().ok(),
+            merged_into: parse_optional("merged_into", &entry.merged_into)?,
             end_time: instant(entry.end_time.as_ref()),
+            proposer: parse("proposer", &entry.proposer)?,
+            ballot: parse("ballot", &entry.ballot)?,
+            proposal: parse("proposal", &entry.proposal)?,
+            consents: parse_all("consents", &entry.consents)?,
+            silent: parse_all("silent", &entry.silent)?,
+            absent: parse_all("absent", &entry.absent)?,
+            list_time: instant(entry.list_time.as_ref()),
             review_due_time: instant(entry.review_due_time.as_ref()),
-            public_part: embedded(&entry.public_part),
-            bytes: entry.public_part,
-            id: entry.id,
-            status: entry.status,
-            ground: entry.ground,
-            merged_into: entry.merged_into,
-            proposer: entry.proposer,
-            ballot: entry.ballot,
-            proposal: entry.proposal,
-            consents: entry.consents,
-            silent: entry.silent,
-            absent: entry.absent,
             agreed: entry.agreed,
             subject: entry.subject,
-            subject_kind: entry.subject_kind,
+            subject_kind: serde_json::from_value(Value::String(entry.subject_kind)).ok(),
+            measures_in_force: measures.iter().filter(|measure| measure.is_in_force()).count(),
+            measures,
+            public_part: embedded(&entry.public_part),
             public_leaf: entry.public_leaf,
             history: entry.history,
-        }
+            bytes: entry.public_part,
+        })
     }
+}
+
+async fn list_entries(
+    node: &Node,
+    filter: &EntryFilter,
+    page_size: i32,
+    page_token: String,
+) -> Result<(Vec<Entry>, String), CallError> {
+    let status = filter.status.map_or("", EntryStatus::as_str).to_owned();
+    let request = v1::ListEntriesRequest { page_size, page_token, all: filter.all, name: filter.name.clone(), status };
+    let page = node.list().list_entries(request).await?.into_inner();
+    Ok((page.entries.into_iter().map(Entry::read).collect::<Result<_, _>>()?, page.next_page_token))
+}
+
+fn kind_or_empty<S: Serializer>(kind: &Option<SubjectKind>, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(kind.map_or("", SubjectKind::as_str))
 }

@@ -1,16 +1,56 @@
 //! What official lists have and the agreed list lacks, and the scope that selects it.
 
+use comity_core::approval::ApprovalId;
 use comity_core::canonical::{self, InvalidJson};
-use comity_core::gaps::GapKind;
+use comity_core::gaps::{GapId, GapKind, MissingDetail};
+use comity_core::list::EntryId;
+use comity_core::marking::Marking;
 use comity_core::scope::Scope;
+use comity_core::subject::SourceRecord;
+use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
-use tonic::Status;
 
 use super::approval::Approval;
+use super::matching::as_text;
+use crate::coded::Coded;
 use crate::connection::Node;
-use crate::wire::instant;
+use crate::pages::collect;
+use crate::refusal::CallError;
+use crate::wire::{self, instant};
+
+/// The most versions of the scope that are read.
+const SCOPE_VERSIONS_MAX: usize = 1_000_000;
+
+/// Selects gaps. All fields must match, and an empty field matches everything.
+#[derive(Debug, Clone, Default)]
+pub struct GapFilter {
+    pub ids: Vec<GapId>,
+    pub kinds: Vec<GapKind>,
+    pub members: Vec<MemberId>,
+    pub entries: Vec<EntryId>,
+    /// Codes of sanctions programmes, of any authority.
+    pub programmes: Vec<String>,
+    /// A part of the subject's name, in any spelling.
+    pub name: String,
+}
+
+impl GapFilter {
+    fn to_wire(&self) -> v1::GapFilter {
+        fn texts(items: &[impl ToString]) -> Vec<String> {
+            items.iter().map(ToString::to_string).collect()
+        }
+        v1::GapFilter {
+            ids: texts(&self.ids),
+            kinds: texts(&self.kinds),
+            members: texts(&self.members),
+            entries: texts(&self.entries),
+            programmes: self.programmes.clone(),
+            name: self.name.clone(),
+        }
+    }
+}
 
 #[derive(Debug, Clone)]
 pub struct Gaps {
@@ -19,16 +59,29 @@ pub struct Gaps {
     pub dismissed: u64,
     /// The rules of the scope that match no subject.
     pub idle_rules: Vec<String>,
+    /// Empty after the last page.
     pub next_page_token: String,
 }
 
 impl Gaps {
-    /// `None` if the node ended its answer before it was done.
-    pub async fn get(node: &Node, request: v1::ListGapsRequest) -> Result<Option<Self>, Status> {
+    /// All gaps that match. `None` if the node ended its answer before it was done.
+    pub async fn all(node: &Node, filter: &GapFilter) -> Result<Option<Self>, CallError> {
+        Self::page(node, filter, 0, "").await
+    }
+
+    /// Like [`Self::all`], for at most `size` gaps. The token of the first page is empty.
+    pub async fn page(node: &Node, filter: &GapFilter, size: u16, token: &str) -> Result<Option<Self>, CallError> {
+        let request = v1::ListGapsRequest {
+            filter: Some(filter.to_wire()),
+            page_size: size.into(),
+            page_token: token.to_owned(),
+        };
         let mut answers = node.gaps().list_gaps(request).await?.into_inner();
         let (mut gaps, mut last) = (Vec::new(), v1::ListGapsResponse::default());
         while let Some(mut answer) = answers.message().await? {
-            gaps.extend(answer.gaps.drain(..).map(Gap::from));
+            for gap in answer.gaps.drain(..) {
+                gaps.push(Gap::read(gap)?);
+            }
             last = answer;
         }
         let v1::ListGapsResponse { done, dismissed, idle_rules, next_page_token, .. } = last;
@@ -38,108 +91,173 @@ impl Gaps {
 
 #[derive(Debug, Clone)]
 pub struct Gap {
-    pub id: String,
+    pub id: GapId,
     /// `None` if this version does not know the kind.
     pub kind: Option<GapKind>,
     /// The kind as the node sent it, known or not.
     pub kind_name: String,
-    /// The entry that lacks something. Empty if the subject has no entry.
-    pub entry: String,
+    /// The entry that lacks something. `None` if the subject has no entry.
+    pub entry: Option<EntryId>,
     /// The name of the subject, or the code of the member.
     pub subject: String,
-    /// A description of what is missing.
-    pub what: String,
-    /// The official records that show it, such as `us-ofac-sdn:9352`.
-    pub records: Vec<String>,
+    /// What is missing. Only a missing detail has a code.
+    pub what: Coded<MissingDetail>,
+    /// The official records that show it.
+    pub records: Vec<SourceRecord>,
     /// The members whose lists or measures it is about.
-    pub members: Vec<String>,
+    pub members: Vec<MemberId>,
     pub drafted: Option<Drafted>,
 }
 
 impl Gap {
-    /// The id of the proposal or approval that would close it. Empty if there is none.
-    pub fn drafted_id(&self) -> &str {
-        match &self.drafted {
-            Some(Drafted::Proposal(id) | Drafted::Approval(id)) => id,
-            None => "",
-        }
+    fn read(gap: v1::Gap) -> Result<Self, CallError> {
+        let drafted = match gap.drafted.parse() {
+            Ok(proposal) => Some(Drafted::Proposal(proposal)),
+            Err(_) => wire::parse_optional("drafted", &gap.drafted)?.map(Drafted::Approval),
+        };
+        Ok(Self {
+            id: wire::parse("id", &gap.id)?,
+            kind: gap.kind.parse().ok(),
+            kind_name: gap.kind,
+            entry: wire::parse_optional("entry", &gap.entry)?,
+            subject: gap.subject,
+            what: Coded::read(gap.detail, gap.what),
+            records: wire::parse_all("records", &gap.records)?,
+            members: wire::parse_all("members", &gap.members)?,
+            drafted,
+        })
     }
-}
 
-impl From<v1::Gap> for Gap {
-    fn from(gap: v1::Gap) -> Self {
-        let v1::Gap { id, kind: kind_name, entry, subject, what, records, members, drafted } = gap;
-        let kind = kind_name.parse().ok();
-        Self { id, kind, kind_name, entry, subject, what, records, members, drafted: Drafted::from_id(drafted) }
+    /// The id of the proposal or approval that would close it. Empty if there is none.
+    pub fn drafted_id(&self) -> String {
+        match &self.drafted {
+            Some(Drafted::Proposal(id)) => id.to_string(),
+            Some(Drafted::Approval(id)) => id.to_string(),
+            None => String::new(),
+        }
     }
 }
 
 /// The id of a draft that would close a gap and is not decided yet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Drafted {
-    Proposal(String),
-    Approval(String),
+    Proposal(RecordId),
+    Approval(ApprovalId),
 }
 
-impl Drafted {
-    fn from_id(id: String) -> Option<Self> {
-        if id.is_empty() {
-            None
-        } else if id.starts_with("A-") {
-            Some(Self::Approval(id))
-        } else {
-            Some(Self::Proposal(id))
-        }
+/// The result of drafting what closes gaps.
+#[derive(Debug, Clone)]
+pub struct GapDrafts {
+    pub drafts: Vec<GapDraft>,
+    /// How many gaps this member cannot close with a draft.
+    pub left: u64,
+    /// How many gaps have an earlier draft that is not decided yet.
+    pub drafted_before: u64,
+}
+
+impl GapDrafts {
+    /// Drafts proposals with this marking, and requests approval for this member's measures. Nothing is drafted twice.
+    pub async fn create(node: &Node, filter: &GapFilter, marking: &Marking) -> Result<Self, CallError> {
+        let request = v1::DraftGapsRequest {
+            filter: Some(filter.to_wire()),
+            marking: canonical::to_vec(marking),
+            request_id: node.request_id(),
+        };
+        let v1::DraftGapsResponse { drafts, left, drafted_before } =
+            node.gaps().draft_gaps(request).await?.into_inner();
+        Ok(Self { drafts: drafts.into_iter().map(GapDraft::read).collect::<Result<_, _>>()?, left, drafted_before })
     }
 }
 
 /// A proposal or an approval that the node has just drafted to close gaps.
 #[derive(Debug, Clone)]
 pub struct GapDraft {
-    /// The ids of the gaps that it closes.
-    pub gaps: Vec<String>,
+    /// The gaps that it closes.
+    pub gaps: Vec<GapId>,
     pub subject: String,
-    /// The entry that it changes. Empty if the subject has no entry.
-    pub entry: String,
-    /// The id of the proposal. Empty if an approval was made instead.
-    pub proposal: String,
-    pub approval: Option<Approval>,
+    /// The entry that it changes. `None` if the subject has no entry.
+    pub entry: Option<EntryId>,
+    pub what: NewDraft,
 }
 
-impl From<v1::GapDraft> for GapDraft {
-    fn from(draft: v1::GapDraft) -> Self {
-        let v1::GapDraft { gaps, subject, entry, proposal, approval } = draft;
-        Self { gaps, subject, entry, proposal, approval: approval.map(Approval::from) }
+#[derive(Debug, Clone)]
+pub enum NewDraft {
+    Proposal(RecordId),
+    /// A measure of this member, which waits for approval.
+    Measure(Box<Approval>),
+}
+
+impl GapDraft {
+    fn read(draft: v1::GapDraft) -> Result<Self, CallError> {
+        let what = match draft.approval {
+            Some(approval) => NewDraft::Measure(Box::new(approval.try_into()?)),
+            None => NewDraft::Proposal(wire::parse("proposal", &draft.proposal)?),
+        };
+        let (gaps, entry) = (wire::parse_all("gaps", &draft.gaps)?, wire::parse_optional("entry", &draft.entry)?);
+        Ok(Self { gaps, subject: draft.subject, entry, what })
     }
 }
 
-/// A gap that a person dismissed or opened again.
+/// A gap that a person dismissed or reopened, as it was at that time.
 #[derive(Debug, Clone, Serialize)]
 pub struct GapJudgement {
-    pub id: String,
-    pub kind: String,
-    pub entry: String,
+    #[serde(serialize_with = "as_text")]
+    pub id: GapId,
+    /// `None` if this version does not know the kind.
+    #[serde(skip)]
+    pub kind: Option<GapKind>,
+    /// The kind as the node sent it, known or not.
+    #[serde(rename = "kind")]
+    pub kind_name: String,
+    #[serde(serialize_with = "wire::or_empty")]
+    pub entry: Option<EntryId>,
     pub subject: String,
     pub what: String,
-    pub because: String,
+    #[serde(rename = "because")]
+    pub reason: String,
     pub is_dismissed: bool,
-    pub author: String,
+    pub author: SpiffeId,
     pub time: Option<Timestamp>,
 }
 
-impl From<v1::GapJudgement> for GapJudgement {
-    fn from(judged: v1::GapJudgement) -> Self {
-        Self {
-            time: instant(judged.time.as_ref()),
-            id: judged.id,
-            kind: judged.kind,
-            entry: judged.entry,
-            subject: judged.subject,
-            what: judged.what,
-            because: judged.because,
-            is_dismissed: judged.is_dismissed,
-            author: judged.author,
-        }
+impl GapJudgement {
+    pub async fn dismiss(node: &Node, gap: GapId, reason: &str) -> Result<Self, CallError> {
+        Self::send(node, gap, reason, false).await
+    }
+
+    pub async fn reopen(node: &Node, gap: GapId, reason: &str) -> Result<Self, CallError> {
+        Self::send(node, gap, reason, true).await
+    }
+
+    /// All dismissed gaps, newest first.
+    pub async fn dismissed(node: &Node) -> Result<Vec<Self>, CallError> {
+        let answer = node.gaps().list_dismissed_gaps(v1::ListDismissedGapsRequest::default()).await?;
+        answer.into_inner().dismissed.into_iter().map(Self::read).collect()
+    }
+
+    async fn send(node: &Node, gap: GapId, reason: &str, reopen: bool) -> Result<Self, CallError> {
+        let request = v1::DismissGapRequest {
+            id: gap.to_string(),
+            because: reason.to_owned(),
+            reopen,
+            request_id: node.request_id(),
+        };
+        Self::read(node.gaps().dismiss_gap(request).await?.into_inner())
+    }
+
+    fn read(judgement: v1::GapJudgement) -> Result<Self, CallError> {
+        Ok(Self {
+            id: wire::parse("id", &judgement.id)?,
+            kind: judgement.kind.parse().ok(),
+            kind_name: judgement.kind,
+            entry: wire::parse_optional("entry", &judgement.entry)?,
+            subject: judgement.subject,
+            what: judgement.what,
+            reason: judgement.because,
+            is_dismissed: judgement.is_dismissed,
+            author: wire::parse("author", &judgement.author)?,
+            time: instant(judgement.time.as_ref()),
+        })
     }
 }
 
@@ -147,22 +265,44 @@ impl From<v1::GapJudgement> for GapJudgement {
 pub struct ScopeVersion {
     /// 0 if no scope was ever applied.
     pub version: u64,
-    pub author: String,
+    #[serde(serialize_with = "wire::or_empty")]
+    pub author: Option<SpiffeId>,
     pub time: Option<Timestamp>,
     #[serde(skip)]
     bytes: Vec<u8>,
 }
 
 impl ScopeVersion {
+    /// The version with this number, or the one in force for 0.
+    pub async fn get(node: &Node, version: u64) -> Result<Self, CallError> {
+        Self::read(node.gaps().get_scope(v1::GetScopeRequest { version }).await?.into_inner())
+    }
+
+    /// Replaces the scope. The node refuses if `replaces` is not the version in force.
+    pub async fn apply(node: &Node, scope: &Scope, replaces: u64) -> Result<Self, CallError> {
+        let request =
+            v1::ApplyScopeRequest { document: canonical::to_vec(scope), replaces, request_id: node.request_id() };
+        Self::read(node.gaps().apply_scope(request).await?.into_inner())
+    }
+
+    /// All versions, newest first, without their rules.
+    pub async fn history(node: &Node) -> Result<Vec<Self>, CallError> {
+        let page = |page_size, page_token| async move {
+            let request = v1::ListScopeVersionsRequest { page_size, page_token, before: 0 };
+            let page = node.gaps().list_scope_versions(request).await?.into_inner();
+            Ok((page.versions, page.next_page_token))
+        };
+        collect(SCOPE_VERSIONS_MAX, page).await?.0.into_iter().map(Self::read).collect()
+    }
+
     /// The rules. Version 0 has none.
     pub fn scope(&self) -> Result<Scope, InvalidJson> {
         if self.version == 0 { Ok(Scope::default()) } else { canonical::from_slice(&self.bytes) }
     }
-}
 
-impl From<v1::ScopeVersion> for ScopeVersion {
-    fn from(found: v1::ScopeVersion) -> Self {
-        Self { version: found.version, time: instant(found.time.as_ref()), author: found.author, bytes: found.document }
+    fn read(found: v1::ScopeVersion) -> Result<Self, CallError> {
+        let author = wire::parse_optional("author", &found.author)?;
+        Ok(Self { version: found.version, author, time: instant(found.time.as_ref()), bytes: found.document })
     }
 }
 
@@ -170,10 +310,14 @@ impl From<v1::ScopeVersion> for ScopeVersion {
 mod tests {
     use super::*;
 
+    fn gap() -> v1::Gap {
+        v1::Gap { id: "G-8K3M9QXT".to_owned(), ..Default::default() }
+    }
+
     #[test]
     fn a_kind_keeps_its_name_even_if_it_is_unknown() {
         for (name, kind) in [("missing_entry", Some(GapKind::MissingEntry)), ("newer_kind", None)] {
-            let gap = Gap::from(v1::Gap { kind: name.to_owned(), ..Default::default() });
+            let gap = Gap::read(v1::Gap { kind: name.to_owned(), ..gap() }).unwrap();
             assert_eq!((gap.kind, gap.kind_name.as_str()), (kind, name));
         }
     }
@@ -182,12 +326,18 @@ mod tests {
     fn the_id_of_a_draft_shows_whether_it_is_an_approval() {
         for (id, drafted) in [
             ("", None),
-            ("A-7K3M9QXT", Some(Drafted::Approval("A-7K3M9QXT".to_owned()))),
-            ("AU-P-7K3M9QXT", Some(Drafted::Proposal("AU-P-7K3M9QXT".to_owned()))),
+            ("A-7K3M9QXT", Some(Drafted::Approval("A-7K3M9QXT".parse().unwrap()))),
+            ("AU-P-8K3M9QXT2V4N6R7W", Some(Drafted::Proposal("AU-P-8K3M9QXT2V4N6R7W".parse().unwrap()))),
         ] {
-            let gap = Gap::from(v1::Gap { drafted: id.to_owned(), ..Default::default() });
+            let gap = Gap::read(v1::Gap { drafted: id.to_owned(), ..gap() }).unwrap();
             assert_eq!(gap.drafted, drafted);
             assert_eq!(gap.drafted_id(), id);
         }
+    }
+
+    #[test]
+    fn an_unreadable_id_is_an_invalid_answer() {
+        let read = Gap::read(v1::Gap { entry: "../x".to_owned(), ..gap() });
+        assert_eq!(read.unwrap_err(), CallError::InvalidAnswer { field: "entry" });
     }
 }

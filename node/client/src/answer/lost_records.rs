@@ -1,10 +1,12 @@
 //! What partners hold of this member's records that its node's store has lost.
 
+use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
 use serde::Serialize;
-use tonic::Status;
 
 use crate::connection::Node;
+use crate::refusal::CallError;
+use crate::wire::{parse, parse_all, parse_optional};
 
 #[derive(Debug, Clone, Default, Serialize)]
 pub struct LostRecords {
@@ -13,14 +15,24 @@ pub struct LostRecords {
 }
 
 impl LostRecords {
-    pub async fn get(node: &Node) -> Result<Self, Status> {
+    pub async fn get(node: &Node) -> Result<Self, CallError> {
         let (mut lost, mut page_token) = (Self::default(), String::new());
         loop {
             let request = v1::ListLostRecordsRequest { page_token, ..Default::default() };
             let page = node.recalls().list_lost_records(request).await?.into_inner();
-            lost.records.extend(page.records.into_iter().map(LostRecord::from));
-            lost.withheld
-                .extend(page.withheld.into_iter().map(|w| WithheldShare { record: w.record, parties: w.parties }));
+            for record in page.records {
+                lost.records.push(LostRecord {
+                    record: parse("record", &record.record)?,
+                    parties: parse_all("parties", &record.parties)?,
+                    recall: parse_optional("recall", &record.recall)?,
+                });
+            }
+            for share in page.withheld {
+                lost.withheld.push(WithheldShare {
+                    record: parse("record", &share.record)?,
+                    parties: parse_all("parties", &share.parties)?,
+                });
+            }
             page_token = page.next_page_token;
             if page_token.is_empty() {
                 return Ok(lost);
@@ -31,22 +43,15 @@ impl LostRecords {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct LostRecord {
-    pub record: String,
+    pub record: RecordId,
     /// Who holds it.
-    pub parties: Vec<String>,
-    pub recall: Option<String>,
+    pub parties: Vec<MemberId>,
+    pub recall: Option<RecordId>,
 }
 
 /// A share from before the restore. The parties get nothing of it until it is shared again.
 #[derive(Debug, Clone, Serialize)]
 pub struct WithheldShare {
-    pub record: String,
-    pub parties: Vec<String>,
-}
-
-impl From<v1::LostRecord> for LostRecord {
-    fn from(lost: v1::LostRecord) -> Self {
-        let recall = Some(lost.recall).filter(|recall| !recall.is_empty());
-        Self { record: lost.record, parties: lost.parties, recall }
-    }
+    pub record: RecordId,
+    pub parties: Vec<MemberId>,
 }

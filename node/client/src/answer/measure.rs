@@ -1,86 +1,96 @@
 //! A member's national sanction on an entry.
 
 use comity_core::edtf::PartialDate;
-use comity_core::list::{self, MeasureStanding};
+use comity_core::list::{self, EntryId, MeasureId, MeasureStanding};
 use comity_core::subject::Slug;
 use comity_core::{MemberId, Timestamp};
 use comity_proto::v1;
-use serde::Serialize;
+use serde::{Serialize, Serializer};
+
+use super::approval::Approval;
+use crate::connection::Node;
+use crate::refusal::CallError;
+use crate::wire::{or_empty, parse, parse_all, parse_optional, text_or_empty};
 
 /// The dates are as precise as the member gave them: `1961`, `1961-02` or `1961-02-07`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Measure {
-    pub member: String,
+    pub member: MemberId,
     /// Unique among the member's measures.
-    pub id: String,
+    pub id: MeasureId,
     /// The national programme.
     pub programme: String,
     pub legal_act: String,
     /// The reference in the national list.
-    pub reference: String,
+    #[serde(serialize_with = "or_empty")]
+    pub reference: Option<String>,
     /// `asset_freeze`, `travel_ban`, …
-    pub imposes: Vec<String>,
-    pub from: String,
+    pub imposes: Vec<Slug>,
+    pub from: PartialDate,
     /// The planned end, if there was one from the beginning.
-    pub until: String,
-    /// The end. Empty if it has not ended.
-    pub ended: String,
-    /// Its present state, in words.
-    pub standing: String,
+    #[serde(serialize_with = "or_empty")]
+    pub until: Option<PartialDate>,
+    /// The day on which its member ended it.
+    #[serde(serialize_with = "or_empty")]
+    pub ended: Option<PartialDate>,
+    /// At the time when it was read.
+    #[serde(rename = "standing", serialize_with = "in_english")]
+    pub status: MeasureStanding,
 }
 
 impl Measure {
     /// A measure from a verified list.
     pub fn of(member: MemberId, measure: &list::Measure, ended: Option<PartialDate>) -> Self {
-        let date = |date: Option<PartialDate>| date.map(|date| date.to_string()).unwrap_or_default();
-        Self {
-            member: member.to_string(),
+        let status = measure.standing(ended, Timestamp::from_jiff(jiff::Timestamp::now()));
+        let list::Measure { id, programme, legal_act, reference, imposes, from, until } = measure.clone();
+        Self { member, id, programme, legal_act, reference, imposes, from, until, ended, status }
+    }
+
+    /// Requests approval for attaching a measure of this member to an entry.
+    pub async fn attach(node: &Node, entry: &EntryId, measure: &list::Measure) -> Result<Approval, CallError> {
+        let measure = Some(v1::Measure {
             id: measure.id.to_string(),
             programme: measure.programme.clone(),
             legal_act: measure.legal_act.clone(),
             reference: measure.reference.clone().unwrap_or_default(),
             imposes: measure.imposes.iter().map(ToString::to_string).collect(),
             from: measure.from.to_string(),
-            until: date(measure.until),
-            ended: date(ended),
-            standing: String::new(),
-        }
-        .stated()
+            until: text_or_empty(measure.until),
+            ..Default::default()
+        });
+        let request = v1::AttachMeasureRequest { entry: entry.to_string(), measure, request_id: node.request_id() };
+        Approval::try_from(node.list().attach_measure(request).await?.into_inner())
     }
 
-    fn stated(self) -> Self {
-        Self { standing: self.standing().to_string(), ..self }
-    }
-
-    /// Its present state.
-    pub fn standing(&self) -> MeasureStanding {
-        let date = |text: &str| text.parse::<PartialDate>().ok();
-        let imposes: Vec<Slug> = self.imposes.iter().filter_map(|imposed| imposed.parse().ok()).collect();
-        // INVARIANT: every measure in the log has a beginning.
-        let Some(from) = date(&self.from) else { return MeasureStanding::ImposesNothing };
-        let now = Timestamp::from_jiff(jiff::Timestamp::now());
-        MeasureStanding::of(&imposes, from, date(&self.until), date(&self.ended), now)
+    /// Requests approval for ending a measure of this member.
+    pub async fn end(node: &Node, entry: &EntryId, id: &MeasureId, ended: PartialDate) -> Result<Approval, CallError> {
+        let request = v1::EndMeasureRequest {
+            entry: entry.to_string(),
+            measure: id.to_string(),
+            ended: ended.to_string(),
+            request_id: node.request_id(),
+        };
+        Approval::try_from(node.list().end_measure(request).await?.into_inner())
     }
 
     pub fn is_in_force(&self) -> bool {
-        self.standing().is_in_force()
+        self.status.is_in_force()
+    }
+
+    pub(super) fn read(wire: v1::Measure) -> Result<Self, CallError> {
+        let measure = list::Measure {
+            id: parse("measures.id", &wire.id)?,
+            programme: wire.programme,
+            legal_act: wire.legal_act,
+            reference: Some(wire.reference).filter(|reference| !reference.is_empty()),
+            imposes: parse_all("measures.imposes", &wire.imposes)?,
+            from: parse("measures.from", &wire.from)?,
+            until: parse_optional("measures.until", &wire.until)?,
+        };
+        Ok(Self::of(parse("measures.member", &wire.member)?, &measure, parse_optional("measures.ended", &wire.ended)?))
     }
 }
 
-impl From<v1::Measure> for Measure {
-    fn from(measure: v1::Measure) -> Self {
-        Self {
-            member: measure.member,
-            id: measure.id,
-            programme: measure.programme,
-            legal_act: measure.legal_act,
-            reference: measure.reference,
-            imposes: measure.imposes,
-            from: measure.from,
-            until: measure.until,
-            ended: measure.ended,
-            standing: String::new(),
-        }
-        .stated()
-    }
+fn in_english<S: Serializer>(status: &MeasureStanding, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(status)
 }

@@ -1,18 +1,24 @@
 //! The members and recipients, as they are in the roster now.
 
+use comity_core::canonical::Hex32;
 use comity_core::contact::Contact;
+use comity_core::list::Command;
+use comity_core::{MemberId, Role, Tier};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
-use tonic::Status;
 
+use super::approval::Approval;
+use super::ballot::BallotKind;
 use crate::connection::Node;
-use crate::wire::instant;
+use crate::refusal::CallError;
+use crate::signing::{self, SigningKeyFile};
+use crate::wire::{instant, parse, parse_all, states};
 
 /// All members and recipients, and the rules of the federation.
 #[derive(Debug, Clone, Serialize)]
 pub struct Roster {
-    pub federation: String,
+    pub federation: Hex32,
     pub name: String,
     pub rules_version: u32,
     pub rules: Vec<KindRule>,
@@ -23,21 +29,25 @@ pub struct Roster {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct KindRule {
-    pub kind: String,
+    pub kind: BallotKind,
     pub rule: String,
 }
 
 impl Roster {
-    pub async fn get(node: &Node) -> Result<Self, Status> {
+    pub async fn get(node: &Node) -> Result<Self, CallError> {
         let answer = node.members().list_members(v1::ListMembersRequest::default()).await?.into_inner();
         Ok(Self {
-            federation: node.genesis().federation().to_string(),
+            federation: node.genesis().federation(),
             name: node.genesis().document().name.clone(),
             rules_version: answer.rules_version,
-            rules: answer.rules.into_iter().map(|rule| KindRule { kind: rule.kind, rule: rule.rule }).collect(),
+            rules: answer
+                .rules
+                .into_iter()
+                .map(|rule| KindRule { kind: BallotKind::from_word(&rule.kind), rule: rule.rule })
+                .collect(),
             reverse_silence_days: answer.reverse_silence_days,
             review_months: answer.review_months,
-            members: answer.members.into_iter().map(Member::from).collect(),
+            members: answer.members.into_iter().map(Member::read).collect::<Result<_, _>>()?,
         })
     }
 }
@@ -45,10 +55,8 @@ impl Roster {
 /// Keys and digests are in hexadecimal digits.
 #[derive(Debug, Clone, Serialize)]
 pub struct Member {
-    /// Such as `FR`.
-    pub member: String,
-    /// `active`, `suspended` or `expelled`.
-    pub status: String,
+    pub member: MemberId,
+    pub status: MemberStatus,
     pub since: Option<Timestamp>,
     /// False for recipients.
     pub voting: bool,
@@ -57,7 +65,7 @@ pub struct Member {
     /// The address of its node for other nodes.
     pub endpoint: String,
     /// The highest tier that it may receive.
-    pub ceiling: String,
+    pub ceiling: Tier,
     /// How many times its node was replaced.
     pub incarnation: u32,
     /// Signs its decisions.
@@ -78,7 +86,7 @@ pub struct Member {
     pub attest_time: Option<Timestamp>,
     /// Bodies whose sanctions bind it, such as `EU`. Their measures count as its own.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub implements: Vec<String>,
+    pub implements: Vec<MemberId>,
     /// The newest version of the rules that its node supports, according to its last attestation. 0 if there is none, or if the answering
     /// node is older.
     pub supports_rules: u32,
@@ -87,42 +95,65 @@ pub struct Member {
     pub contact: Option<Contact>,
 }
 
+states! {
+    pub enum MemberStatus { Active = "active", Suspended = "suspended", Expelled = "expelled" }
+}
+
 /// A person of a member, with a registered key.
 #[derive(Debug, Clone, Serialize)]
 pub struct Person {
     /// A pseudonym.
     pub name: String,
-    /// `operator` or `approver`.
-    pub role: String,
+    pub role: Role,
     pub key: String,
     pub revoked: bool,
 }
 
 impl Member {
+    /// Requests approval for a command about this member's own keys, people or address. Each new key in it must sign it.
+    pub async fn change_keys(
+        node: &Node,
+        command: &Command,
+        new_keys: &[&SigningKeyFile],
+    ) -> Result<Approval, CallError> {
+        let request = v1::ChangeKeysRequest {
+            command: Some(signing::to_proto(command)),
+            signatures: new_keys.iter().map(|key| signing::signature_to_proto(&signing::sign(command, key))).collect(),
+            request_id: node.request_id(),
+        };
+        Approval::try_from(node.members().change_keys(request).await?.into_inner())
+    }
+
+    /// Submits the envelope of a command that was signed with a recovery key. Returns its leaf in the command log.
+    pub async fn submit_signed(node: &Node, envelope: Vec<u8>) -> Result<u64, CallError> {
+        let request = v1::SubmitSignedRequest { envelope, request_id: node.request_id() };
+        Ok(node.members().submit_signed(request).await?.into_inner().leaf)
+    }
+
     /// How many people have a key that is not revoked.
     pub fn enrolled(&self) -> usize {
         self.people.iter().filter(|person| !person.revoked).count()
     }
-}
 
-impl From<v1::Member> for Member {
-    fn from(member: v1::Member) -> Self {
-        let people = member.people.into_iter().map(|person| Person {
-            name: person.name,
-            role: person.role,
-            key: person.key,
-            revoked: person.revoked,
+    fn read(member: v1::Member) -> Result<Self, CallError> {
+        let people = member.people.into_iter().map(|person| {
+            Ok(Person {
+                role: parse("people.role", &person.role)?,
+                name: person.name,
+                key: person.key,
+                revoked: person.revoked,
+            })
         });
-        Self {
-            people: people.collect(),
+        Ok(Self {
+            people: people.collect::<Result<_, CallError>>()?,
             since: instant(member.since.as_ref()),
             attest_time: instant(member.attest_time.as_ref()),
-            member: member.member,
-            status: member.status,
+            member: parse("member", &member.member)?,
+            status: MemberStatus::from_word(&member.status),
             voting: member.voting,
             trust_domain: member.trust_domain,
             endpoint: member.endpoint,
-            ceiling: member.ceiling,
+            ceiling: parse("ceiling", &member.ceiling)?,
             incarnation: member.incarnation,
             decision_key: member.decision_key,
             node_key: member.node_key,
@@ -131,12 +162,12 @@ impl From<v1::Member> for Member {
             decision_revoked: member.decision_revoked,
             node_revoked: member.node_revoked,
             personal_signatures: member.personal_signatures,
-            implements: member.implements,
+            implements: parse_all("implements", &member.implements)?,
             supports_rules: member.supports_rules,
             contact: member.contact.map(|contact| {
                 let part = |text: String| Some(text).filter(|text| !text.is_empty());
                 Contact { email: part(contact.email), web: part(contact.web), post: part(contact.post) }
             }),
-        }
+        })
     }
 }

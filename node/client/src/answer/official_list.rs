@@ -1,46 +1,49 @@
 //! Imported official lists: their snapshots, their records, and what changed.
 
-use comity_core::Violations;
 use comity_core::canonical::{self, InvalidJson};
 use comity_core::designation::Designation;
 use comity_core::edtf::PartialDate;
-use comity_core::subject::Slug;
+use comity_core::subject::{Slug, SourceRecord};
+use comity_core::{MemberId, SpiffeId, Violations};
 use comity_proto::v1;
 use jiff::Timestamp;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use serde::Serialize;
 use serde_json::Value;
-use tonic::Status;
 
 use crate::changes::changed_fields;
 use crate::connection::Node;
-use crate::wire::{embedded, instant};
+use crate::refusal::CallError;
+use crate::wire::{self, embedded, instant};
 
 /// An official list as it was at one import.
 #[derive(Debug, Clone, Serialize)]
 pub struct Snapshot {
-    pub list: String,
+    pub list: Slug,
     pub number: u64,
-    pub member: String,
-    pub published: String,
+    /// The member whose measures are on the list.
+    #[serde(serialize_with = "wire::or_empty")]
+    pub member: Option<MemberId>,
+    #[serde(serialize_with = "wire::or_empty")]
+    pub published: Option<PartialDate>,
     pub programmes: Vec<String>,
     pub records: u64,
     pub added: u64,
     pub changed: u64,
     pub removed: u64,
-    pub author: String,
+    pub author: SpiffeId,
     pub time: Option<Timestamp>,
 }
 
 impl Snapshot {
     /// The newest snapshot of each list.
-    pub async fn newest(node: &Node) -> Result<Vec<Self>, Status> {
+    pub async fn newest(node: &Node) -> Result<Vec<Self>, CallError> {
         Self::page(node, String::new(), 0).await
     }
 
     /// All snapshots of a list, newest first.
-    pub async fn all_of(node: &Node, list: &Slug) -> Result<Vec<Self>, Status> {
+    pub async fn all_of(node: &Node, list: &Slug) -> Result<Vec<Self>, CallError> {
         let mut all: Vec<Self> = Vec::new();
         loop {
             let before = all.last().map_or(0, |last| last.number);
@@ -56,35 +59,33 @@ impl Snapshot {
         }
     }
 
-    async fn page(node: &Node, list: String, before: u64) -> Result<Vec<Self>, Status> {
+    async fn page(node: &Node, list: String, before: u64) -> Result<Vec<Self>, CallError> {
         let request = v1::ListSnapshotsRequest { list, before, ..Default::default() };
-        Ok(node.imports().list_snapshots(request).await?.into_inner().snapshots.into_iter().map(Self::from).collect())
+        node.imports().list_snapshots(request).await?.into_inner().snapshots.into_iter().map(Self::read).collect()
     }
 
     /// Its date of publication, or else the date of its import in the local zone.
     pub fn day(&self) -> Option<Date> {
-        match self.published.parse::<PartialDate>() {
-            Ok(day) => Date::new(day.year(), day.month().unwrap_or(1), day.day().unwrap_or(1)).ok(),
-            Err(_) => Some(self.time?.to_zoned_datetime(TimeZone::system()).date()),
+        match self.published {
+            Some(day) => Date::new(day.year(), day.month().unwrap_or(1), day.day().unwrap_or(1)).ok(),
+            None => Some(self.time?.to_zoned_datetime(TimeZone::system()).date()),
         }
     }
-}
 
-impl From<v1::Snapshot> for Snapshot {
-    fn from(snapshot: v1::Snapshot) -> Self {
-        Self {
-            time: instant(snapshot.time.as_ref()),
-            list: snapshot.list,
+    pub(super) fn read(snapshot: v1::Snapshot) -> Result<Self, CallError> {
+        Ok(Self {
+            list: wire::parse("list", &snapshot.list)?,
             number: snapshot.number,
-            member: snapshot.member,
-            published: snapshot.published,
+            member: wire::parse_optional("member", &snapshot.member)?,
+            published: wire::parse_optional("published", &snapshot.published)?,
             programmes: snapshot.programmes,
             records: snapshot.records,
             added: snapshot.added,
             changed: snapshot.changed,
             removed: snapshot.removed,
-            author: snapshot.author,
-        }
+            author: wire::parse("author", &snapshot.author)?,
+            time: instant(snapshot.time.as_ref()),
+        })
     }
 }
 
@@ -99,13 +100,14 @@ pub struct ImportedRecord {
 }
 
 impl ImportedRecord {
-    pub async fn get(node: &Node, record: &str) -> Result<Self, Status> {
-        let request = v1::GetDesignationRequest { record: record.to_owned() };
+    pub async fn get(node: &Node, record: &SourceRecord) -> Result<Self, CallError> {
+        let request = v1::GetDesignationRequest { record: record.to_string() };
         let found = node.imports().get_designation(request).await?.into_inner();
-        let versions = found.versions.into_iter();
-        let versions =
-            versions.map(|it| RecordVersion { is_there: it.is_there, snapshot: it.snapshot.map(Snapshot::from) });
-        Ok(Self { designation: embedded(&found.designation), versions: versions.collect(), bytes: found.designation })
+        let versions = found.versions.into_iter().map(|it| {
+            Ok(RecordVersion { is_there: it.is_there, snapshot: it.snapshot.map(Snapshot::read).transpose()? })
+        });
+        let versions = versions.collect::<Result<_, CallError>>()?;
+        Ok(Self { designation: embedded(&found.designation), versions, bytes: found.designation })
     }
 
     /// The designation, checked by the rules for designations.
@@ -135,12 +137,12 @@ pub struct ListChanges {
 
 impl ListChanges {
     /// Compares two snapshots by their numbers; 0 is the empty list. `None` if the node ended its answer before it was done.
-    pub async fn get(node: &Node, list: &Slug, from: u64, to: u64) -> Result<Option<Self>, Status> {
+    pub async fn get(node: &Node, list: &Slug, from: u64, to: u64) -> Result<Option<Self>, CallError> {
         let request = v1::DiffSnapshotsRequest { list: list.to_string(), from, to };
         let mut answers = node.imports().diff_snapshots(request).await?.into_inner();
         let mut changes = Self::default();
         while let Some(answer) = answers.message().await? {
-            answer.changes.into_iter().for_each(|change| changes.put(change));
+            answer.changes.into_iter().for_each(|change| changes.add(change));
             if answer.done {
                 return Ok(Some(changes));
             }
@@ -148,7 +150,7 @@ impl ListChanges {
         Ok(None)
     }
 
-    fn put(&mut self, change: v1::DesignationChange) {
+    fn add(&mut self, change: v1::DesignationChange) {
         let name = |document: &[u8]| {
             let read: Option<Designation> = canonical::from_slice(document).ok();
             read.map(|designation| designation.subject.primary_name().to_owned()).unwrap_or_default()
@@ -167,12 +169,14 @@ impl ListChanges {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct NamedRecord {
+    /// Its id within the list.
     pub record: String,
     pub subject: String,
 }
 
 #[derive(Debug, Clone, Serialize)]
 pub struct ChangedRecord {
+    /// Its id within the list.
     pub record: String,
     pub subject: String,
     pub fields: Vec<String>,

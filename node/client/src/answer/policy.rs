@@ -1,70 +1,108 @@
 //! The policy for a partner, and whether a new one is valid.
 
 use comity_core::clearance::People;
-use comity_core::{MemberId, Violations};
+use comity_core::{MemberId, SpiffeId, Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
-use tonic::Status;
 
+use super::approval::Approval;
 use crate::connection::Node;
-use crate::wire::instant;
+use crate::pages::collect;
+use crate::refusal::CallError;
+use crate::wire::{instant, parse, text_or_empty};
 
 #[derive(Debug, Clone, Serialize)]
 pub struct Policy {
-    pub party: String,
+    pub party: MemberId,
     pub version: i64,
     pub sha256: String,
-    pub author: String,
-    pub approver: String,
+    pub author: SpiffeId,
+    pub approver: SpiffeId,
     pub apply_time: Option<Timestamp>,
     /// Not in lists.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub text: String,
     pub policy_ids: Vec<String>,
-    /// For the version in force: when the next of its policies ends.
+    /// For the version in force: when the next of its policies expires.
     #[serde(skip)]
     pub end_time: Option<Timestamp>,
 }
 
 impl Policy {
     /// Version 0 is the one in force.
-    pub async fn get(node: &Node, party: &str, version: i64) -> Result<Self, Status> {
-        let request = v1::GetPolicyRequest { party: party.to_owned(), version };
-        Ok(node.policies().get_policy(request).await?.into_inner().into())
+    pub async fn get(node: &Node, party: MemberId, version: i64) -> Result<Self, CallError> {
+        let request = v1::GetPolicyRequest { party: party.to_string(), version };
+        Self::read(node.policies().get_policy(request).await?.into_inner())
     }
 
     /// The policy of each partner that has one.
-    pub async fn in_force(node: &Node) -> Result<Vec<Self>, Status> {
-        let answer = node.policies().list_policies(v1::ListPoliciesRequest::default()).await?.into_inner();
-        Ok(answer.policies.into_iter().map(Self::from).collect())
+    pub async fn in_force(node: &Node) -> Result<Vec<Self>, CallError> {
+        let pages = collect(usize::MAX, |page_size, page_token| async move {
+            let page =
+                node.policies().list_policies(v1::ListPoliciesRequest { page_size, page_token }).await?.into_inner();
+            Ok((page.policies, page.next_page_token))
+        });
+        pages.await?.0.into_iter().map(Self::read).collect()
+    }
+
+    /// The newest `limit` versions that were in force for a partner. For this member itself: those of its people's clearances.
+    pub async fn history(node: &Node, party: MemberId, limit: usize) -> Result<Vec<Self>, CallError> {
+        let pages = collect(limit, |page_size, page_token| async move {
+            let request = v1::ListPolicyVersionsRequest { party: party.to_string(), page_size, page_token };
+            let page = node.policies().list_policy_versions(request).await?.into_inner();
+            Ok((page.policies, page.next_page_token))
+        });
+        pages.await?.0.into_iter().map(Self::read).collect()
+    }
+
+    /// Requests approval of a policy. If `replaces` is given, that version must still be in force; 0 stands for no policy.
+    pub async fn apply(
+        node: &Node,
+        party: MemberId,
+        text: String,
+        replaces: Option<u64>,
+    ) -> Result<Approval, CallError> {
+        let etag = text_or_empty(replaces);
+        let request = v1::ApplyPolicyRequest { party: party.to_string(), text, etag, request_id: node.request_id() };
+        node.policies().apply_policy(request).await?.into_inner().try_into()
+    }
+
+    /// The clearances in force. [`Self::people`] reads them.
+    pub async fn get_people(node: &Node) -> Result<Self, CallError> {
+        Self::read(node.policies().get_people(v1::GetPeopleRequest {}).await?.into_inner())
+    }
+
+    /// Requests approval of the clearances of this member's people. `replaces` is as in [`Self::apply`].
+    pub async fn apply_people(node: &Node, people: &People, replaces: Option<u64>) -> Result<Approval, CallError> {
+        let (document, etag) = (canonical::to_vec(people), text_or_empty(replaces));
+        let request = v1::ApplyPeopleRequest { document, etag, request_id: node.request_id() };
+        node.policies().apply_people(request).await?.into_inner().try_into()
     }
 
     /// The text of the member's policy for its own people, checked.
     pub fn people(&self) -> Result<People, Violations> {
         People::from_json(self.text.as_bytes())
     }
-}
 
-impl From<v1::Policy> for Policy {
-    fn from(policy: v1::Policy) -> Self {
-        Self {
+    fn read(policy: v1::Policy) -> Result<Self, CallError> {
+        Ok(Self {
             apply_time: instant(policy.apply_time.as_ref()),
             end_time: instant(policy.end_time.as_ref()),
-            party: policy.party,
+            party: parse("party", &policy.party)?,
             version: policy.version,
             sha256: policy.sha256,
-            author: policy.author,
-            approver: policy.approver,
+            author: parse("author", &policy.author)?,
+            approver: parse("approver", &policy.approver)?,
             text: policy.text,
             policy_ids: policy.policy_ids,
-        }
+        })
     }
 }
 
 #[derive(Debug, Clone, Serialize)]
 pub struct PolicyCheck {
-    pub party: String,
+    pub party: MemberId,
     pub valid: bool,
     pub problems: Vec<String>,
     pub warnings: Vec<String>,
@@ -73,10 +111,10 @@ pub struct PolicyCheck {
 
 impl PolicyCheck {
     /// Has the node check a text. Nothing is applied.
-    pub async fn get(node: &Node, party: MemberId, text: String) -> Result<Self, Status> {
+    pub async fn get(node: &Node, party: MemberId, text: String) -> Result<Self, CallError> {
         let request = v1::CheckPolicyRequest { party: party.to_string(), text };
         let v1::CheckPolicyResponse { valid, problems, warnings, policy_ids } =
             node.policies().check_policy(request).await?.into_inner();
-        Ok(Self { party: party.to_string(), valid, problems, warnings, policy_ids })
+        Ok(Self { party, valid, problems, warnings, policy_ids })
     }
 }

@@ -1,54 +1,82 @@
 //! Trials of policies: test cases, explanations, and what a change would do.
 
-use comity_core::{MemberId, RecordId};
+use comity_core::obstacle::Obstacle;
+use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
-use tonic::Status;
+use serde_json::Value;
 
+use super::access_level::AccessLevel;
+use crate::coded::Coded;
 use crate::connection::Node;
-use crate::wire::instant;
+use crate::refusal::CallError;
+use crate::wire::{instant, parse, states};
+
+/// The results of test cases.
+#[derive(Debug, Clone, Serialize)]
+pub struct PolicyTest {
+    pub cases: Vec<CaseOutcome>,
+    /// Why the replacement is not valid. If there are any, no case was decided.
+    #[serde(skip)]
+    pub problems: Vec<String>,
+}
+
+impl PolicyTest {
+    /// Has the node decide cases with the policies in force, or with another text for one partner.
+    pub async fn run(node: &Node, cases: &Value, replacement: Option<(MemberId, String)>) -> Result<Self, CallError> {
+        let (party, text) = replacement.map(|(party, text)| (party.to_string(), text)).unwrap_or_default();
+        let request = v1::TestPolicyRequest { cases: canonical::to_vec(cases), party, text };
+        let answer = node.policies().test_policy(request).await?.into_inner();
+        let cases = answer.outcomes.into_iter().map(CaseOutcome::read).collect::<Result<_, _>>()?;
+        Ok(Self { cases, problems: answer.problems })
+    }
+}
 
 /// The decision on a test case, and the expected one.
 #[derive(Debug, Clone, Serialize)]
 pub struct CaseOutcome {
     pub name: String,
-    pub party: String,
-    pub expected: String,
-    pub found: String,
+    pub party: MemberId,
+    pub expected: AccessLevel,
+    /// `None` if the party is not in the roster.
+    #[serde(serialize_with = "crate::wire::or_empty")]
+    pub found: Option<AccessLevel>,
+    /// The ids of the policies and hard rules that decided.
     pub because: Vec<String>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub expected_because: Vec<String>,
     pub passed: bool,
 }
 
-impl From<v1::CaseOutcome> for CaseOutcome {
-    fn from(case: v1::CaseOutcome) -> Self {
-        Self {
+impl CaseOutcome {
+    fn read(case: v1::CaseOutcome) -> Result<Self, CallError> {
+        Ok(Self {
             name: case.name,
-            party: case.party,
-            expected: case.expected,
-            found: case.found,
+            party: parse("party", &case.party)?,
+            expected: AccessLevel::from_word(&case.expected),
+            found: (!case.found.is_empty()).then(|| AccessLevel::from_word(&case.found)),
             because: case.because,
             expected_because: case.expected_because,
             passed: case.passed,
-        }
+        })
     }
 }
 
 /// Why a partner may have as much of a record as it may.
 #[derive(Debug, Clone, Serialize)]
 pub struct Explanation {
-    pub record: String,
-    pub party: String,
+    pub record: RecordId,
+    pub party: MemberId,
     pub actions: Vec<ActionDecision>,
     pub rules: Vec<HardRule>,
-    pub missing: Vec<String>,
+    /// What prevents more, the most important first.
+    pub missing: Vec<Coded<Obstacle>>,
 }
 
 #[derive(Debug, Clone, Serialize)]
 pub struct ActionDecision {
-    pub action: String,
+    pub action: AccessLevel,
     pub allow: bool,
     pub because: Vec<String>,
     pub until: Option<Timestamp>,
@@ -57,6 +85,7 @@ pub struct ActionDecision {
 
 #[derive(Debug, Clone, Serialize)]
 pub struct HardRule {
+    /// Its id, such as `hard:not-releasable`.
     pub rule: String,
     pub forbids: bool,
 }
@@ -67,7 +96,7 @@ pub struct PolicyState {
     pub id: String,
     pub permits: bool,
     pub covers: bool,
-    pub applies: String,
+    pub applies: Truth,
     pub ended: Option<Timestamp>,
     pub conditions: Vec<Condition>,
 }
@@ -81,32 +110,40 @@ pub struct Condition {
 #[derive(Debug, Clone, Serialize)]
 pub struct Conjunct {
     pub text: String,
-    pub truth: String,
+    pub truth: Truth,
 }
 
-impl Explanation {
-    pub fn of(record: RecordId, party: MemberId, answer: v1::ExplainReleaseResponse) -> Self {
-        let actions = answer.actions.into_iter().map(|action| ActionDecision {
-            action: action.action,
-            allow: action.allow,
-            because: action.because,
-            until: instant(action.until.as_ref()),
-            policies: action.policies.into_iter().map(PolicyState::from).collect(),
-        });
-        let rules = answer.rules.into_iter().map(|rule| HardRule { rule: rule.rule, forbids: rule.forbids });
-        Self {
-            record: record.to_string(),
-            party: party.to_string(),
-            actions: actions.collect(),
-            rules: rules.collect(),
-            missing: answer.missing,
-        }
+states! {
+    /// The value of a policy, or of a part of its condition.
+    pub enum Truth {
+        True = "true",
+        False = "false",
+        /// It cannot be evaluated. Such a policy denies everything.
+        Error = "error",
     }
 }
 
-impl From<v1::PolicyState> for PolicyState {
-    fn from(policy: v1::PolicyState) -> Self {
-        let conjunct = |c: v1::PolicyConjunct| Conjunct { text: c.text, truth: c.truth };
+impl Explanation {
+    pub async fn get(node: &Node, record: RecordId, party: MemberId) -> Result<Self, CallError> {
+        let request = v1::ExplainReleaseRequest { record: record.to_string(), party: party.to_string() };
+        let answer = node.policies().explain_release(request).await?.into_inner();
+        let actions = answer.actions.into_iter().map(|action| ActionDecision {
+            action: AccessLevel::from_word(&action.action),
+            allow: action.allow,
+            because: action.because,
+            until: instant(action.until.as_ref()),
+            policies: action.policies.into_iter().map(PolicyState::read).collect(),
+        });
+        let rules = answer.rules.into_iter().map(|rule| HardRule { rule: rule.rule, forbids: rule.forbids });
+        let mut codes = answer.missing_codes.into_iter();
+        let missing = answer.missing.into_iter().map(|english| Coded::read(codes.next(), english)).collect();
+        Ok(Self { record, party, actions: actions.collect(), rules: rules.collect(), missing })
+    }
+}
+
+impl PolicyState {
+    fn read(policy: v1::PolicyState) -> Self {
+        let conjunct = |c: v1::PolicyConjunct| Conjunct { text: c.text, truth: Truth::from_word(&c.truth) };
         let conditions = policy.conditions.into_iter().map(|condition| Condition {
             unless: condition.unless,
             conjuncts: condition.conjuncts.into_iter().map(conjunct).collect(),
@@ -117,7 +154,7 @@ impl From<v1::PolicyState> for PolicyState {
             id: policy.id,
             permits: policy.permits,
             covers: policy.covers,
-            applies: policy.applies,
+            applies: Truth::from_word(&policy.applies),
         }
     }
 }
@@ -125,7 +162,7 @@ impl From<v1::PolicyState> for PolicyState {
 /// What another policy would change for a partner.
 #[derive(Debug, Clone, Serialize)]
 pub struct Simulation {
-    pub party: String,
+    pub party: MemberId,
     pub considered: u64,
     pub gained: u64,
     pub lost: u64,
@@ -138,32 +175,32 @@ pub struct Simulation {
 
 impl Simulation {
     /// Has the node try a text on all records. Nothing is applied.
-    pub async fn get(node: &Node, party: &str, text: String) -> Result<Self, Status> {
-        let request = v1::SimulatePolicyRequest { party: party.to_owned(), text };
+    pub async fn get(node: &Node, party: MemberId, text: String) -> Result<Self, CallError> {
+        let request = v1::SimulatePolicyRequest { party: party.to_string(), text };
         let v1::SimulatePolicyResponse { problems, considered, gained, lost, changes, unnamed } =
             node.policies().simulate_policy(request).await?.into_inner();
-        let changes = changes.into_iter().map(SimulatedChange::from).collect();
-        Ok(Self { party: party.to_owned(), considered, gained, lost, unnamed, changes, problems })
+        let changes = changes.into_iter().map(SimulatedChange::read).collect::<Result<_, _>>()?;
+        Ok(Self { party, considered, gained, lost, unnamed, changes, problems })
     }
 }
 
 #[derive(Debug, Clone, Serialize)]
 pub struct SimulatedChange {
-    pub record: String,
+    pub record: RecordId,
     pub banner: String,
-    pub before: String,
-    pub after: String,
+    pub before: AccessLevel,
+    pub after: AccessLevel,
     pub because: Vec<String>,
 }
 
-impl From<v1::SimulatedChange> for SimulatedChange {
-    fn from(change: v1::SimulatedChange) -> Self {
-        Self {
-            record: change.record,
+impl SimulatedChange {
+    fn read(change: v1::SimulatedChange) -> Result<Self, CallError> {
+        Ok(Self {
+            record: parse("record", &change.record)?,
             banner: change.banner,
-            before: change.before,
-            after: change.after,
+            before: AccessLevel::from_word(&change.before),
+            after: AccessLevel::from_word(&change.after),
             because: change.because,
-        }
+        })
     }
 }

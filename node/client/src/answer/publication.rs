@@ -2,13 +2,72 @@
 
 use comity_core::canonical::{self, Hex32, InvalidJson};
 use comity_core::export::ExportedText;
-use comity_core::list::{self, PublishedEvent, Statement};
+use comity_core::list::{self, EntryId, PublishedEvent, Statement};
 use comity_core::proposal::PublicPart;
 use comity_proto::v1;
 use serde::Serialize;
 use serde_json::Value;
+use tonic::Streaming;
 
-use crate::wire::embedded;
+use crate::connection::Node;
+use crate::pages::collect;
+use crate::refusal::CallError;
+use crate::wire::{embedded, text_or_empty};
+
+/// A leaf of the public log as the node sent it. It may belong to a later version, so it is parsed in a step of its own.
+#[derive(Debug, Clone)]
+pub struct PublicLeaf(v1::Publication);
+
+impl PublicLeaf {
+    /// Up to `limit` leaves in order: all of them, or those about one entry.
+    pub async fn list(node: &Node, entry: Option<&EntryId>, limit: usize) -> Result<Vec<Self>, CallError> {
+        let page = |page_size, page_token| async move {
+            let request = v1::ListPublicationsRequest { page_size, page_token, entry: text_or_empty(entry) };
+            let page = node.list().list_publications(request).await?.into_inner();
+            Ok((page.publications.into_iter().map(Self).collect(), page.next_page_token))
+        };
+        Ok(collect(limit, page).await?.0)
+    }
+
+    /// Its number in the log, from 0.
+    pub fn number(&self) -> u64 {
+        self.0.leaf
+    }
+
+    /// # Errors
+    /// It belongs to a later version, or is invalid.
+    pub fn parse(self) -> Result<Publication, InvalidPublication> {
+        let v1::Publication { leaf, publication: bytes, text, agreed } = self.0;
+        let publication =
+            list::Publication::from_bytes(&bytes).map_err(|problem| InvalidPublication { leaf, problem })?;
+        Ok(Publication { number: leaf, publication, bytes, text, agreed })
+    }
+}
+
+/// The leaves of the public log from one on, and then new ones as they are added.
+#[derive(Debug)]
+pub struct ListWatch(Streaming<v1::WatchListResponse>);
+
+/// A message of a [`ListWatch`].
+#[derive(Debug, Clone)]
+pub enum ListWatchEvent {
+    Leaf(PublicLeaf),
+    /// The connection works, and there is no new leaf.
+    Heartbeat,
+}
+
+impl ListWatch {
+    /// With `agreed_only`, a leaf arrives only after enough members have cosigned it.
+    pub async fn open(node: &Node, from: u64, agreed_only: bool) -> Result<Self, CallError> {
+        Ok(Self(node.list().watch_list(v1::WatchListRequest { from, agreed_only }).await?.into_inner()))
+    }
+
+    /// `None` if the node closed the stream.
+    pub async fn next(&mut self) -> Result<Option<ListWatchEvent>, CallError> {
+        let Some(answer) = self.0.message().await? else { return Ok(None) };
+        Ok(Some(answer.publication.map_or(ListWatchEvent::Heartbeat, |leaf| ListWatchEvent::Leaf(PublicLeaf(leaf)))))
+    }
+}
 
 /// A leaf of the public log, parsed.
 #[derive(Debug, Clone)]
@@ -25,24 +84,13 @@ pub struct Publication {
 
 /// This version cannot read the leaf.
 #[derive(Debug, thiserror::Error)]
-#[error("publication {leaf}: the node's answer is none that this version knows: {problem}")]
+#[error("publication {leaf}: this version cannot read it: {problem}")]
 pub struct InvalidPublication {
     pub leaf: u64,
     pub problem: InvalidJson,
 }
 
 impl Publication {
-    /// Parses a leaf.
-    ///
-    /// # Errors
-    /// It belongs to a later version, or is invalid.
-    pub fn read(leaf: v1::Publication) -> Result<Self, InvalidPublication> {
-        let publication = list::Publication::from_bytes(&leaf.publication)
-            .map_err(|problem| InvalidPublication { leaf: leaf.leaf, problem })?;
-        let (number, text, agreed) = (leaf.leaf, leaf.text, leaf.agreed);
-        Ok(Self { number, publication, bytes: leaf.publication, text, agreed })
-    }
-
     /// Whether it gives an entry its first text or a new one.
     pub fn sets_text(&self) -> bool {
         matches!(self.publication.event, PublishedEvent::Listed { .. } | PublishedEvent::Amended { .. })

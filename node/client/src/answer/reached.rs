@@ -1,41 +1,78 @@
-//! What a partner would see of a record.
+//! Sharing records, and what each partner would see of them.
 
+use comity_core::obstacle::Obstacle;
+use comity_core::{MemberId, RecordId, VersionId};
 use comity_proto::v1;
-use serde_json::Value;
-use tonic::Status;
+use jiff::Timestamp;
 
+use super::access_level::AccessLevel;
+use super::approval::Approval;
+use crate::coded::Coded;
 use crate::connection::Node;
+use crate::refusal::CallError;
+use crate::wire::{parse, text_or_empty, to_wire};
 
 #[derive(Debug, Clone)]
+pub struct ShareRequest {
+    /// Each with the version that was read. `None` for the current one.
+    pub records: Vec<(RecordId, Option<VersionId>)>,
+    pub parties: Vec<MemberId>,
+    /// When the share expires.
+    pub until: Option<Timestamp>,
+}
+
+impl ShareRequest {
+    /// A share of one record that does not expire.
+    pub fn one(record: RecordId, etag: Option<VersionId>, parties: Vec<MemberId>) -> Self {
+        Self { records: vec![(record, etag)], parties, until: None }
+    }
+
+    /// What each party would see of each record. Nothing is shared.
+    pub async fn preview(&self, node: &Node) -> Result<Vec<Reached>, CallError> {
+        let answer = node.records().preview_share(self.to_wire(String::new())).await?.into_inner();
+        answer.reached.into_iter().map(Reached::read).collect()
+    }
+
+    /// Requests approval of the share.
+    pub async fn send(&self, node: &Node) -> Result<Approval, CallError> {
+        Approval::try_from(node.records().share_records(self.to_wire(node.request_id())).await?.into_inner())
+    }
+
+    fn to_wire(&self, request_id: String) -> v1::ShareRecordsRequest {
+        let records =
+            self.records.iter().map(|(id, etag)| v1::RecordVersion { id: id.to_string(), etag: text_or_empty(*etag) });
+        v1::ShareRecordsRequest {
+            records: records.collect(),
+            parties: self.parties.iter().map(ToString::to_string).collect(),
+            until: self.until.map(to_wire),
+            request_id,
+        }
+    }
+}
+
+/// What a party would see of a record.
+#[derive(Debug, Clone)]
 pub struct Reached {
-    pub party: String,
-    pub record: String,
-    /// `discover`, `read` or `read_sources`. Empty if the partner would see nothing.
-    pub sees: String,
-    /// The first reason why it would see nothing.
-    pub missing: Option<String>,
+    pub party: MemberId,
+    pub record: RecordId,
+    pub sees: AccessLevel,
+    /// The first reason why it would see nothing. The node explains only some parties of a large share.
+    pub obstacle: Option<Coded<Obstacle>>,
 }
 
 impl Reached {
-    /// Asks the node what a share would release. Nothing is shared.
-    pub async fn preview(node: &Node, share: v1::ShareRecordsRequest) -> Result<Vec<Self>, Status> {
-        let reached = node.records().preview_share(share).await?.into_inner().reached.into_iter();
-        let read = |it: v1::Reached| Self {
-            party: it.party,
-            record: it.record,
-            sees: it.sees,
-            missing: it.missing.into_iter().next(),
-        };
-        Ok(reached.map(read).collect())
+    pub(crate) fn read(reached: v1::Reached) -> Result<Self, CallError> {
+        let code = reached.missing_codes.into_iter().next();
+        Ok(Self {
+            party: parse("reached.party", &reached.party)?,
+            record: parse("reached.record", &reached.record)?,
+            sees: if reached.sees.is_empty() { AccessLevel::Nothing } else { AccessLevel::from_word(&reached.sees) },
+            obstacle: reached.missing.into_iter().next().map(|english| Coded::read(code, english)),
+        })
     }
 
-    /// From the details of an approval. `None` if they do not say whom it reaches.
-    pub fn in_details(details: &Value) -> Option<Vec<Self>> {
-        let read = |reached: &Value| {
-            let text = |name: &str| reached.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
-            let missing = reached.pointer("/missing/0").and_then(Value::as_str).map(str::to_owned);
-            Self { party: text("party"), record: text("record"), sees: text("sees"), missing }
-        };
-        Some(details.get("reaches")?.as_array()?.iter().map(read).collect())
+    /// Whether the party's node is too old to read the record.
+    pub fn is_held_back(&self) -> bool {
+        matches!(self.obstacle, Some(Coded { code: Some(Obstacle::DocumentVersion { .. }), .. }))
     }
 }

@@ -1,36 +1,94 @@
 //! Recalls by this member and by partners.
 
+use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::Value;
 
-use crate::wire::{embedded, instant};
+use super::approval::Approval;
+use crate::connection::Node;
+use crate::pages::collect;
+use crate::refusal::CallError;
+use crate::wire::{embedded, instant, parse, states};
 
 /// A record that is recalled from everybody who ever received it.
 #[derive(Debug, Clone, Serialize)]
 pub struct Recall {
     /// The id of the recall, which is a record itself.
-    pub id: String,
+    pub id: RecordId,
     /// The record that is recalled.
-    pub record: String,
+    pub record: RecordId,
     /// For this member's own people.
     pub reason: String,
-    /// The SPIFFE id of the person who asked for it.
-    pub author: String,
+    /// The person who requested it.
+    pub author: SpiffeId,
     pub start_time: Option<Timestamp>,
     /// Everybody who ever received the record.
     pub parties: Vec<RecallParty>,
 }
 
+impl Recall {
+    /// Requests approval to recall one of this member's records.
+    pub async fn start(node: &Node, record: RecordId, reason: String) -> Result<Approval, CallError> {
+        let request = v1::StartRecallRequest { record: record.to_string(), reason, request_id: node.request_id() };
+        node.recalls().start_recall(request).await?.into_inner().try_into()
+    }
+
+    /// Requests approval to recall every record that the node's store has lost.
+    pub async fn start_for_lost(node: &Node, reason: String) -> Result<Approval, CallError> {
+        let request = v1::RecallLostRecordsRequest { reason, request_id: node.request_id() };
+        node.recalls().recall_lost_records(request).await?.into_inner().try_into()
+    }
+
+    /// By its own id, or by that of the record.
+    pub async fn get(node: &Node, id: RecordId) -> Result<Self, CallError> {
+        Self::read(node.recalls().get_recall(v1::GetRecallRequest { id: id.to_string() }).await?.into_inner())
+    }
+
+    /// The recalls that this member made and received, and whether there are more than `limit`.
+    pub async fn list(node: &Node, limit: usize) -> Result<(Vec<ListedRecall>, bool), CallError> {
+        collect(limit, |page_size, page_token| async move {
+            let page = page(node, page_size, page_token).await?;
+            let made = page.made.into_iter().map(|it| Self::read(it).map(ListedRecall::Made));
+            let received = page.received.into_iter().map(|it| ReceivedRecall::read(it).map(ListedRecall::Received));
+            Ok((made.chain(received).collect::<Result<Vec<_>, _>>()?, page.next_page_token))
+        })
+        .await
+    }
+
+    fn read(recall: v1::Recall) -> Result<Self, CallError> {
+        Ok(Self {
+            id: parse("id", &recall.id)?,
+            record: parse("record", &recall.record)?,
+            reason: recall.reason,
+            author: parse("author", &recall.author)?,
+            start_time: instant(recall.start_time.as_ref()),
+            parties: recall.parties.into_iter().map(RecallParty::read).collect::<Result<_, _>>()?,
+        })
+    }
+}
+
+/// Up to `page_size` recalls that were made, and as many that were received.
+async fn page(node: &Node, page_size: i32, page_token: String) -> Result<v1::ListRecallsResponse, CallError> {
+    Ok(node.recalls().list_recalls(v1::ListRecallsRequest { page_size, page_token }).await?.into_inner())
+}
+
+#[derive(Debug, Clone)]
+pub enum ListedRecall {
+    Made(Recall),
+    Received(ReceivedRecall),
+}
+
 /// One party's answer to a recall.
 #[derive(Debug, Clone, Serialize)]
 pub struct RecallParty {
-    pub party: String,
-    /// `destroyed`, `retained` or `cannot_comply`. Before there is an answer, whether the recall has reached the party.
-    pub standing: String,
+    pub party: MemberId,
+    #[serde(rename = "standing")]
+    pub state: RecallPartyState,
     /// Why it was not destroyed.
-    pub because: String,
+    #[serde(rename = "because")]
+    pub reason: String,
     /// For how many days the party's backups still contain it.
     pub backup_days: u32,
     /// When it answered.
@@ -40,64 +98,135 @@ pub struct RecallParty {
     pub answer: Option<Value>,
 }
 
-/// A recall by a partner.
-#[derive(Debug, Clone, Serialize)]
-pub struct ReceivedRecall {
-    pub id: String,
-    /// The record that is recalled.
-    pub record: String,
-    /// The member that the record belongs to.
-    pub originator: String,
-    pub receive_time: Option<Timestamp>,
-    /// This member's answer, or `deleted` while the copy is deleted and the answer is not signed yet.
-    pub answer: String,
-    /// When the originator received the answer.
-    pub deliver_time: Option<Timestamp>,
+states! {
+    /// A party's answer or, before there is one, whether the recall has reached it.
+    pub enum RecallPartyState {
+        Destroyed = "destroyed",
+        Retained = "retained",
+        CannotComply = "cannot_comply",
+        /// Its node has the recall, and has not answered.
+        Notified = "told",
+        NotReachedYet = "not_reached_yet",
+        Unreachable = "unreachable",
+    }
 }
 
 impl RecallParty {
     pub fn has_answered(&self) -> bool {
-        matches!(self.standing.as_str(), "destroyed" | "retained" | "cannot_comply")
+        use RecallPartyState::{CannotComply, Destroyed, NotReachedYet, Notified, Retained, Unknown, Unreachable};
+        match self.state {
+            Destroyed | Retained | CannotComply => true,
+            Notified | NotReachedYet | Unreachable => false,
+            Unknown => self.answer_time.is_some(),
+        }
+    }
+
+    fn read(party: v1::RecallParty) -> Result<Self, CallError> {
+        Ok(Self {
+            party: parse("party", &party.party)?,
+            state: RecallPartyState::from_word(&party.standing),
+            reason: party.because,
+            backup_days: party.backup_days,
+            answer_time: instant(party.answer_time.as_ref()),
+            answer: embedded(&party.answer),
+        })
+    }
+}
+
+/// A recall by a partner.
+#[derive(Debug, Clone, Serialize)]
+pub struct ReceivedRecall {
+    pub id: RecordId,
+    /// The record that is recalled.
+    pub record: RecordId,
+    /// The member that the record belongs to.
+    pub originator: MemberId,
+    pub receive_time: Option<Timestamp>,
+    pub answer: RecallAnswer,
+    /// When the originator received the answer.
+    pub deliver_time: Option<Timestamp>,
+}
+
+states! {
+    /// This member's answer to a partner's recall.
+    pub enum RecallAnswer {
+        /// There is no answer yet: the copy is deleted, and the node cannot sign `Destroyed` while its files still contain it.
+        Deleted = "deleted",
+        Destroyed = "destroyed",
+        Retained = "retained",
+        CannotComply = "cannot_comply",
     }
 }
 
 impl ReceivedRecall {
-    /// `false` while the node cannot sign `destroyed` yet.
-    pub fn is_answered(&self) -> bool {
-        self.answer != "deleted"
-    }
-}
-
-impl From<v1::Recall> for Recall {
-    fn from(recall: v1::Recall) -> Self {
-        let parties = recall.parties.into_iter().map(|party| RecallParty {
-            answer: embedded(&party.answer),
-            answer_time: instant(party.answer_time.as_ref()),
-            party: party.party,
-            standing: party.standing,
-            because: party.because,
-            backup_days: party.backup_days,
+    /// The first `limit` recalls that this member received.
+    pub async fn list(node: &Node, limit: usize) -> Result<Vec<Self>, CallError> {
+        let pages = collect(limit, |page_size, page_token| async move {
+            let page = page(node, page_size, page_token).await?;
+            Ok((page.received, page.next_page_token))
         });
-        Self {
-            parties: parties.collect(),
-            start_time: instant(recall.start_time.as_ref()),
-            id: recall.id,
-            record: recall.record,
-            reason: recall.reason,
-            author: recall.author,
-        }
+        pages.await?.0.into_iter().map(Self::read).collect()
+    }
+
+    /// Requests approval to keep the copy of a partner's record even if it is recalled. The reason goes into the answer.
+    pub async fn retain_copy(node: &Node, record: RecordId, reason: String) -> Result<Approval, CallError> {
+        let request =
+            v1::HoldCopyRequest { record: record.to_string(), because: reason, request_id: node.request_id() };
+        node.recalls().hold_copy(request).await?.into_inner().try_into()
+    }
+
+    /// Requests approval to let a recall destroy a copy that was retained.
+    pub async fn stop_retaining_copy(node: &Node, record: RecordId) -> Result<Approval, CallError> {
+        Self::retain_copy(node, record, String::new()).await
+    }
+
+    /// Requests approval to answer that this member cannot comply.
+    pub async fn cannot_comply(node: &Node, recall: RecordId, reason: String) -> Result<Approval, CallError> {
+        let request = v1::AnswerCannotComplyRequest {
+            recall: recall.to_string(),
+            because: reason,
+            request_id: node.request_id(),
+        };
+        node.recalls().answer_cannot_comply(request).await?.into_inner().try_into()
+    }
+
+    fn read(recall: v1::ReceivedRecall) -> Result<Self, CallError> {
+        Ok(Self {
+            id: parse("id", &recall.id)?,
+            record: parse("record", &recall.record)?,
+            originator: parse("originator", &recall.originator)?,
+            receive_time: instant(recall.receive_time.as_ref()),
+            answer: RecallAnswer::from_word(&recall.answer),
+            deliver_time: instant(recall.deliver_time.as_ref()),
+        })
     }
 }
 
-impl From<v1::ReceivedRecall> for ReceivedRecall {
-    fn from(recall: v1::ReceivedRecall) -> Self {
-        Self {
-            receive_time: instant(recall.receive_time.as_ref()),
-            deliver_time: instant(recall.deliver_time.as_ref()),
-            id: recall.id,
-            record: recall.record,
-            originator: recall.originator,
-            answer: recall.answer,
+#[cfg(test)]
+mod tests {
+    use comity_core::recall::Answer;
+
+    use super::*;
+
+    fn party(standing: &str) -> RecallParty {
+        RecallParty::read(v1::RecallParty { party: "DE".into(), standing: standing.into(), ..Default::default() })
+            .unwrap()
+    }
+
+    #[test]
+    fn every_answer_that_a_node_signs_is_known_and_counts_as_an_answer() {
+        for answer in Answer::ALL {
+            assert!(party(answer.as_str()).has_answered(), "{answer}");
+            assert_ne!(RecallAnswer::from_word(answer.as_str()), RecallAnswer::Unknown);
         }
+        assert!(!party("told").has_answered() && !party("from_a_newer_node").has_answered());
+    }
+
+    #[test]
+    fn a_party_has_the_released_json() {
+        assert_eq!(
+            serde_json::to_string(&party("told")).unwrap(),
+            r#"{"party":"DE","standing":"told","because":"","backup_days":0,"answer_time":null}"#
+        );
     }
 }

@@ -1,38 +1,52 @@
 //! A record of this member, or what a partner released of one.
 
-use comity_core::document::{Document, IntendedUse, Opinion, Purpose, ReadBody, SourcesBody};
+pub(super) mod calls;
+
+use comity_core::document::{Document, IntendedUse, Purpose, ReadBody, SourcesBody, Stance, Title};
+use comity_core::list::{BallotId, EntryId};
 use comity_core::proposal::Proposal;
-use comity_core::view::{DiscoverView, LinksView, ReadSourcesView, ReadView};
-use comity_core::{Marking, RecordKind, Violations, canonical};
+use comity_core::view::{DiscoverView, LinksView, ReadSourcesView, ReadView, ViewName};
+use comity_core::{Marking, MemberId, RecordId, RecordKind, VersionId, Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::Value;
-use tonic::Status;
 
-use super::approval::Approval;
-use crate::connection::Node;
-use crate::wire::{embedded, instant, lower};
+use crate::coded::Coded;
+use crate::refusal::CallError;
+use crate::wire::{embedded, instant, parse, parse_optional, states};
+
+states! {
+    /// For what became of a tabled proposal, see `ProposalStatus`.
+    pub enum RecordState from v1::RecordState {
+        Draft = "draft",
+        Shared = "shared",
+        /// It was tabled at least once, whatever the result.
+        Tabled = "tabled",
+        Withdrawn = "withdrawn",
+        /// A partner's record.
+        Received = "received",
+        Recalled = "recalled",
+    }
+}
 
 #[derive(Debug, Clone, Serialize)]
 pub struct Record {
-    /// Such as `FR-P-8K3M9QXT2V4N6R7W`.
-    pub id: String,
-    /// `proposal`, `opinion`, `incident`, `evidence`, …
-    pub kind: String,
+    pub id: RecordId,
+    /// The id of a delisting request or refusal has the letter of opinions.
+    pub kind: RecordKind,
     /// The member that it belongs to.
-    pub originator: String,
-    /// `draft`, `shared`, `tabled` or `withdrawn`. For a partner's record, `received` or `recalled`.
-    pub state: String,
-    /// The present version. A change must name it.
-    pub etag: String,
+    pub originator: MemberId,
+    pub state: RecordState,
+    /// The current version. A change must name it.
+    pub etag: VersionId,
     /// Empty if the partner released only that the record exists.
-    pub title: String,
+    pub title: Coded<Title>,
     /// The marking, in one line.
     pub banner: String,
     /// The record of another member that it answers.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub about: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub about: Option<RecordId>,
     /// Only for own records. Not in lists.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub document: Option<Value>,
@@ -45,12 +59,13 @@ pub struct Record {
     /// When it was last changed.
     pub update_time: Option<Timestamp>,
     /// The parties that can see something of it.
-    pub shared_with: Vec<String>,
+    pub shared_with: Vec<MemberId>,
     /// Shares that have special terms, or whose party sees nothing.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub shares: Vec<Share>,
-    /// The ballot that decides on it.
-    pub ballot: String,
+    /// The ballot on an own proposal, if it is open or adopted it.
+    #[serde(serialize_with = "crate::wire::or_empty")]
+    pub ballot: Option<BallotId>,
     /// When this member must delete it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Timestamp>,
@@ -63,27 +78,16 @@ pub struct Record {
     /// Every share, including those without special terms.
     #[serde(skip)]
     pub all_shares: Vec<Share>,
-    /// The entry whose new text a proposal was begun as. Empty if there is none.
+    /// The entry that a proposal was drafted to amend. Not in lists.
     #[serde(skip)]
-    pub amends: String,
+    pub amends: Option<EntryId>,
     #[serde(skip)]
     bytes: Vec<u8>,
 }
 
 impl Record {
-    pub async fn get(node: &Node, id: &str) -> Result<Self, Status> {
-        Ok(node.records().get_record(v1::GetRecordRequest { id: id.to_owned() }).await?.into_inner().into())
-    }
-
-    /// One page of records, and the token of the next one.
-    pub async fn page(node: &Node, request: v1::ListRecordsRequest) -> Result<(Vec<Self>, String), Status> {
-        let page = node.records().list_records(request).await?.into_inner();
-        Ok((page.records.into_iter().map(Self::from).collect(), page.next_page_token))
-    }
-
-    /// Whether it was withdrawn or recalled.
-    pub fn is_taken_back(&self) -> bool {
-        matches!(self.state.as_str(), "withdrawn" | "recalled")
+    pub fn is_withdrawn_or_recalled(&self) -> bool {
+        matches!(self.state, RecordState::Withdrawn | RecordState::Recalled)
     }
 
     /// When it was created or, if the node does not say that, when it was last changed.
@@ -91,9 +95,9 @@ impl Record {
         self.create_time.or(self.update_time)
     }
 
-    /// The checked document of an own record.
-    pub fn own_document(&self, kind: RecordKind) -> Result<Document, Violations> {
-        Document::from_json(kind, &self.bytes)
+    /// The checked document of an own record. A delisting request or refusal in the form of an opinion is given as what it is.
+    pub fn own_document(&self) -> Result<Document, Violations> {
+        Document::from_json(self.kind, &self.bytes).map(Document::upgraded)
     }
 
     /// The checked document of an own proposal.
@@ -101,34 +105,31 @@ impl Record {
         Proposal::from_json(&self.bytes)
     }
 
-    /// An own opinion, or a partner's whose text was released.
-    pub fn opinion(&self) -> Option<Opinion> {
-        match self.read_body() {
-            Some(ReadBody::Opinion(opinion)) => Some(opinion),
-            _ => canonical::from_slice(&self.bytes).ok(),
-        }
+    /// The content of an own record, or of a partner's if it was released. `None` in lists.
+    pub fn body(&self) -> Option<ReadBody> {
+        self.read_body().or_else(|| Some(self.own_document().ok()?.read_body()))
     }
 
     /// What a partner released in the view `read`.
     pub fn read_body(&self) -> Option<ReadBody> {
-        canonical::from_slice::<ReadView>(self.view("read")?).ok().map(|view| view.body)
+        canonical::from_slice::<ReadView>(self.view(ViewName::Read)?).ok().map(|view| view.body.upgraded())
     }
 
     /// What a partner released in the view `read_sources`.
     pub fn sources_body(&self) -> Option<SourcesBody> {
-        canonical::from_slice::<ReadSourcesView>(self.view("read_sources")?).ok().map(|view| view.body)
+        canonical::from_slice::<ReadSourcesView>(self.view(ViewName::ReadSources)?).ok().map(|view| view.body)
     }
 
     /// The marking of an own record, or of a partner's. `None` in lists.
     pub fn marking(&self) -> Option<Marking> {
-        match self.view("discover") {
+        match self.view(ViewName::Discover) {
             Some(view) => canonical::from_slice::<DiscoverView>(view).ok().map(|view| view.marking),
             None => serde_json::from_value(self.document.as_ref()?.get("marking")?.clone()).ok(),
         }
     }
 
-    fn view(&self, name: &str) -> Option<&[u8]> {
-        self.views.iter().find(|view| view.view == name).map(|view| view.bytes.as_slice())
+    fn view(&self, name: ViewName) -> Option<&[u8]> {
+        self.views.iter().find(|view| view.view == name.as_str()).map(|view| view.bytes.as_slice())
     }
 }
 
@@ -165,101 +166,139 @@ impl ViewDocument {
     }
 }
 
-/// The answer to a request to withdraw a record.
-#[derive(Debug, Clone)]
-pub enum Withdrawal {
-    Done(Box<Record>),
-    /// Another person must approve it.
-    Waits(Box<Approval>),
-}
-
-impl Withdrawal {
-    /// `None` if the answer says neither.
-    pub fn read(answer: v1::WithdrawRecordResponse) -> Option<Self> {
-        Some(match answer.result? {
-            v1::withdraw_record_response::Result::Record(record) => Self::Done(Box::new(record.into())),
-            v1::withdraw_record_response::Result::Approval(approval) => Self::Waits(Box::new(approval.into())),
-        })
-    }
-}
-
 /// A share with one party, and its terms.
 #[derive(Debug, Clone, Serialize)]
 pub struct Share {
-    pub party: String,
+    pub party: MemberId,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Timestamp>,
     /// The grant that allowed its onward release.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub grant: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub grant: Option<RecordId>,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub purpose: String,
     /// The use that its onward release names.
     #[serde(rename = "use", skip_serializing_if = "Option::is_none")]
     pub intended_use: Option<IntendedUse>,
-    /// The party sees nothing: no policy allows it, the time is over, or the record was taken back.
+    /// The party sees nothing: no policy allows it, the share has expired, or the record was withdrawn or recalled.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub sees_nothing: bool,
+    /// The party sees nothing only because its node is too old to read the record.
+    #[serde(skip)]
+    pub is_held_back: bool,
 }
 
-impl From<v1::Record> for Record {
-    fn from(record: v1::Record) -> Self {
+impl Share {
+    fn read(share: &v1::Share) -> Result<Self, CallError> {
+        let Purpose { intended_use, text: purpose } = Purpose::from_text(&share.purpose);
+        Ok(Self {
+            party: parse("shares.party", &share.party)?,
+            until: instant(share.until.as_ref()),
+            grant: parse_optional("shares.grant", &share.grant)?,
+            purpose,
+            intended_use,
+            sees_nothing: share.sees_nothing,
+            is_held_back: share.held_back,
+        })
+    }
+}
+
+impl Record {
+    pub(crate) fn read(record: v1::Record) -> Result<Self, CallError> {
+        let id: RecordId = parse("id", &record.id)?;
+        let about = parse_optional("about", &record.about)?;
+        let shares = record.shares.iter().map(Share::read).collect::<Result<Vec<_>, _>>()?;
+        let has_terms = |share: &&Share| share.until.is_some() || share.grant.is_some() || share.sees_nothing;
         let view =
             |v: v1::ViewDocument| ViewDocument { view: v.view, document: embedded(&v.document), bytes: v.document };
-        let shares = record.shares.iter().map(|share| {
-            let Purpose { intended_use, text: purpose } = Purpose::from_text(&share.purpose);
-            Share {
-                party: share.party.clone(),
-                until: instant(share.until.as_ref()),
-                grant: share.grant.clone(),
-                purpose,
-                intended_use,
-                sees_nothing: share.sees_nothing,
-            }
-        });
         let Purpose { intended_use, text: purpose } = Purpose::from_text(&record.purpose);
-        Self {
+        let mut record = Self {
+            id,
+            kind: RecordKind::ALL.into_iter().find(|kind| wire_kind(*kind) == record.kind).unwrap_or(id.kind()),
+            originator: id.originator(),
+            state: record.state().into(),
+            etag: parse("etag", &record.etag)?,
+            title: Coded::read(record.title_code, record.title),
             // INVARIANT: a record is shown as shared only with parties that see something of it.
-            shared_with: record.shares.iter().filter(|s| !s.sees_nothing).map(|s| s.party.clone()).collect(),
+            shared_with: shares.iter().filter(|share| !share.sees_nothing).map(|share| share.party).collect(),
             // A share without special terms is shown only by its party's code.
-            shares: shares.clone().filter(|s| s.until.is_some() || !s.grant.is_empty() || s.sees_nothing).collect(),
-            all_shares: shares.collect(),
-            state: lower(record.state().as_str_name(), "RECORD_STATE"),
-            kind: lower(record.kind().as_str_name(), "RECORD_KIND"),
+            shares: shares.iter().filter(has_terms).cloned().collect(),
+            all_shares: shares,
             document: embedded(&record.document),
             create_time: instant(record.create_time.as_ref()),
             update_time: instant(record.update_time.as_ref()),
             until: instant(record.until.as_ref()),
             views: record.views.into_iter().map(view).collect(),
             bytes: record.document,
-            amends: record.amends,
-            id: record.id,
-            originator: record.originator,
-            etag: record.etag,
-            title: record.title,
+            amends: parse_optional("amends", &record.amends)?,
+            ballot: parse_optional("ballot", &record.ballot)?,
             banner: record.banner,
-            about: record.about,
+            about,
             author: record.author,
-            ballot: record.ballot,
             purpose,
             intended_use,
+        };
+        record.title.code = record.title.code.take().or_else(|| record.derived_title());
+        Ok(record)
+    }
+
+    /// The title's code for a node that sends none: from the content or, in a list, the opinion that has this title.
+    fn derived_title(&self) -> Option<Title> {
+        if let Some(body) = self.body() {
+            return Some(body.title_code());
         }
+        let proposal = self.about.filter(|_| self.kind == RecordKind::Opinion)?;
+        let mut titles = Stance::ALL.into_iter().map(|stance| Title::Opinion { stance, proposal });
+        titles.find(|title| title.to_string() == self.title.english)
     }
 }
 
+/// The number of the kind that has the same name on the wire.
+fn wire_kind(kind: RecordKind) -> i32 {
+    let name = format!("RECORD_KIND_{}", kind.as_str().to_ascii_uppercase());
+    v1::RecordKind::from_str_name(&name).unwrap_or_default().into()
+}
+
 #[cfg(test)]
-mod tests {
+pub(super) mod tests {
     use super::*;
+
+    pub(in crate::answer) const PROPOSAL: &str = "FR-P-8K3M9QXT2V4N6R7W";
+
+    pub(in crate::answer) fn proposal() -> v1::Record {
+        v1::Record { id: PROPOSAL.to_owned(), etag: "ab".repeat(16), ..Default::default() }
+    }
 
     #[test]
     fn a_party_that_sees_nothing_is_not_listed_as_shared_with() {
         let share = |party: &str, sees_nothing| v1::Share { party: party.into(), sees_nothing, ..Default::default() };
         let shares = vec![share("CA", true), share("DE", false)];
-        let record = Record::from(v1::Record { shares, ..Default::default() });
-        assert_eq!(record.shared_with, ["DE"]);
-        assert_eq!(
-            record.shares.iter().map(|s| (s.party.as_str(), s.sees_nothing)).collect::<Vec<_>>(),
-            [("CA", true)]
-        );
+        let json = serde_json::to_value(Record::read(v1::Record { shares, ..proposal() }).unwrap()).unwrap();
+        assert_eq!(json["shared_with"], serde_json::json!(["DE"]));
+        assert_eq!(json["shares"], serde_json::json!([{ "party": "CA", "sees_nothing": true }]));
+        assert_eq!((json["ballot"].as_str(), json.get("about")), (Some(""), None));
+    }
+
+    #[test]
+    fn a_released_nodes_opinion_gets_the_code_of_its_title() {
+        let proposal: RecordId = PROPOSAL.parse().unwrap();
+        let listed = v1::Record {
+            id: "DE-O-8K3M9QXT2V4N6R7W".to_owned(),
+            about: PROPOSAL.to_owned(),
+            title: format!("question on {PROPOSAL}"),
+            ..self::proposal()
+        };
+        let title = |record: v1::Record| Record::read(record).unwrap().title.code;
+        assert_eq!(title(listed.clone()), Some(Title::Opinion { stance: Stance::Question, proposal }));
+        let text = "Request for delisting CW-2026-0001, received on 2026-12-01, to be answered by 2027-03-01.";
+        let document = serde_json::json!({ "marking": { "tier": "official" }, "about": PROPOSAL, "stance": "question", "text": text });
+        let request = v1::Record { document: document.to_string().into_bytes(), ..listed };
+        assert_eq!(title(request), Some(Title::DelistingRequest { entry: "CW-2026-0001".parse().unwrap() }));
+    }
+
+    #[test]
+    fn an_invalid_id_is_an_invalid_answer() {
+        let error = Record::read(v1::Record { ballot: "3f9a".to_owned(), ..proposal() }).unwrap_err();
+        assert_eq!(error, CallError::InvalidAnswer { field: "ballot" });
     }
 }

@@ -2,16 +2,18 @@
 
 mod consequence;
 mod decide;
+mod documents;
+pub(super) mod outcome;
 mod show;
 mod stated;
 pub(super) mod status;
 mod words;
 
 use askama::Template;
-use comity_client::answer::{Approval, Ballot};
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
 use comity_core::Role;
 use comity_core::list::BallotId;
-use comity_proto::v1;
+use comity_core::rpc::Rpc;
 use futures::future::join_all;
 use jiff::Timestamp;
 
@@ -27,21 +29,17 @@ use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
 
-const ASKERS: &[Role] = &[Role::Operator, Role::Approver, Role::Policy, Role::Admin];
-
 const PAGES: &[Page] = &[
     Page {
         path: "/approvals",
-        roles: ASKERS,
-        call: "ApprovalService/ListApprovals",
+        call: Rpc::named("ApprovalService/ListApprovals"),
         in_navigation: Some(|language| Words::of(language).title),
         show: |visit| Box::pin(list(visit)),
         send: None,
     },
     Page {
         path: "/approvals/{id}",
-        roles: ASKERS,
-        call: "ApprovalService/GetApproval",
+        call: Rpc::named("ApprovalService/GetApproval"),
         in_navigation: None,
         show: |visit| Box::pin(show::show(visit)),
         send: Some(|visit| Box::pin(decide::decide(visit))),
@@ -50,34 +48,40 @@ const PAGES: &[Page] = &[
 
 /// How many the start page shows. A list has the others.
 const TASKS_MAX: usize = 200;
+const PAGE_SIZE: usize = 50;
 
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     if visit.person.role != Role::Approver {
         return Ok(Vec::new());
     }
-    let (mut approvals, _) = Approval::list(visit.node(), false, TASKS_MAX).await?;
+    let (mut approvals, _) = Approval::list(visit.node(), &ApprovalFilter::default(), TASKS_MAX).await?;
     // Nobody approves their own requests.
-    approvals.retain(|approval| approval.state == "pending" && !approval.is_by(visit.node().caller()));
+    approvals.retain(|approval| approval.state == ApprovalState::Pending && !approval.is_by(visit.node().caller()));
     // Approvals are shown even if too few nodes answer for the ballots to be read.
-    let ballots = match approvals.iter().any(|approval| approval.resource.parse::<BallotId>().is_ok()) {
+    let ballots = match approvals.iter().any(|approval| approval.ballot().is_some()) {
         true => open_ballots(visit, "").await.unwrap_or_default().0,
         false => Vec::new(),
     };
-    let said = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
+    let titles = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
+    let deadlines: Vec<_> = ballots.iter().map(|ballot| (ballot.id, ballot.due_time)).collect();
     let task = |(approval, text): (Approval, String)| Task {
         to: format!("/approvals/{}", approval.id),
-        note: visit.language.person(&approval.author),
-        due: due(&approval, &ballots),
+        note: visit.language.person(&approval.author.to_string()),
+        due: due(approval.ballot(), approval.expire_time, &deadlines),
         text,
         banner: approval.banner,
     };
-    Ok(approvals.into_iter().zip(said).map(task).collect())
+    Ok(approvals.into_iter().zip(titles).map(task).collect())
 }
 
 /// An answer to a ballot is due by the ballot's next deadline, which may come long before the approval expires.
-fn due(approval: &Approval, ballots: &[Ballot]) -> Option<Timestamp> {
-    let ballot = ballots.iter().find(|ballot| ballot.id == approval.resource);
-    ballot.and_then(|ballot| ballot.due_time).into_iter().chain(approval.expire_time).min()
+fn due(
+    ballot: Option<BallotId>,
+    expires: Option<Timestamp>,
+    deadlines: &[(BallotId, Option<Timestamp>)],
+) -> Option<Timestamp> {
+    let deadline = deadlines.iter().find(|(id, _)| Some(*id) == ballot).and_then(|(_, deadline)| *deadline);
+    deadline.into_iter().chain(expires).min()
 }
 
 #[derive(Template)]
@@ -89,27 +93,21 @@ struct List {
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let request = v1::ListApprovalsRequest {
-        page_size: 50,
-        page_token: visit.asked(NextPage::TOKEN).to_owned(),
-        all: true,
-        ..Default::default()
-    };
-    let answer = visit.node().approvals().list_approvals(request).await?.into_inner();
-    let approvals: Vec<Approval> = answer.approvals.into_iter().map(Approval::from).collect();
+    let filter = ApprovalFilter { decided: true, about: None };
+    let (approvals, token) = Approval::page(visit.node(), &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
     let marking = HighestMarking::of(approvals.iter().map(|approval| approval.banner.as_str()));
-    let said = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
-    let rows = approvals.iter().zip(said).map(|(approval, said)| {
+    let titles = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
+    let rows = approvals.iter().zip(titles).map(|(approval, title)| {
         vec![
-            Cell::link(said, format!("/approvals/{}", approval.id)),
+            Cell::link(title, format!("/approvals/{}", approval.id)),
             state(language, approval),
-            language.person(&approval.author).into(),
+            language.person(&approval.author.to_string()).into(),
             language.time(approval.create_time).into(),
         ]
     });
     let columns = [words.what, words.state, words.asked_by, words.asked];
     let approvals = Table::new(language, words.newest, &columns, rows.collect());
-    PageContent::new(words.title, marking, &List { approvals, pages: visit.next_page(&answer.next_page_token) })
+    PageContent::new(words.title, marking, &List { approvals, pages: visit.next_page(&token) })
 }
 
 #[cfg(test)]
@@ -119,10 +117,8 @@ mod tests {
     #[test]
     fn an_objection_is_due_before_its_ballot_ends() {
         let at = |second| Timestamp::from_second(second).ok();
-        let mut approval = Approval::from(v1::Approval { resource: "a6".into(), ..Default::default() });
-        approval.expire_time = at(14);
-        let ballot = |id: &str, due_time| Ballot { id: id.into(), due_time, ..v1::Ballot::default().into() };
-        assert_eq!(due(&approval, &[ballot("b7", at(1)), ballot("a6", at(2))]), at(2));
-        assert_eq!(due(&approval, &[ballot("a6", None)]), at(14));
+        let [own, other] = [6, 7].map(|byte| comity_core::canonical::Hex32([byte; 32]));
+        assert_eq!(due(Some(own), at(14), &[(other, at(1)), (own, at(2))]), at(2));
+        assert_eq!(due(Some(own), at(14), &[(own, None)]), at(14));
     }
 }

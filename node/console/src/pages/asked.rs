@@ -1,11 +1,14 @@
 //! Pending and unsuccessful approvals, shown so that people do not ask twice or wait for a request that has ended.
 
-use comity_client::answer::Approval;
+use std::fmt::Display;
+
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
 use comity_core::Role;
-use comity_proto::v1;
+use comity_core::approval::ApprovalKind;
 use futures::future::join_all;
 use jiff::{SignedDuration, Timestamp};
 
+use super::approvals::outcome;
 use super::approvals::status::state;
 use super::subject::Task;
 use crate::marking::HighestMarking;
@@ -16,16 +19,16 @@ use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Asked for, and not done", "Demandé, et non exécuté";
-    what: "What was asked for", "Ce qui a été demandé";
-    state: "State", "État";
-    second: "for a second person", "d’une seconde personne";
+    title: "Requested, and not done", "Demandé, et non exécuté";
+    what: "What was requested", "Ce qui a été demandé";
+    state: "Status", "Statut";
+    second: "a second person decides", "d’une seconde personne";
 } }
 
 /// How many waiting approvals are read.
-const PENDING_MAX: i32 = 200;
+const PENDING_MAX: usize = 200;
 /// How many of the newest approvals are searched for refused, failed or expired ones.
-const NEWEST_MAX: i32 = 50;
+const NEWEST_MAX: usize = 50;
 /// How long these are shown.
 const ENDED_SHOWN: SignedDuration = SignedDuration::from_hours(7 * 24);
 
@@ -36,37 +39,31 @@ impl Asked {
     /// The ministry's pending approvals, and an operator's own unsuccessful ones that were not requested again.
     pub(super) async fn of_person(visit: &Visit) -> Result<Self, Problem> {
         let (mut ended, pending) = match visit.person.role {
-            Role::Operator => futures::try_join!(Self::ended(visit), Self::pending(visit, ""))?,
-            Role::Policy => return Self::pending(visit, "").await,
+            Role::Operator => futures::try_join!(Self::ended(visit), Self::pending(visit, None))?,
+            Role::Policy => return Self::pending(visit, None).await,
             _ => return Ok(Self::default()),
         };
         ended.0.extend(pending.0);
         Ok(ended)
     }
 
-    async fn read(visit: &Visit, request: v1::ListApprovalsRequest) -> Result<Self, Problem> {
-        let approvals = visit.node().approvals().list_approvals(request).await?.into_inner().approvals;
-        Ok(Self(approvals.into_iter().map(Approval::from).collect()))
-    }
-
-    async fn pending(visit: &Visit, about: &str) -> Result<Self, Problem> {
-        let request =
-            v1::ListApprovalsRequest { page_size: PENDING_MAX, about: about.to_owned(), ..Default::default() };
-        let mut asked = Self::read(visit, request).await?;
-        asked.0.retain(|approval| approval.state == "pending");
-        Ok(asked)
+    async fn pending(visit: &Visit, about: Option<String>) -> Result<Self, Problem> {
+        let (mut approvals, _) =
+            Approval::list(visit.node(), &ApprovalFilter { decided: false, about }, PENDING_MAX).await?;
+        approvals.retain(|approval| approval.state == ApprovalState::Pending);
+        Ok(Self(approvals))
     }
 
     async fn ended(visit: &Visit) -> Result<Self, Problem> {
-        let request = v1::ListApprovalsRequest { page_size: NEWEST_MAX, all: true, ..Default::default() };
-        let mut asked = Self::read(visit, request).await?;
+        let filter = ApprovalFilter { decided: true, about: None };
+        let mut asked = Self(Approval::list(visit.node(), &filter, NEWEST_MAX).await?.0);
         let (now, mut seen) = (Timestamp::now(), std::collections::HashSet::new());
         asked.0.retain(|approval| {
-            let is_newest = seen.insert((approval.kind.clone(), approval.resource.clone()));
+            let is_newest = seen.insert((approval.kind, approval.resource.clone()));
             is_newest
-                && matches!(approval.state.as_str(), "refused" | "failed" | "expired")
+                && is_unsuccessful(approval.state)
                 && approval.is_by(visit.node().caller())
-                && !approval.is_taken_back()
+                && !approval.is_withdrawn()
                 && approval.decide_time.or(approval.expire_time).is_some_and(|at| now.duration_since(at) < ENDED_SHOWN)
         });
         Ok(asked)
@@ -74,11 +71,11 @@ impl Asked {
 
     /// Whether a task only needs its approval.
     pub(super) fn covers(&self, task: &Task) -> bool {
-        self.0.iter().filter(|approval| approval.state == "pending").any(|approval| {
-            let page = match approval.kind.as_str() {
-                "share" | "table" => "/proposals/",
+        self.0.iter().filter(|approval| approval.state == ApprovalState::Pending).any(|approval| {
+            let page = match approval.kind {
+                Some(ApprovalKind::Share | ApprovalKind::Table) => "/proposals/",
                 // A task with a deadline is shown until the vote is cast.
-                "vote" if task.due.is_none() => "/ballots/",
+                Some(ApprovalKind::Vote) if task.due.is_none() => "/ballots/",
                 _ => return false,
             };
             task.to.strip_prefix(page) == Some(approval.resource.as_str())
@@ -90,28 +87,38 @@ impl Asked {
     }
 
     async fn links(&self, visit: &Visit) -> Vec<Cell> {
-        let said = join_all(self.0.iter().map(|approval| visit.approval(approval))).await;
-        self.0.iter().zip(said).map(|(it, said)| Cell::link(said, format!("/approvals/{}", it.id))).collect()
+        let text = join_all(self.0.iter().map(|approval| visit.approval(approval))).await;
+        self.0.iter().zip(text).map(|(it, text)| Cell::link(text, format!("/approvals/{}", it.id))).collect()
     }
 
     pub(super) async fn table(&self, visit: &Visit) -> Table {
         let (language, words) = (visit.language, Words::of(visit.language));
         let links = self.links(visit).await;
         let rows = self.0.iter().zip(links).map(|(approval, link)| {
-            let note = match approval.state.as_str() {
-                "pending" => words.second,
-                "refused" => &approval.outcome,
-                _ => "",
+            let note = match approval.state {
+                ApprovalState::Pending => words.second.to_owned(),
+                ApprovalState::Refused | ApprovalState::Failed => outcome::of(language, approval).unwrap_or_default(),
+                ApprovalState::Running | ApprovalState::Done | ApprovalState::Expired | ApprovalState::Unknown => {
+                    String::new()
+                }
             };
-            vec![link.note(language.person(&approval.author)), state(language, approval).note(note)]
+            vec![link.note(language.person(&approval.author.to_string())), state(language, approval).note(note)]
         });
         Table::new(language, words.title, &[words.what, words.state], rows.collect())
     }
 }
 
+const fn is_unsuccessful(state: ApprovalState) -> bool {
+    match state {
+        ApprovalState::Refused | ApprovalState::Failed | ApprovalState::Expired => true,
+        ApprovalState::Pending | ApprovalState::Running | ApprovalState::Done | ApprovalState::Unknown => false,
+    }
+}
+
 impl PageContent {
     /// Adds links to the pending approvals about a record, ballot, entry or policy.
-    pub(super) async fn with_undecided(self, visit: &Visit, about: &str) -> Result<Self, Problem> {
+    pub(super) async fn with_undecided(self, visit: &Visit, about: impl Display + Send) -> Result<Self, Problem> {
+        let about = about.to_string();
         let may_see = match visit.person.role {
             Role::Operator | Role::Approver => true,
             role => role == Role::Policy && about.starts_with("policy/"),
@@ -119,7 +126,7 @@ impl PageContent {
         if !may_see {
             return Ok(self);
         }
-        let asked = Asked::pending(visit, about).await?;
+        let asked = Asked::pending(visit, Some(about)).await?;
         Ok(Self { undecided: asked.links(visit).await, marking: self.marking.and(&asked.marking()), ..self })
     }
 }

@@ -6,9 +6,10 @@ mod question;
 mod rows;
 #[cfg(test)]
 mod terms_tests;
+mod unverified;
 
 use askama::Template;
-use comity_core::Role;
+use comity_core::rpc::Rpc;
 
 use self::question::Kind;
 use super::subject::{Subject, nothing_waits};
@@ -22,47 +23,41 @@ use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
 
-const AUDITORS: &[Role] = &[Role::Auditor];
 /// The call that reads the answers.
 const READ: &str = "AuditService/WatchAccessRecords";
 
 const PAGES: &[Page] = &[
     Page {
         path: "/audit",
-        roles: AUDITORS,
-        call: "AuditService/GetAccessCheckpoint",
+        call: Rpc::named("AuditService/GetAccessCheckpoint"),
         in_navigation: Some(|language| Words::of(language).title),
         show: |visit| Box::pin(list(visit)),
         send: None,
     },
     Page {
         path: "/audit/record",
-        roles: AUDITORS,
-        call: READ,
+        call: Rpc::named(READ),
         in_navigation: None,
         show: |visit| Box::pin(answer::show(visit, Kind::Record)),
         send: Some(|visit| Box::pin(question::send(visit, Kind::Record))),
     },
     Page {
         path: "/audit/person",
-        roles: AUDITORS,
-        call: READ,
+        call: Rpc::named(READ),
         in_navigation: None,
         show: |visit| Box::pin(answer::show(visit, Kind::Person)),
         send: Some(|visit| Box::pin(question::send(visit, Kind::Person))),
     },
     Page {
         path: "/audit/partner",
-        roles: AUDITORS,
-        call: READ,
+        call: Rpc::named(READ),
         in_navigation: None,
         show: |visit| Box::pin(answer::show(visit, Kind::Partner)),
         send: Some(|visit| Box::pin(question::send(visit, Kind::Partner))),
     },
     Page {
         path: "/audit/refused",
-        roles: AUDITORS,
-        call: READ,
+        call: Rpc::named(READ),
         in_navigation: None,
         show: |visit| Box::pin(answer::show(visit, Kind::Refused)),
         send: Some(|visit| Box::pin(question::send(visit, Kind::Refused))),
@@ -71,10 +66,10 @@ const PAGES: &[Page] = &[
 
 texts! { struct Words {
     title: "Access log", "Journal des accès";
-    intro: "Your ministry’s node writes down every access before it answers. Each of your questions is written down, too.", "Le nœud de votre ministère consigne chaque accès avant de répondre. Chacune de vos questions est consignée aussi.";
+    intro: "Your ministry’s node logs every access before it answers. Your own searches are logged, too.", "Le nœud de votre ministère consigne chaque accès avant de répondre. Chacune de vos questions est consignée aussi.";
     questions: "What do you want to know?", "Que voulez-vous savoir ?";
     proof: "Has anybody changed the log?", "Le journal a-t-il été modifié ?";
-    whole: "Whoever changes an earlier entry no longer has the log that those states have cosigned. To have every entry computed again on this machine, in a terminal:", "Quiconque modifie une entrée antérieure n’a plus le journal que ces États ont cosigné. Pour faire recalculer chaque entrée sur cette machine, dans un terminal :";
+    whole: "If an earlier entry is changed, the log no longer matches the checkpoint that those states have cosigned. To verify every entry on this machine, run in a terminal:", "Si une entrée antérieure est modifiée, le journal ne correspond plus au point de contrôle que ces États ont cosigné. Pour vérifier chaque entrée sur cette machine, dans un terminal :";
 } }
 
 #[derive(Template)]

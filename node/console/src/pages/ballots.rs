@@ -1,18 +1,17 @@
 //! Ballots: the state of each, and the answers of this ministry.
 
+mod acknowledge;
+mod answer;
 mod next;
+mod position;
 mod read;
-mod say;
 mod show;
-mod standing;
-mod take_notice;
 mod words;
 
 use askama::Template;
-use comity_client::answer::Ballot;
-use comity_client::{collect, full_page};
+use comity_client::answer::{Ballot, BallotFilter};
 use comity_core::Role;
-use comity_proto::v1;
+use comity_core::rpc::Rpc;
 
 use self::words::{Words, title};
 use super::subject::{Subject, Task};
@@ -25,24 +24,20 @@ use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
 
-const READERS: &[Role] = &[Role::Operator, Role::Approver];
-
 const PAGES: &[Page] = &[
     Page {
         path: "/ballots",
-        roles: READERS,
-        call: "BallotService/ListBallots",
+        call: Rpc::named("BallotService/ListBallots"),
         in_navigation: Some(|language| Words::of(language).title),
         show: |visit| Box::pin(list(visit)),
         send: None,
     },
     Page {
         path: "/ballots/{id}",
-        roles: READERS,
-        call: "BallotService/GetBallot",
+        call: Rpc::named("BallotService/GetBallot"),
         in_navigation: None,
         show: |visit| Box::pin(show::show(visit)),
-        send: Some(|visit| Box::pin(say::send(visit))),
+        send: Some(|visit| Box::pin(answer::send(visit))),
     },
 ];
 
@@ -53,16 +48,8 @@ const PAGE: usize = 50;
 
 /// The open ballots, those with the earliest deadlines first, and whether there are more.
 pub(super) async fn open_ballots(visit: &Visit, name: &str) -> Result<(Vec<Ballot>, bool), Problem> {
-    let (ballots, more) = collect(OPEN_MAX, |page_size, page_token| {
-        let (mut client, name) = (visit.node().ballots(), name.to_owned());
-        async move {
-            let request = v1::ListBallotsRequest { page_size, page_token, open_only: true, name, ..Default::default() };
-            let page = client.list_ballots(request).await?.into_inner();
-            Ok((page.ballots, page.next_page_token))
-        }
-    })
-    .await?;
-    let mut ballots: Vec<Ballot> = ballots.into_iter().map(Ballot::from).collect();
+    let filter = BallotFilter { open_only: true, name: name.to_owned(), ..BallotFilter::default() };
+    let (mut ballots, more) = Ballot::list(visit.node(), &filter, OPEN_MAX).await?;
     ballots.sort_by_key(|ballot| (ballot.due_time.is_none(), ballot.due_time));
     Ok((ballots, more))
 }
@@ -73,7 +60,7 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
         return Ok(Vec::new());
     }
     let (ballots, _) = open_ballots(visit, "").await?;
-    let tasks = ballots.into_iter().filter_map(|ballot| standing::task(visit, &ballot));
+    let tasks = ballots.into_iter().filter_map(|ballot| position::task(visit, &ballot));
     Ok(tasks.collect())
 }
 
@@ -93,26 +80,19 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let name = visit.asked(Search::NAME).to_owned();
     let is_all = visit.asked("all") == "yes";
     let (ballots, more, token): (Vec<Ballot>, bool, String) = if is_all {
-        let (ballots, token) = full_page(PAGE, visit.asked(NextPage::TOKEN), |page_size, page_token| {
-            let (mut client, name) = (visit.node().ballots(), name.clone());
-            async move {
-                let request = v1::ListBallotsRequest { page_size, page_token, name, ..Default::default() };
-                let page = client.list_ballots(request).await?.into_inner();
-                Ok((page.ballots, page.next_page_token))
-            }
-        })
-        .await?;
-        (ballots.into_iter().map(Ballot::from).collect(), false, token)
+        let filter = BallotFilter { name, ..BallotFilter::default() };
+        let (ballots, token) = Ballot::page(visit.node(), &filter, PAGE, visit.asked(NextPage::TOKEN)).await?;
+        (ballots, false, token)
     } else {
         let (ballots, more) = open_ballots(visit, &name).await?;
         (ballots, more, String::new())
     };
     let rows = ballots.iter().map(|ballot| {
-        let proposer = fill(words.proposed_by, &[language.member(&ballot.proposer)]);
+        let proposer = fill(words.proposed_by, &[language.member(ballot.proposer.as_str())]);
         vec![
             Cell::link(title(language, ballot), format!("/ballots/{}", ballot.id)).note(proposer),
             next::sentences(language, ballot).join(" ").into(),
-            standing::own(visit, ballot),
+            position::own(visit, ballot),
         ]
     });
     let (caption, next) = if is_all { (words.all, words.result) } else { (words.open, words.next) };

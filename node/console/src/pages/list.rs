@@ -10,13 +10,12 @@ mod show;
 mod words;
 
 use askama::Template;
-use comity_client::answer::Entry;
-use comity_client::full_page;
-use comity_core::Role;
+use comity_client::answer::{Entry, EntryFilter};
 use comity_core::list::EntryId;
-use comity_proto::v1;
+use comity_core::reason::Reason;
+use comity_core::rpc::Rpc;
 
-use self::entry::standing;
+use self::entry::{name, status};
 use self::words::Words;
 use super::subject::{Subject, nothing_waits};
 use crate::marking::HighestMarking;
@@ -27,48 +26,41 @@ use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
 
-const EVERYBODY: &[Role] = &[Role::Operator, Role::Approver, Role::Policy, Role::Auditor, Role::Admin];
-const OPERATORS: &[Role] = &[Role::Operator];
 /// How many entries one page has.
 const PAGE: usize = 50;
 
 const PAGES: &[Page] = &[
     Page {
         path: "/list",
-        roles: EVERYBODY,
-        call: "ListService/ListEntries",
+        call: Rpc::named("ListService/ListEntries"),
         in_navigation: Some(|language| Words::of(language).title),
         show: |visit| Box::pin(list(visit)),
         send: None,
     },
     Page {
         path: "/list/{id}",
-        roles: EVERYBODY,
-        call: "ListService/GetEntry",
+        call: Rpc::named("ListService/GetEntry"),
         in_navigation: None,
         show: |visit| Box::pin(show::show(visit)),
         send: None,
     },
     Page {
         path: "/list/{id}/measure",
-        roles: OPERATORS,
-        call: "ListService/AttachMeasure",
+        call: Rpc::named("ListService/AttachMeasure"),
         in_navigation: None,
         show: |visit| Box::pin(attach::show(visit)),
         send: Some(|visit| Box::pin(attach::send(visit))),
     },
     Page {
         path: "/list/{id}/review",
-        roles: OPERATORS,
-        call: "ListService/ReviewEntry",
+        call: Rpc::named("ListService/ReviewEntry"),
         in_navigation: None,
         show: |visit| Box::pin(own::show(visit)),
         send: Some(|visit| Box::pin(own::send(visit))),
     },
     Page {
         path: "/list/{id}/delist",
-        roles: OPERATORS,
-        call: "BallotService/TableMotion",
+        call: Rpc::named("BallotService/TableMotion"),
         in_navigation: None,
         show: |visit| Box::pin(delist::show(visit)),
         send: Some(|visit| Box::pin(delist::send(visit))),
@@ -90,21 +82,22 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (entries, token) = found(visit, is_all).await?;
     let rows = entries.iter().map(|entry| {
         let mut states: Vec<&str> =
-            entry.measures.iter().filter(|it| it.is_in_force()).map(|it| language.member(&it.member)).collect();
+            entry.measures.iter().filter(|it| it.is_in_force()).map(|it| language.member(it.member.as_str())).collect();
         states.sort_unstable();
         states.dedup();
         let states = if states.is_empty() { words.no_measure.to_owned() } else { states.join(", ") };
-        let kind = language.term("kind", &entry.subject_kind);
-        // The name of an annulled entry was erased.
-        let name = if entry.subject.is_empty() { &entry.id } else { &entry.subject };
+        let id = &entry.id;
+        let note = entry
+            .subject_kind
+            .map_or_else(|| id.to_string(), |kind| format!("{}, {id}", language.term("kind", kind.as_str())));
         vec![
-            Cell::link(name, format!("/list/{}", entry.id)).note(format!("{kind}, {}", entry.id)),
-            standing(language, entry),
+            Cell::link(name(entry), format!("/list/{id}")).note(note),
+            status(language, entry),
             states.into(),
             language.time(entry.list_time).into(),
         ]
     });
-    let columns = [words.name, words.stands, words.measures, words.since];
+    let columns = [words.name, words.status, words.measures, words.since];
     let caption = if is_all { words.all } else { words.listed };
     let page = List {
         search: visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] }),
@@ -123,23 +116,15 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
 async fn found(visit: &Visit, all: bool) -> Result<(Vec<Entry>, String), Problem> {
     let name = visit.asked(Search::NAME).to_owned();
     if let Some(id) = entry_number(&name) {
-        match Entry::get(visit.node(), &id.to_string()).await.map_err(Problem::from) {
+        match Entry::get(visit.node(), &id).await {
             Ok(entry) => return Ok((vec![entry], String::new())),
             // The number of a document can have the same form.
-            Err(problem) if problem.reason() == "NOT_FOUND" => {}
-            Err(problem) => return Err(problem),
+            Err(error) if error.reason() == Some(Reason::NotFound) => {}
+            Err(error) => return Err(error.into()),
         }
     }
-    let (entries, token) = full_page(PAGE, visit.asked(NextPage::TOKEN), |page_size, page_token| {
-        let (mut client, name) = (visit.node().list(), name.clone());
-        async move {
-            let request = v1::ListEntriesRequest { page_size, page_token, all, name, status: String::new() };
-            let page = client.list_entries(request).await?.into_inner();
-            Ok((page.entries, page.next_page_token))
-        }
-    })
-    .await?;
-    Ok((entries.into_iter().map(Entry::from).collect(), token))
+    let filter = EntryFilter { all, name, status: None };
+    Ok(Entry::page(visit.node(), &filter, PAGE, visit.asked(NextPage::TOKEN)).await?)
 }
 
 /// The number of an entry, with any punctuation, and with or without its leading zeros.

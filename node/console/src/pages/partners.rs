@@ -9,16 +9,17 @@ mod show;
 use askama::Template;
 use comity_client::answer::Policy;
 use comity_core::Role;
+use comity_core::rpc::Rpc;
 use futures::future::try_join_all;
 use jiff::{SignedDuration, Timestamp};
 
-use self::describe::nothing;
 pub(super) use self::describe::sees;
 use self::policy::InForce;
 use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Table};
+use crate::permission::Permission;
 use crate::problem::Problem;
 use crate::roster;
 use crate::texts::{fill, texts};
@@ -26,57 +27,50 @@ use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
 
-const READERS: &[Role] = &[Role::Policy, Role::Approver, Role::Auditor];
-const OFFICERS: &[Role] = &[Role::Policy];
-
 const PAGES: &[Page] = &[
     Page {
         path: "/partners",
-        roles: READERS,
-        call: "PolicyService/ListPolicies",
+        call: Rpc::named("PolicyService/ListPolicies"),
         in_navigation: Some(|language| Words::of(language).partners),
         show: |visit| Box::pin(list(visit)),
         send: None,
     },
     Page {
         path: "/partners/{party}",
-        roles: READERS,
-        call: "PolicyService/GetPolicy",
+        call: Rpc::named("PolicyService/GetPolicy"),
         in_navigation: None,
         show: |visit| Box::pin(show::show(visit)),
         send: None,
     },
     Page {
         path: "/partners/{party}/change",
-        roles: OFFICERS,
-        call: "PolicyService/SimulatePolicy",
+        call: Rpc::named("PolicyService/SimulatePolicy"),
         in_navigation: None,
         show: |visit| Box::pin(choose::show(visit)),
         send: Some(|visit| Box::pin(choose::send(visit))),
     },
     Page {
         path: "/partners/{party}/preview",
-        roles: OFFICERS,
-        call: "PolicyService/ApplyPolicy",
+        call: Rpc::named("PolicyService/ApplyPolicy"),
         in_navigation: None,
         show: |visit| Box::pin(preview::show(visit)),
         send: Some(|visit| Box::pin(preview::send(visit))),
     },
 ];
 
-/// How long before its end a policy is shown on the start page.
-const ENDS_SOON: SignedDuration = SignedDuration::from_hours(14 * 24);
+/// How long before it expires a policy is shown on the start page.
+const EXPIRES_SOON: SignedDuration = SignedDuration::from_hours(14 * 24);
 
 texts! { struct Words {
     partners: "Partners", "Partenaires";
     title: "What partners may see", "Ce que les partenaires peuvent voir";
-    intro: "A partner sees a record only if all three are so: the record’s marking names it, your ministry has shown it the record, and what stands here permits it.", "Un partenaire ne voit un document que si trois conditions sont réunies : le marquage du document le désigne, votre ministère le lui a montré, et ce qui figure ici le permet.";
-    rules: "Rules in force", "Règles en vigueur";
+    intro: "A partner sees a record only if the record’s marking names it, your ministry has shared the record with it, and the policy here permits it. A record that the partner’s node is too old to read is held back until that node is upgraded.", "Un partenaire ne voit un document que si le marquage du document le désigne, si votre ministère l’a partagé avec lui et si la politique indiquée ici le permet. Un document que le nœud du partenaire est trop ancien pour lire est retenu jusqu’à la mise à niveau de ce nœud.";
+    policies: "Policies in force", "Politiques en vigueur";
     partner: "Partner", "Partenaire";
     may_see: "May see", "Accès";
     since: "Since", "Depuis";
-    by_hand: "What a policy written by hand says.", "Ce que dit une règle écrite à la main.";
-    ends: "Say what {} may see from then on: what it is permitted now ends", "Indiquer ce que ce partenaire pourra voir ensuite, car ce qui est permis prend fin : {}";
+    by_hand: "What a policy written by hand says.", "Ce que dit une politique écrite à la main.";
+    expires: "Renew the policy for {}: it expires soon", "Renouveler la politique de partage, qui expire bientôt, pour ce partenaire : {}";
 } }
 
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
@@ -85,9 +79,9 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     }
     let (language, now) = (visit.language, Timestamp::now());
     let task = |policy: Policy| {
-        let ends = policy.end_time.filter(|ends| ends.duration_since(now) <= ENDS_SOON)?;
+        let ends = policy.end_time.filter(|ends| ends.duration_since(now) <= EXPIRES_SOON)?;
         Some(Task {
-            text: fill(Words::of(language).ends, &[language.member(&policy.party)]),
+            text: fill(Words::of(language).expires, &[language.member(policy.party.as_str())]),
             to: format!("/partners/{}", policy.party),
             note: String::new(),
             due: Some(ends),
@@ -107,18 +101,18 @@ struct List {
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let in_force = Policy::in_force(visit.node()).await?;
-    let in_force = try_join_all(in_force.iter().map(|policy| Policy::get(visit.node(), &policy.party, 0))).await?;
+    let in_force = try_join_all(in_force.iter().map(|policy| Policy::get(visit.node(), policy.party, 0))).await?;
     let rows = roster::others(visit).await?.into_iter().map(|party| {
         let policy = in_force.iter().find(|policy| policy.party == party);
         let since = policy.map(|policy| language.time(policy.apply_time)).unwrap_or_default();
         let may_see = match policy.map(InForce::of) {
             Some(InForce::ByHand) => words.by_hand.to_owned(),
             Some(InForce::Chosen(permission)) => permission.in_words(language),
-            Some(InForce::Nothing) | None => nothing(language, &party),
+            Some(InForce::Nothing) | None => Permission::nothing(party).in_words(language),
         };
-        vec![Cell::link(language.member(&party), format!("/partners/{party}")), may_see.into(), since.into()]
+        vec![Cell::link(language.member(party.as_str()), format!("/partners/{party}")), may_see.into(), since.into()]
     });
     let columns = [words.partner, words.may_see, words.since];
-    let partners = Table::new(language, words.rules, &columns, rows.collect());
+    let partners = Table::new(language, words.policies, &columns, rows.collect());
     PageContent::new(words.title, HighestMarking::default(), &List { words, partners })
 }

@@ -1,12 +1,11 @@
-//! Requests of partners to pass a record of this ministry on. Only the originator decides that.
+//! Requests of partners for the onward release of a record of this ministry. Only the originator decides that.
 
 use askama::Template;
-use comity_client::answer::{OnwardRelease, Record};
-use comity_client::collect;
+use comity_client::answer::{OnwardRelease, Record, ReleaseState, ReleaseTerms};
 use comity_core::document::IntendedUse;
 use comity_core::marking::Handling;
+use comity_core::rpc::Rpc;
 use comity_core::{RecordId, RecordKind, Role};
-use comity_proto::v1;
 
 use super::subject::{Subject, Task};
 use crate::language::Language;
@@ -22,46 +21,45 @@ pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box
 
 const PAGES: &[Page] = &[Page {
     path: "/releases/{id}",
-    roles: &[Role::Operator, Role::Approver],
-    call: "ReleaseService/ListReleases",
+    call: Rpc::named("ReleaseService/ListReleases"),
     in_navigation: None,
     show: |visit| Box::pin(show(visit)),
     send: Some(|visit| Box::pin(send(visit))),
 }];
 
-/// How many requests are searched.
-const RELEASES_MAX: usize = 5_000;
-/// How many the start page shows.
+/// How many requests the start page shows.
 const TASKS_MAX: usize = 20;
 
 texts! { struct Words {
-    task: "Answer {}, who wants to pass “{}” on to {}", "Répondre à cet État : {}. Il veut transmettre « {} » à : {}";
-    title: "May {} pass “{}” on to {}?", "Demande de transmission (demandeur : {}) : « {} », destinataire : {}";
-    intro: "Your ministry wrote this record, so that it decides who else gets it. With a yes, your own node sends it.", "Votre ministère a rédigé ce document ; c’est donc lui qui décide qui d’autre le reçoit. Avec un oui, c’est votre propre nœud qui l’envoie.";
+    task: "Answer {}, who requests the onward release of “{}” to {}", "Répondre à cet État : {}. Il demande la transmission de « {} » à un tiers : {}";
+    title: "{} requests the onward release of “{}” to {}", "Demande de transmission (demandeur : {}) : « {} », destinataire : {}";
+    intro: "Your ministry wrote this record, so it decides who else gets it. If you grant the request, your own node sends it.", "Votre ministère a rédigé ce document ; c’est donc lui qui décide qui d’autre le reçoit. Si vous accordez la demande, c’est votre propre nœud qui l’envoie.";
     record: "Record", "Document";
-    by: "Asked for by", "Demandé par";
-    to: "To go to", "Destinataire";
-    purpose: "What for", "Dans quel but";
+    by: "Requested by", "Demandé par";
+    to: "Recipient", "Destinataire";
+    purpose: "Purpose", "But";
     used: "Use", "Usage";
-    not_named: "not named", "non précisé";
-    which_use: "With a yes: how may it be used?", "Avec un oui : quel usage peut en être fait ?";
+    not_named: "not specified", "non précisé";
+    which_use: "If granted: how may it be used?", "En cas d’accord : quel usage peut en être fait ?";
     marking: "Your marking", "Votre marquage";
-    why_not: "Why not", "Motif du refus";
+    why_not: "Reason for the refusal", "Motif du refus";
     until: "Until", "Jusqu’au";
-    state: "State", "État";
+    status: "Status", "Statut";
     open: "waits for your ministry’s answer", "attend la réponse de votre ministère";
-    granted: "passed on", "transmis";
-    refused: "refused", "refusé";
-    ended: "was passed on, and the time is over", "avait été transmis ; le délai est écoulé";
+    granted: "granted", "accordée";
+    refused: "refused", "refusée";
+    ended: "granted, and expired", "accordée, puis expirée";
     answer: "Your ministry’s answer", "La réponse de votre ministère";
-    yes: "Yes, it may have it", "Oui, il peut l’avoir";
-    no: "No", "Non";
-    reason: "Why not?", "Pourquoi pas ?";
-    reason_hint: "Whoever asked reads it. Only needed for a no.", "L’auteur de la demande le lit. Nécessaire seulement pour un non.";
-    sentence: "nothing is sent before a second person of your ministry has approved your answer. After a yes, the record can be called back, not unsent.", "rien n’est envoyé avant qu’une seconde personne de votre ministère ait approuvé votre réponse. Après un oui, le document peut être rappelé, mais l’envoi ne peut être annulé.";
-    send: "Ask for approval", "Demander l’approbation";
-    choose: "Choose yes or no.", "Choisissez oui ou non.";
-    write: "Say why, so that they know.", "Dites pourquoi, pour que l’auteur de la demande le sache.";
+    yes: "Grant the request", "Accorder la demande";
+    no: "Refuse the request", "Refuser la demande";
+    reason: "Reason for a refusal", "Motif en cas de refus";
+    reason_hint: "The state that made the request reads it.", "L’auteur de la demande le lit.";
+    sentence: "nothing is sent before a second person of your ministry has approved your answer. Once granted, the record can be recalled, but not unsent.", "rien n’est envoyé avant qu’une seconde personne de votre ministère ait approuvé votre réponse. Une fois la demande accordée, le document peut être rappelé, mais l’envoi ne peut être annulé.";
+    send: "Request approval", "Demander l’approbation";
+    choose: "Choose whether to grant or refuse it.", "Choisissez d’accorder ou de refuser la demande.";
+    write: "Give a reason for the refusal.", "Indiquez le motif du refus.";
+    unknown: "unknown to this version of the console", "inconnu de cette version de la console";
+    choose_use: "Choose one of these uses.", "Choisissez un de ces usages.";
 } }
 
 #[derive(Template)]
@@ -72,28 +70,22 @@ struct One {
     answer: Option<CompleteForm>,
 }
 
-/// The requests that this ministry received.
-async fn received(visit: &Visit) -> Result<Vec<OnwardRelease>, Problem> {
-    let (releases, _) = collect(RELEASES_MAX, |page_size, page_token| {
-        OnwardRelease::page(visit.node(), v1::ListReleasesRequest { page_size, page_token })
-    })
-    .await?;
+/// The requests that this ministry received, each with its id.
+async fn received(visit: &Visit) -> Result<Vec<(RecordId, OnwardRelease)>, Problem> {
     let own = visit.person.member;
-    let is_received = |release: &OnwardRelease| {
-        let is_of_own = release.record.parse::<RecordId>().is_ok_and(|record| record.originator() == own);
-        is_of_own && !release.request.is_empty() && release.requested_by != own.as_str()
-    };
-    Ok(releases.into_iter().filter(is_received).collect())
+    let releases = OnwardRelease::all(visit.node()).await?.into_iter();
+    let received = releases.filter(|release| release.record.originator() == own && release.requested_by != own);
+    Ok(received.filter_map(|release| Some((release.request?, release))).collect())
 }
 
 /// The title, the marking line and the handling of the record. Only its id if the person may not see it.
 async fn named(visit: &Visit, release: &OnwardRelease) -> (String, String, Option<Handling>) {
-    match Record::get(visit.node(), &release.record).await {
-        Ok(record) if !record.title.is_empty() => {
+    match Record::get(visit.node(), release.record).await {
+        Ok(record) if !record.title.english.is_empty() => {
             let handling = record.marking().map(|marking| marking.handling);
-            (record.title, record.banner, handling)
+            (visit.language.record_title(&record), record.banner, handling)
         }
-        _ => (release.record.clone(), String::new(), None),
+        _ => (release.record.to_string(), String::new(), None),
     }
 }
 
@@ -103,13 +95,13 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     }
     let (language, words) = (visit.language, Words::of(visit.language));
     let mut tasks = Vec::new();
-    let open = received(visit).await?.into_iter().filter(|release| release.state == "open");
-    for release in open.take(TASKS_MAX) {
+    let open = received(visit).await?.into_iter().filter(|(_, release)| release.state == ReleaseState::Open);
+    for (id, release) in open.take(TASKS_MAX) {
         let (title, banner, _) = named(visit, &release).await;
-        let (by, to) = (language.member(&release.requested_by), language.member(&release.to));
+        let (by, to) = (language.member(release.requested_by.as_str()), language.member(release.to.as_str()));
         tasks.push(Task {
             text: fill(words.task, &[by, &title, to]),
-            to: format!("/releases/{}", release.request),
+            to: format!("/releases/{id}"),
             note: release.purpose,
             due: None,
             banner,
@@ -118,31 +110,33 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     Ok(tasks)
 }
 
-fn state(language: Language, release: &OnwardRelease) -> Cell {
+fn status(language: Language, release: &OnwardRelease) -> Cell {
     let words = Words::of(language);
-    match release.state.as_str() {
-        "granted" => Cell::tag(words.granted, Tone::Calm),
-        "refused" => Cell::tag(words.refused, Tone::Calm),
-        "ended" => Cell::tag(words.ended, Tone::Calm),
-        _ => Cell::tag(words.open, Tone::Waiting),
+    match release.state {
+        ReleaseState::Granted => Cell::tag(words.granted, Tone::Calm),
+        ReleaseState::Refused => Cell::tag(words.refused, Tone::Calm),
+        ReleaseState::Ended => Cell::tag(words.ended, Tone::Calm),
+        ReleaseState::Open => Cell::tag(words.open, Tone::Waiting),
+        ReleaseState::Unknown => Cell::tag(words.unknown, Tone::Calm),
     }
 }
 
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let release = received(visit).await?.into_iter().find(|release| release.request == visit.id("id"));
-    let release = release.ok_or(Problem::Missing)?;
+    let id: RecordId = visit.parsed_id("id")?;
+    let found = received(visit).await?.into_iter().find(|(request, _)| *request == id);
+    let (_, release) = found.ok_or(Problem::Missing)?;
     let (title, banner, handling) = named(visit, &release).await;
-    let (by, to) = (language.member(&release.requested_by), language.member(&release.to));
-    let page = match release.record.parse::<RecordId>().map(|record| record.kind()) {
-        Ok(RecordKind::Proposal) => format!("/proposals/{}", release.record),
-        Ok(RecordKind::Evidence) => format!("/evidence/{}", release.record),
+    let (by, to) = (language.member(release.requested_by.as_str()), language.member(release.to.as_str()));
+    let page = match release.record.kind() {
+        RecordKind::Proposal => format!("/proposals/{}", release.record),
+        RecordKind::Evidence => format!("/evidence/{}", release.record),
         _ => String::new(),
     };
-    let purpose = if release.state == "refused" { words.why_not } else { words.purpose };
+    let purpose = if release.state == ReleaseState::Refused { words.why_not } else { words.purpose };
     let until = release.until;
     let mut about = vec![
-        Fact::new(words.state, state(language, &release)),
+        Fact::new(words.status, status(language, &release)),
         Fact::new(words.record, Cell::link(&title, page)),
         Fact::new(words.by, by),
         Fact::new(words.to, to),
@@ -155,7 +149,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Fact::new(words.marking, Cell::tag(language.term("handling", handling.as_str()), tone))
     }));
     about.extend(until.map(|_| Fact::new(words.until, language.end(until))));
-    let can_answer = visit.person.role == Role::Operator && release.state == "open";
+    let can_answer = visit.person.role == Role::Operator && release.state == ReleaseState::Open;
     let answer = can_answer.then(|| {
         let choices = vec![Choice::new("yes", words.yes), Choice::new("no", words.no)];
         let uses = IntendedUse::ALL.map(|it| {
@@ -178,19 +172,35 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 async fn send(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
-    let grant = match visit.typed("grant") {
-        "yes" => true,
-        "no" if visit.typed("purpose").is_empty() => return Err(Problem::field("purpose", words.write)),
-        "no" => false,
+    let (request, reason): (RecordId, _) = (visit.parsed_id("id")?, visit.typed("purpose"));
+    let approval = match visit.typed("grant") {
+        "yes" => {
+            let named = Some(visit.typed("intended_use")).filter(|named| !named.is_empty());
+            let intended_use =
+                named.map(str::parse).transpose().map_err(|_| Problem::field("intended_use", words.choose_use))?;
+            // The other terms are those of the request.
+            OnwardRelease::grant(visit.node(), request, ReleaseTerms { intended_use, ..Default::default() }).await?
+        }
+        "no" if reason.is_empty() => return Err(Problem::field("purpose", words.write)),
+        "no" => OnwardRelease::refuse(visit.node(), request, reason.to_owned()).await?,
         _ => return Err(Problem::field("grant", words.choose)),
     };
-    let about = visit.id("id").to_owned();
-    let to = format!("/releases/{about}");
-    // A yes keeps the purpose of the request.
-    let purpose = if grant { String::new() } else { visit.typed("purpose").to_owned() };
-    let (intended_use, request_id) = (visit.typed("intended_use").to_owned(), visit.request_id());
-    let request = v1::AnswerReleaseRequest { about, grant, purpose, intended_use, request_id, ..Default::default() };
-    let approval = visit.node().releases().answer_release(request).await?.into_inner();
     // There is no signed command for sharing.
-    signatures::deferred(visit, to, approval, |_| false).await
+    signatures::deferred(visit, format!("/releases/{request}"), approval, |_| false).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_use_and_handling_has_words() {
+        let uses = IntendedUse::ALL.map(|it| ("use", it.as_str()));
+        for (group, code) in uses
+            .into_iter()
+            .chain([Handling::Free, Handling::WithConsent, Handling::Never].map(|it| ("handling", it.as_str())))
+        {
+            assert!(Language::French.known_term(group, code).is_some(), "{group} {code}");
+        }
+    }
 }

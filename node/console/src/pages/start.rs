@@ -1,8 +1,8 @@
 //! The start page: the tasks of this person, the earliest deadline first.
 
 use askama::Template;
-use comity_client::answer::{NodeStatus, Warning};
-use comity_core::Role;
+use comity_client::answer::NodeStatus;
+use comity_core::rpc::Rpc;
 use futures::future::{join_all, join3};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
@@ -12,6 +12,7 @@ use super::navigation::SUBJECTS;
 use super::subject::{Subject, nothing_waits};
 use crate::language::Language;
 use crate::marking::HighestMarking;
+use crate::node_warning;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
@@ -22,8 +23,7 @@ pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_wai
 
 const PAGES: &[Page] = &[Page {
     path: "/",
-    roles: &[Role::Operator, Role::Approver, Role::Policy, Role::Auditor, Role::Admin],
-    call: "NodeService/GetNodeStatus",
+    call: Rpc::named("NodeService/GetNodeStatus"),
     in_navigation: Some(|language| Words::of(language).navigation),
     show: |visit| Box::pin(show(visit)),
     send: None,
@@ -32,18 +32,18 @@ const PAGES: &[Page] = &[Page {
 texts! { struct Words {
     navigation: "Start", "Accueil";
     title: "What waits for you", "Ce qui vous attend";
-    by_due: "What is due first stands at the top", "Les échéances les plus proches en premier";
+    by_due: "The earliest deadline first", "Les échéances les plus proches en premier";
     what: "What", "Quoi";
-    until: "Until", "Jusqu’au";
+    until: "Due", "Échéance";
     nothing: "Nothing waits for you. The links above lead to everything that you can read and do.", "Rien ne vous attend. Les liens ci-dessus mènent à tout ce que vous pouvez lire et faire.";
     no_end: "no date is set", "aucune date fixée";
     overdue: "overdue", "en retard";
     today: "today", "aujourd’hui";
     tomorrow: "tomorrow", "demain";
     days_left: "{} days left", "encore {} jours";
-    certificate: "Your own certificate ends on {}. After that you cannot work here. Ask your administrator for a new one now.", "Votre propre certificat expire le {}. Ensuite, vous ne pourrez plus travailler ici. Demandez-en dès maintenant un nouveau à votre administrateur.";
+    certificate: "Your own certificate expires on {}. After that you cannot work here. Ask your administrator for a new one now.", "Votre propre certificat expire le {}. Ensuite, vous ne pourrez plus travailler ici. Demandez-en dès maintenant un nouveau à votre administrateur.";
     not_asked: "Not everything could be looked up, so this list may lack something.", "Tout n’a pas pu être consulté ; il peut manquer quelque chose à cette liste.";
-    warnings: "What your administrator should see to", "Ce dont votre administrateur doit s’occuper";
+    warnings: "Warnings for your administrator", "Avertissements pour votre administrateur";
 } }
 
 #[derive(Template)]
@@ -52,12 +52,11 @@ struct Start {
     words: &'static Words,
     tasks: Table,
     asked: Table,
-    /// A warning, if the certificate of this person ends soon.
+    /// A warning, if the certificate of this person expires soon.
     certificate: Option<String>,
     /// Lists that could not be read, and what to do.
     problems: Vec<String>,
-    /// Warnings of the node. If there is a short translation, the whole text of the node follows it.
-    warnings: Vec<(String, String)>,
+    warnings: Vec<String>,
 }
 
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -73,11 +72,11 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     for waiting in waiting {
         match waiting {
             Ok(waiting) => tasks.extend(waiting),
-            Err(problem) => problems.push(problem.said(language).join(" ")),
+            Err(problem) => problems.push(problem.explain(language).join(" ")),
         }
     }
     let asked = asked.unwrap_or_else(|problem| {
-        problems.push(problem.said(language).join(" "));
+        problems.push(problem.explain(language).join(" "));
         Asked::default()
     });
     tasks.retain(|task| !asked.covers(task));
@@ -101,7 +100,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         asked,
         certificate: visit.node().ending().map(|it| fill(words.certificate, &[&language.end(Some(it.ends.to_jiff()))])),
         problems,
-        warnings: status.warnings.into_iter().map(|warning| said(language, warning)).collect(),
+        warnings: status.warnings.iter().map(|warning| node_warning::sentence(language, warning)).collect(),
     };
     Ok(PageContent::new(words.title, marking, &page)?.waiting(waiting))
 }
@@ -119,13 +118,6 @@ fn days_left(language: Language, now: Timestamp, due: Timestamp, zone: &TimeZone
     }
 }
 
-fn said(language: Language, warning: Warning) -> (String, String) {
-    match language.known_term("warning", &warning.reason).filter(|said| !said.is_empty()) {
-        Some(said) => (said.to_owned(), warning.message),
-        None => (warning.message, String::new()),
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -133,11 +125,11 @@ mod tests {
     #[test]
     fn days_left_are_counted_in_the_readers_time_zone() {
         let (now, paris) = ("2027-03-04T20:00:00Z".parse().unwrap(), TimeZone::get("Europe/Paris").unwrap());
-        for (due, said) in
+        for (due, expected) in
             [("04T19:59", "overdue"), ("04T23:00", "today"), ("04T23:01", "tomorrow"), ("09T08:00", "5 days left")]
         {
             let due = format!("2027-03-{due}:00Z").parse().unwrap();
-            assert_eq!(days_left(Language::English, now, due, &paris), said);
+            assert_eq!(days_left(Language::English, now, due, &paris), expected);
         }
     }
 }

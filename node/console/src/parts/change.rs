@@ -46,7 +46,7 @@ impl Change {
         let row = |Difference { path, before, after }| {
             let field = path.split('.').map(|name| language.term("field", name)).collect::<Vec<_>>().join(", ");
             let field = if path.is_empty() { words.all.to_owned() } else { field };
-            Row::new(field, &said(language, before), &said(language, after))
+            Row::new(field, &explained(language, before), &explained(language, after))
         };
         Self::of_rows(language, title, differences.into_iter().map(row).collect())
     }
@@ -72,7 +72,7 @@ impl Row {
 }
 
 /// Adds a sentence with the meaning above each policy that a form wrote.
-fn said(language: Language, texts: Vec<String>) -> Vec<String> {
+fn explained(language: Language, texts: Vec<String>) -> Vec<String> {
     let sentence = |text: &String| Permission::of_policy(text).map(|permission| permission.in_words(language));
     texts.into_iter().flat_map(|text| [sentence(&text), Some(text)]).flatten().collect()
 }

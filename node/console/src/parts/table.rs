@@ -150,6 +150,23 @@ pub(crate) fn facts_of(document: &Value) -> Vec<Fact> {
     facts
 }
 
+impl Fact {
+    /// The path to a fact of [`facts_of`].
+    pub(crate) fn field_names(&self) -> Vec<String> {
+        self.label.split(", ").map(|name| name.replace(' ', "_")).collect()
+    }
+
+    /// A fact of [`facts_of`], with words in place of the names of fields.
+    pub(crate) fn with_translated_label(self, language: Language) -> Self {
+        let names = self.field_names();
+        // In a handover, `from` is who had the material, and not a date.
+        let is_handover = names.first().is_some_and(|name| name == "custody");
+        let label =
+            |name: &String| language.term("field", if is_handover && name == "from" { "handed_over_by" } else { name });
+        Self { label: names.iter().map(label).collect::<Vec<_>>().join(", "), ..self }
+    }
+}
+
 fn collect(value: &Value, path: &str, facts: &mut Vec<Fact>) {
     let below = |name: &str| {
         if path.is_empty() { name.replace('_', " ") } else { format!("{path}, {}", name.replace('_', " ")) }
@@ -175,6 +192,17 @@ mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn the_keys_in_a_motion_have_french_labels() {
+        let member = comity_core::testing::roster_member(0, "FR".parse().unwrap());
+        let facts = facts_of(&json!(comity_core::list::Motion::Admit { member: Box::new(member) }));
+        for name in facts.iter().flat_map(Fact::field_names) {
+            assert!(Language::French.known_term("field", &name).is_some(), "{name}");
+        }
+        let mut labels = facts.into_iter().map(|fact| fact.with_translated_label(Language::French).label);
+        assert!(labels.any(|label| label.ends_with("membre, clé de décision")));
+    }
 
     #[test]
     fn every_field_of_a_document_is_shown() {

@@ -4,7 +4,7 @@ use crate::texts::texts;
 
 texts! { pub(crate) struct PartWords {
     error: "Error:", "Erreur :";
-    warning: "Before you go on:", "Avant de continuer :";
+    warning: "Before you continue:", "Avant de continuer :";
     nothing: "None.", "Néant.";
     next_page: "Next page", "Page suivante";
     first_page: "Back to the first page", "Retour à la première page";

@@ -4,6 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::document::evidence_sources::EvidenceSources;
 use crate::document::link_target::LinkTarget;
+use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::proposal::Source;
 use crate::record::RecordId;
@@ -11,7 +12,7 @@ use crate::violation::Violations;
 
 /// The title of a document, and what it answers. Also for the part that the `read` view shows.
 pub(super) trait Named {
-    fn title(&self) -> String;
+    fn title(&self) -> Title;
 
     /// The partner's record that it answers. It may only be sent to that record's originator.
     fn about(&self) -> Option<RecordId> {

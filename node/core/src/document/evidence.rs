@@ -6,11 +6,12 @@ use crate::canonical::{Hex32, SafeInt};
 use crate::document::content::{Content, Named, SourcesBody};
 use crate::document::evidence_sources::{Collected, CustodyEvent, EvidenceSources};
 use crate::document::link_target::LinkTarget;
+use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::proposal::{Proposal, Reliability, check_count};
 use crate::subject::{Slug, Subject, check_prose, check_text};
 use crate::timestamp::Timestamp;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -105,8 +106,8 @@ impl Evidence {
 }
 
 impl Named for Evidence {
-    fn title(&self) -> String {
-        self.title.clone()
+    fn title(&self) -> Title {
+        Title::Text { text: self.title.clone() }
     }
 }
 
@@ -133,7 +134,10 @@ impl Content for Evidence {
             }
         }
         if self.credibility.is_some_and(|c| !(1..=6).contains(&c)) {
-            violations.push("credibility", "expected 1 (confirmed) to 6 (cannot be judged)");
+            violations.push(
+                "credibility",
+                FieldProblem::between(1, 6u8).explained("expected 1 (confirmed) to 6 (cannot be judged)"),
+            );
         }
         check_count(violations, "links", self.links.len());
         check_count(violations, "custody", self.custody.len());
@@ -148,10 +152,13 @@ impl Content for Evidence {
                 }
             }
             if event.hash_checked && self.sha256.is_none() {
-                violations.push(format!("{at}.hash_checked"), "there is no sha256 to check against");
+                violations.push(
+                    format!("{at}.hash_checked"),
+                    FieldProblem::NotAllowed.explained("there is no sha256 to check against"),
+                );
             }
             if before.is_some_and(|before| event.at < before) {
-                violations.push(format!("{at}.at"), "is before the event that it follows");
+                violations.push(format!("{at}.at"), FieldProblem::OutOfOrder);
             }
             before = Some(event.at);
         }
@@ -173,7 +180,7 @@ impl Content for Evidence {
 }
 
 impl Named for EvidenceRead {
-    fn title(&self) -> String {
-        self.title.clone()
+    fn title(&self) -> Title {
+        Title::Text { text: self.title.clone() }
     }
 }

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::document::content::{Content, Named, SourcesBody};
+use crate::document::title::Title;
 use crate::edtf::DateRange;
 use crate::marking::Marking;
 use crate::proposal::{Proposal, Source, check_count, check_sources};
@@ -79,8 +80,8 @@ impl Incident {
 }
 
 impl Named for Incident {
-    fn title(&self) -> String {
-        self.title.clone()
+    fn title(&self) -> Title {
+        Title::Text { text: self.title.clone() }
     }
 }
 
@@ -116,7 +117,7 @@ impl Content for Incident {
 }
 
 impl Named for IncidentRead {
-    fn title(&self) -> String {
-        self.title.clone()
+    fn title(&self) -> Title {
+        Title::Text { text: self.title.clone() }
     }
 }

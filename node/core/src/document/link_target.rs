@@ -27,10 +27,14 @@ impl FromStr for LinkTarget {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         if let Ok(record) = text.parse::<RecordId>() {
-            use RecordKind::{Evidence, Grant, Incident, Opinion, Proposal, Recall, Request};
+            use RecordKind::{
+                DelistingRefusal, DelistingRequest, Evidence, Grant, Incident, Opinion, Proposal, Recall, Request,
+            };
             return match record.kind() {
                 Proposal | Incident => Ok(Self::Record(record)),
-                Opinion | Evidence | Request | Grant | Recall => Err(InvalidLinkTarget),
+                Opinion | DelistingRequest | DelistingRefusal | Evidence | Request | Grant | Recall => {
+                    Err(InvalidLinkTarget)
+                }
             };
         }
         text.parse().map(Self::Entry).map_err(|_| InvalidLinkTarget)

@@ -5,13 +5,14 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::document::content::{Content, Named};
+use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::member::MemberId;
 use crate::proposal::Proposal;
 use crate::record::{RecordId, RecordKind};
 use crate::subject::check_prose;
 use crate::timestamp::Timestamp;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// A request to the originator to release a record to another party.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -71,8 +72,8 @@ impl Request {
 }
 
 impl Named for Request {
-    fn title(&self) -> String {
-        format!("{} for {}", self.about, self.to)
+    fn title(&self) -> Title {
+        Title::ReleaseRequest { record: self.about, to: self.to }
     }
 
     fn about(&self) -> Option<RecordId> {
@@ -89,7 +90,7 @@ impl Content for Request {
         check_prose(violations, "purpose", &self.purpose, Proposal::PROSE_MAX_CHARS);
         check_releasable(self.about, violations);
         if self.to == self.about.originator() {
-            violations.push("to", format!("{} is whose record it is", self.to));
+            violations.push("to", FieldProblem::Invalid.explained(format!("{} is whose record it is", self.to)));
         }
     }
 }
@@ -101,8 +102,12 @@ impl Grant {
 }
 
 impl Named for Grant {
-    fn title(&self) -> String {
-        format!("{} for {}: {}", self.about, self.to, self.decision)
+    fn title(&self) -> Title {
+        let (record, to) = (self.about, self.to);
+        match self.decision {
+            GrantDecision::Granted => Title::ReleaseGranted { record, to },
+            GrantDecision::Refused => Title::ReleaseRefused { record, to },
+        }
     }
 
     fn about(&self) -> Option<RecordId> {
@@ -119,10 +124,11 @@ impl Content for Grant {
         check_prose(violations, "purpose", &self.purpose, Proposal::PROSE_MAX_CHARS);
         check_releasable(self.about, violations);
         if self.request.is_some_and(|request| request.kind() != RecordKind::Request) {
-            violations.push("request", "expected a request, such as DE-Q-8K3M9QXT2V4N6R7W");
+            violations
+                .push("request", FieldProblem::Invalid.explained("expected a request, such as DE-Q-8K3M9QXT2V4N6R7W"));
         }
         if self.decision == GrantDecision::Refused && self.until.is_some() {
-            violations.push("until", "a refusal has no end");
+            violations.push("until", FieldProblem::NotAllowed.explained("a refusal has no end"));
         }
     }
 }
@@ -131,10 +137,18 @@ impl Content for Grant {
 fn check_releasable(about: RecordId, violations: &mut Violations) {
     let is_about_the_case = match about.kind() {
         RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence => true,
-        RecordKind::Opinion | RecordKind::Request | RecordKind::Grant | RecordKind::Recall => false,
+        RecordKind::Opinion
+        | RecordKind::DelistingRequest
+        | RecordKind::DelistingRefusal
+        | RecordKind::Request
+        | RecordKind::Grant
+        | RecordKind::Recall => false,
     };
     if !is_about_the_case {
-        violations
-            .push("about", "expected a proposal, an incident or an evidence reference, such as FR-E-8K3M9QXT2V4N6R7W");
+        violations.push(
+            "about",
+            FieldProblem::Invalid
+                .explained("expected a proposal, an incident or an evidence reference, such as FR-E-8K3M9QXT2V4N6R7W"),
+        );
     }
 }

@@ -1,13 +1,14 @@
 //! Proposals as one kind of record. Their content is in [`crate::proposal`].
 
 use crate::document::content::{Content, Named, SourcesBody};
+use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::proposal::{Proposal, ProposalRead};
 use crate::violation::Violations;
 
 impl Named for Proposal {
-    fn title(&self) -> String {
-        self.title.clone()
+    fn title(&self) -> Title {
+        Title::Text { text: self.title.clone() }
     }
 }
 
@@ -26,7 +27,7 @@ impl Content for Proposal {
 }
 
 impl Named for ProposalRead {
-    fn title(&self) -> String {
-        self.title.clone()
+    fn title(&self) -> Title {
+        Title::Text { text: self.title.clone() }
     }
 }

@@ -1,7 +1,4 @@
 //! The purpose of an onward release, and the use that it is for.
-//!
-//! Released nodes refuse documents with unknown fields. So the use has no field in requests, grants and terms: it is a fixed beginning of
-//! their `purpose`. Every version passes that on and shows it to people.
 
 use std::fmt;
 use std::str::FromStr;
@@ -42,14 +39,6 @@ impl IntendedUse {
     pub fn is_allowed_by(self, handling: Handling) -> bool {
         self == Self::Lead || handling != Handling::Never
     }
-
-    /// INVARIANT: these texts never change, because they are in signed documents.
-    const fn beginning(self) -> &'static str {
-        match self {
-            Self::Lead => "[Use: as a lead only, not in proceedings] ",
-            Self::Proceedings => "[Use: in proceedings] ",
-        }
-    }
 }
 
 impl fmt::Display for IntendedUse {
@@ -81,41 +70,9 @@ pub struct Purpose {
 }
 
 impl Purpose {
-    /// Reads the `purpose` of a request, a grant or terms.
-    pub fn from_text(text: &str) -> Self {
-        let named = IntendedUse::ALL.into_iter().find_map(|it| Some((Some(it), text.strip_prefix(it.beginning())?)));
-        let (intended_use, text) = named.unwrap_or((None, text));
-        Self { intended_use, text: text.to_owned() }
-    }
-
     /// Replaces the use, if one is given.
     #[must_use]
     pub fn with_use(self, intended_use: Option<IntendedUse>) -> Self {
         Self { intended_use: intended_use.or(self.intended_use), ..self }
-    }
-
-    /// The `purpose` in documents. An empty text stays empty, so that the document's check refuses it.
-    pub fn to_text(&self) -> String {
-        let named = self.intended_use.filter(|_| !self.text.trim().is_empty());
-        format!("{}{}", named.map_or("", IntendedUse::beginning), self.text)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_use_is_a_fixed_beginning_of_the_text() {
-        for (intended_use, written) in [
-            (None, "a trial"),
-            (Some(IntendedUse::Lead), "[Use: as a lead only, not in proceedings] a trial"),
-            (Some(IntendedUse::Proceedings), "[Use: in proceedings] a trial"),
-        ] {
-            let purpose = Purpose { intended_use, text: "a trial".to_owned() };
-            assert_eq!(purpose.to_text(), written);
-            assert_eq!(Purpose::from_text(written), purpose);
-        }
-        assert_eq!(Purpose::from_text(" ").with_use(Some(IntendedUse::Lead)).to_text(), " ");
     }
 }

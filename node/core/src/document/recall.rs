@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::document::content::{Content, Named};
+use crate::document::title::Title;
 use crate::marking::Marking;
 use crate::proposal::Proposal;
 use crate::record::RecordId;
@@ -25,8 +26,8 @@ impl Recall {
 }
 
 impl Named for Recall {
-    fn title(&self) -> String {
-        format!("recall of {}", self.about)
+    fn title(&self) -> Title {
+        Title::Recall { record: self.about }
     }
 }
 

@@ -1,4 +1,5 @@
 use super::*;
+use crate::code::Code as _;
 use crate::marking::{Caveat, Tier};
 
 fn id(text: &str) -> RecordId {
@@ -75,12 +76,16 @@ fn a_document_that_is_written_and_read_is_the_same() {
         (RecordKind::Request, r#"{"marking":{"tier":"official"},"about":"FR-E-0000000000000001","to":"CA","purpose":"trial","until":"2027-01-01T00:00:00Z"}"#.to_owned()),
         (RecordKind::Grant, r#"{"marking":{"tier":"official"},"about":"FR-E-0000000000000001","request":"DE-Q-0000000000000001","to":"CA","decision":"refused","purpose":"no"}"#.to_owned()),
         (RecordKind::Recall, r#"{"marking":{"tier":"official"},"about":"FR-E-0000000000000001","reason":"a source is at risk"}"#.to_owned()),
+        (RecordKind::DelistingRequest, r#"{"marking":{"tier":"official"},"about":"FR-P-0000000000000001","entry":"CW-2026-0001","received":"2026-12-01","due":"2027-03-01"}"#.to_owned()),
+        (RecordKind::DelistingRefusal, r#"{"marking":{"tier":"official"},"about":"FR-P-0000000000000001","request":"DE-O-0000000000000001","reason":"no"}"#.to_owned()),
     ];
     assert_eq!(texts.len(), RecordKind::ALL.len());
     for (kind, text) in &texts {
         let document = Document::from_json(*kind, text.as_bytes()).unwrap_or_else(|e| panic!("{kind}: {e}"));
         assert_eq!((document.kind(), document.read_body().kind()), (*kind, *kind));
         assert_eq!(document.read_body().title(), document.title());
+        assert_eq!(Title::from_raw(&document.title_code().to_raw()), Some(document.title_code()));
+        assert_eq!(document.version() == DocumentVersion::FIRST, RecordKind::BASE.contains(kind), "{kind}");
         assert_eq!(document.read_body().about(), document.about());
         assert_eq!(Document::from_json(*kind, &document.to_json()).unwrap(), document);
         let read = canonical::to_vec(&document.read_body());
@@ -102,6 +107,16 @@ fn a_document_that_is_written_and_read_is_the_same() {
 #[test]
 fn invalid_fields_are_named() {
     for (kind, text, field) in [
+        (
+            RecordKind::DelistingRequest,
+            r#"{"marking":{"tier":"official"},"about":"FR-P-0000000000000001","entry":"CW-2026-0001","received":"2026-12-01","due":"2026-11-30"}"#,
+            "due",
+        ),
+        (
+            RecordKind::DelistingRefusal,
+            r#"{"marking":{"tier":"official"},"about":"FR-P-0000000000000001","request":"DE-Q-0000000000000001","reason":"no"}"#,
+            "request",
+        ),
         (
             RecordKind::Opinion,
             r#"{"marking":{"tier":"official"},"about":"FR-E-0000000000000001","stance":"support"}"#,

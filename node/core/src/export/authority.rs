@@ -137,15 +137,18 @@ impl Proof<'_> {
         for (envelope, consent) in rest.iter().skip(decided.consents.len()).zip(&decided.silent) {
             let checked = self.command(envelope, consent)?;
             // A member that objected, or that acted on another member's hold, was not silent.
-            let took_notice = match checked.command() {
+            let has_acknowledged = match checked.command() {
                 Command::Table(_) => checked.payload_hash() == decided.ballot,
                 Command::Acknowledge(notice) => notice.ballot == decided.ballot,
                 Command::Hold(hold) => hold.ballot == decided.ballot,
                 Command::Vote(vote) => vote.ballot == decided.ballot && vote.choice != Choice::No,
                 _ => false,
             };
-            if !took_notice || !silent.insert(consent.member) {
-                return Err(format!("the command of {} does not show that it took notice of this", consent.member));
+            if !has_acknowledged || !silent.insert(consent.member) {
+                return Err(format!(
+                    "the command of {} does not show that it acknowledged this ballot",
+                    consent.member
+                ));
             }
         }
         self.enough(event, decided, &motion, &consents, &silent)?;

@@ -201,7 +201,7 @@ impl PublicList {
 
     fn on_the_list(&mut self, id: &EntryId) -> Result<&mut PublicEntry, String> {
         let entry = self.entries.get_mut(id).ok_or_else(|| format!("there is no entry {id}"))?;
-        if entry.status == PublishedStatus::Listed { Ok(entry) } else { Err(format!("{id} is off the list")) }
+        if entry.status == PublishedStatus::Listed { Ok(entry) } else { Err(format!("{id} is no longer listed")) }
     }
 
     fn listed(&mut self, id: &EntryId, publication: &Publication, part: Option<PublicPart>) -> Result<(), String> {

@@ -43,7 +43,7 @@ pub enum UnprovenExport {
     NothingAnnulled,
     #[error("command {leaf}: {refusal}")]
     Command { leaf: u64, refusal: Refusal },
-    #[error("the file holds no commands: export it with --commands")]
+    #[error("the file was exported without the commands")]
     PublicDepth,
     #[error("the commands, replayed, do not lead to the publications of the file")]
     Replay,

@@ -28,17 +28,18 @@ pub fn missing_details(
         id: id_of(entry, &found),
         entry: Some(entry.clone()),
         subject: part.subject.primary_name().to_owned(),
-        what: format!("{}: {}", found.sort, found.text),
+        what: found.detail.to_string(),
         members: members(whose, &found.records),
         known_as: BTreeSet::new(),
         records: found.records,
+        detail: Some(found.detail),
     };
     details.into_iter().chain(reasons.map(Quote::into_found)).map(gap).collect()
 }
 
 /// The id of the gap for a missing detail.
 pub(super) fn id_of(entry: &EntryId, found: &Found) -> GapId {
-    GapId::of(GapKind::MissingDetail, &[&entry.to_string(), found.sort, &found.key])
+    GapId::of(GapKind::MissingDetail, &[&entry.to_string(), found.detail.parts().0, &found.key])
 }
 
 fn members(whose: &BTreeMap<Slug, MemberId>, records: &[SourceRecord]) -> BTreeSet<MemberId> {

@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
 
+use crate::gaps::missing_detail::MissingDetail;
 use crate::list::EntryId;
 use crate::member::MemberId;
 use crate::record::CROCKFORD;
@@ -27,6 +28,8 @@ pub struct Gap {
     pub known_as: BTreeSet<GapId>,
     /// The same as long as the gap is about the same thing.
     pub id: GapId,
+    /// Only for a missing detail: `what` as a code.
+    pub detail: Option<MissingDetail>,
 }
 
 impl Gap {

@@ -1,6 +1,7 @@
 //! Quotations of the authorities' reasons.
 
 use crate::designation::Designation;
+use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::letters;
 use crate::gaps::union::Found;
 use crate::proposal::Proposal;
@@ -73,6 +74,6 @@ impl Quote {
             self.text.chars().take(80).collect::<String>(),
             if self.text.chars().count() > 80 { " …" } else { "" }
         );
-        Found { sort: "reasons", text, key: self.beginning, records: vec![self.record] }
+        Found { detail: MissingDetail::Reasons { text }, key: self.beginning, records: vec![self.record] }
     }
 }

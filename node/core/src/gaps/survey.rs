@@ -75,6 +75,7 @@ impl Survey<'_> {
                 what: format!("{}, and not on the agreed list", self.sanctioned(group)),
                 records,
                 members,
+                detail: None,
                 known_as: self::records(group, |_| true).iter().map(GapId::of_subject).collect(),
                 id,
             })
@@ -168,6 +169,7 @@ impl Survey<'_> {
                 records,
                 // The member that proposed the entry must decide whether it can stay.
                 members: BTreeSet::from([entry.proposer]),
+                detail: None,
                 known_as: BTreeSet::new(),
                 id: GapId::of(GapKind::DelistedAtSource, &[&entry.id.to_string(), list.as_str()]),
             })
@@ -186,6 +188,7 @@ impl Survey<'_> {
                 what: format!("its review was due on {}", due.split('T').next().unwrap_or(&due)),
                 records: Vec::new(),
                 members: BTreeSet::from([entry.proposer]),
+                detail: None,
                 known_as: BTreeSet::new(),
                 // Each review has its own id.
                 id: GapId::of(GapKind::ReviewDue, &[&entry.id.to_string(), &due]),
@@ -209,6 +212,7 @@ impl Survey<'_> {
             what: format!("{member} has neither proposed anything nor any measure on the list"),
             records: Vec::new(),
             members: BTreeSet::from([member]),
+            detail: None,
             known_as: BTreeSet::new(),
             id: GapId::of(GapKind::NoContribution, &[member.as_str()]),
         })
@@ -248,5 +252,5 @@ fn about(
 ) -> Gap {
     let id = GapId::of(kind, &[&entry.id.to_string(), member.as_str()]);
     let (entry, subject, members) = (Some(entry.id.clone()), group.name().to_owned(), BTreeSet::from([member]));
-    Gap { kind, entry, subject, what, records, members, known_as: BTreeSet::new(), id }
+    Gap { kind, entry, subject, what, records, members, detail: None, known_as: BTreeSet::new(), id }
 }

@@ -5,16 +5,14 @@ use serde::Serialize;
 use crate::canonical;
 use crate::designation::Designation;
 use crate::edtf::DateRange;
+use crate::gaps::missing_detail::MissingDetail;
 use crate::gaps::normal::words;
 use crate::subject::{Address, Contact, CountryCode, Craft, Link, Name, NameKind, Programme, SourceRecord, Subject};
 
 /// A detail that records have and the subject's text lacks.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct Found {
-    /// Such as `identifier`.
-    pub(super) sort: &'static str,
-    /// The text for people.
-    pub(super) text: String,
+    pub(super) detail: MissingDetail,
     /// The text for comparisons.
     pub(super) key: String,
     /// The records that have it.
@@ -58,8 +56,8 @@ impl<'a> Union<'a> {
     fn details(&mut self, subject: &mut Subject) {
         let is_wanted = self.is_wanted;
         let mut found = Vec::new();
-        let mut asks = |sort, text: String, key: String, records| {
-            let new = Found { sort, text, key, records };
+        let mut asks = |detail, key: String, records| {
+            let new = Found { detail, key, records };
             let wanted = is_wanted(&new);
             found.push(new);
             wanted
@@ -76,7 +74,7 @@ impl<'a> Union<'a> {
             |name| words(&name.full),
             |name, _| name.quality as u8,
             |known, new| known == new,
-            |name, key, records| asks("name", name.full.clone(), key.join(" "), records),
+            |name, key, records| asks(MissingDetail::Name { text: name.full.clone() }, key.join(" "), records),
         );
         self.add(
             &mut subject.birth_dates,
@@ -85,7 +83,7 @@ impl<'a> Union<'a> {
             |_, (from, to)| (to.0 - from.0, to.1 - from.1, to.2 - from.2),
             // A day includes the information of its year.
             |known, new| new.0 <= known.0 && known.1 <= new.1,
-            |date, _, records| asks("birth date", date.to_string(), date.to_string(), records),
+            |date, _, records| asks(MissingDetail::BirthDate { text: date.to_string() }, date.to_string(), records),
         );
         self.add(
             &mut subject.nationalities,
@@ -93,7 +91,9 @@ impl<'a> Union<'a> {
             |country| *country,
             |_, _| 0,
             |known, new| known == new,
-            |country, _, records| asks("nationality", country.to_string(), country.to_string(), records),
+            |country, _, records| {
+                asks(MissingDetail::Nationality { text: country.to_string() }, country.to_string(), records)
+            },
         );
         self.add(
             &mut subject.identifiers,
@@ -108,7 +108,7 @@ impl<'a> Union<'a> {
                 let country = key.2.map(|country| format!(" ({country})")).unwrap_or_default();
                 let text = format!("{} {}{country}", identifier.kind.as_str().replace('_', " "), identifier.value);
                 let key = format!("{} {} {}", key.0, key.1, key.2.map_or("", CountryCode::as_str));
-                asks("identifier", text, key, records)
+                asks(MissingDetail::Identifier { text }, key, records)
             },
         );
         self.add(
@@ -122,7 +122,7 @@ impl<'a> Union<'a> {
             },
             |address, key, records| {
                 let key = format!("{} {}", key.0.join(" "), key.1.map_or("", CountryCode::as_str));
-                asks("address", one_line(address), key, records)
+                asks(MissingDetail::Address { text: one_line(address) }, key, records)
             },
         );
         self.found = found;

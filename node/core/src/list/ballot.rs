@@ -11,6 +11,7 @@ use litemap::LiteMap;
 use crate::calendar::days_left_out;
 use crate::canonical::Hex32;
 use crate::fault::{self, Fault};
+use crate::list::ballot_outcome::BallotOutcome;
 use crate::list::command::{BallotId, Choice, CommandId, Motion};
 use crate::list::entry_id::EntryId;
 use crate::list::reverse_silence::ReverseSilence;
@@ -34,21 +35,29 @@ pub enum BallotState {
     Withdrawn,
 }
 
+impl BallotState {
+    /// `None` while the ballot is open.
+    pub fn outcome(&self) -> Option<BallotOutcome> {
+        Some(match self {
+            Self::Open => return None,
+            Self::Adopted(Some(entry)) => BallotOutcome::AdoptedAs { entry: entry.clone() },
+            Self::Adopted(None) => BallotOutcome::Adopted,
+            Self::Rejected(Rejection::Votes) => BallotOutcome::RejectedByVotes,
+            Self::Rejected(Rejection::Objection(member)) => BallotOutcome::Objected { member: *member },
+            Self::Rejected(Rejection::Absence) => BallotOutcome::TooFewPresent,
+            Self::Rejected(Rejection::Kept) => BallotOutcome::EntryKept,
+            Self::Rejected(Rejection::NobodyAgreed) => BallotOutcome::NobodyAgreed,
+            Self::Rejected(Rejection::Moot(reason)) => BallotOutcome::Moot { reason: (*reason).to_owned().into() },
+            Self::Withdrawn => BallotOutcome::Withdrawn,
+        })
+    }
+}
+
 impl fmt::Display for BallotState {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Open => f.write_str("open"),
-            Self::Adopted(Some(entry)) => write!(f, "adopted as {entry}"),
-            Self::Adopted(None) => f.write_str("adopted"),
-            Self::Rejected(Rejection::Votes) => f.write_str("rejected by the votes"),
-            Self::Rejected(Rejection::Objection(member)) => write!(f, "rejected: {member} objected"),
-            Self::Rejected(Rejection::Absence) => f.write_str("rejected: too few members were present"),
-            Self::Rejected(Rejection::Kept) => f.write_str("rejected: all others voted to keep the entry"),
-            Self::Rejected(Rejection::NobodyAgreed) => {
-                f.write_str("rejected: no other member that was heard of agreed")
-            }
-            Self::Rejected(Rejection::Moot(why)) => write!(f, "rejected: {why}"),
-            Self::Withdrawn => f.write_str("withdrawn"),
+        match self.outcome() {
+            Some(outcome) => write!(f, "{outcome}"),
+            None => f.write_str("open"),
         }
     }
 }
@@ -271,5 +280,39 @@ impl Ballot {
             Procedure::ReverseSilence(reverse) if reverse.until <= now => self.reverse_ends(heard),
             Procedure::ReverseSilence(_) => Verdict::Undecided,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::code::{Code as _, RawCode};
+
+    #[test]
+    fn every_outcome_has_a_code_and_the_english_text_of_the_released_versions() {
+        let rejected = BallotState::Rejected;
+        let cases = [
+            (BallotState::Adopted(None), "adopted"),
+            (BallotState::Adopted("CW-2026-0001".parse().ok()), "adopted as CW-2026-0001"),
+            (rejected(Rejection::Votes), "rejected by the votes"),
+            (rejected(Rejection::Objection("DE".parse().unwrap())), "rejected: DE objected"),
+            (rejected(Rejection::Absence), "rejected: too few members were present"),
+            (rejected(Rejection::Kept), "rejected: all others voted to keep the entry"),
+            (rejected(Rejection::NobodyAgreed), "rejected: no other member that was heard of agreed"),
+            (rejected(Rejection::Moot("KEY_IN_USE")), "rejected: KEY_IN_USE"),
+            (BallotState::Withdrawn, "withdrawn"),
+        ];
+        let mut codes = Vec::new();
+        for (state, english) in cases {
+            let outcome = state.outcome().unwrap();
+            assert_eq!(state.to_string(), english);
+            assert_eq!(
+                RawCode::new("OUTER").with("outcome", &outcome).argument::<BallotOutcome>("outcome").as_ref(),
+                Some(&outcome)
+            );
+            codes.push(outcome.code());
+        }
+        assert_eq!(codes, BallotOutcome::CODES);
+        assert_eq!((BallotState::Open.outcome(), BallotState::Open.to_string().as_str()), (None, "open"));
     }
 }

@@ -2,6 +2,7 @@
 //! the right keys is checked when the command is applied.
 
 use crate::canonical::Hex32;
+use crate::document_version::DocumentVersion;
 use crate::dsse::{Envelope, InvalidEnvelope, KeyId, PublicKey};
 use crate::fault::{self, Fault};
 use crate::genesis::{check_endpoint, check_roots};
@@ -12,7 +13,7 @@ use crate::merkle;
 use crate::proposal::{Proposal, PublicPart};
 use crate::roster::keyring::Keyring;
 use crate::subject::check_prose;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// The most commitments in one tabling command.
 const MAX_COMMITMENTS: usize = 16;
@@ -147,7 +148,11 @@ fn check_fields(command: &Command) -> Result<(), Refusal> {
         Command::Table(table) => {
             check_motion(&table.motion, table.member, &mut v)?;
             if table.commitments.len() > MAX_COMMITMENTS {
-                v.push("commitments", format!("{} items: at most {MAX_COMMITMENTS}", table.commitments.len()));
+                v.push(
+                    "commitments",
+                    FieldProblem::TooMany { max: MAX_COMMITMENTS }
+                        .explained(format!("{} items: at most {MAX_COMMITMENTS}", table.commitments.len())),
+                );
             }
         }
         Command::Vote(vote) => {
@@ -169,7 +174,10 @@ fn check_fields(command: &Command) -> Result<(), Refusal> {
                 && rotate.roots_pem.is_none()
                 && rotate.endpoint.is_none()
             {
-                v.push("decision_key", "nothing is rotated: name a key, roots_pem or endpoint");
+                v.push(
+                    "decision_key",
+                    FieldProblem::Required.explained("nothing is rotated: name a key, roots_pem or endpoint"),
+                );
             }
         }
         Command::ReplaceNode(replace) => {
@@ -182,13 +190,16 @@ fn check_fields(command: &Command) -> Result<(), Refusal> {
         }
         Command::ChangeContact(change) => change.contact.check("contact", &mut v),
         Command::RevokeKeys(revoke) if !revoke.decision && !revoke.node => {
-            v.push("decision", "nothing is revoked: name the decision key, the node key or both");
+            v.push(
+                "decision",
+                FieldProblem::Required.explained("nothing is revoked: name the decision key, the node key or both"),
+            );
         }
         _ => {}
     }
     match v.as_slice().first() {
         None => Ok(()),
-        Some(v) => Err(Refusal::Field { field: v.field.clone(), problem: v.description.clone() }),
+        Some(v) => Err(v.clone().into()),
     }
 }
 
@@ -199,7 +210,9 @@ fn check_motion(motion: &Motion, member: MemberId, v: &mut Violations) -> Result
         return Err(Refusal::NotTheOriginator(proposal.originator()));
     }
     match motion {
-        Motion::Merge { entry, into } if entry == into => v.push("motion.merge.into", "is the same entry"),
+        Motion::Merge { entry, into } if entry == into => {
+            v.push("motion.merge.into", FieldProblem::Duplicate.explained("is the same entry"))
+        }
         Motion::Admit { member } => member.check("motion.admit.member", v),
         Motion::ReplaceKeys { keys, .. } => {
             check_roots(&keys.roots_pem, "motion.replace_keys", v);
@@ -218,11 +231,18 @@ fn check_public_text(command: &Command, text: Option<&PublicText>) -> Result<(),
             if text.digest() != table.public_part {
                 return Err(Refusal::PublicPart("does not hash to the digest that was signed".into()));
             }
-            let read = match table.motion.has_subject() {
-                true => PublicPart::from_json(&text.bytes).map(drop),
-                false => Statement::from_json(&text.bytes).map(drop),
+            let version = match table.motion.has_subject() {
+                true => PublicPart::from_json(&text.bytes).map(|part| part.document_version()),
+                false => Statement::from_json(&text.bytes).map(|_| DocumentVersion::FIRST),
             };
-            read.map_err(|e| Refusal::PublicPart(e.to_string()))
+            let version = version.map_err(|e| Refusal::PublicPart(e.to_string()))?;
+            // INVARIANT: the text is compared with its declared version only on arrival. It may be erased before a replay.
+            if table.text_version != version.declared() {
+                return Err(Refusal::PublicPart(format!(
+                    "is of version {version}, which does not match `text_version`"
+                )));
+            }
+            Ok(())
         }
         (_, Some(_)) => Err(Refusal::PublicPart("stands beside a command that tables nothing".into())),
         (_, None) => Ok(()),

@@ -15,6 +15,7 @@ pub use self::motion::{Ground, InvalidGround, Motion, ReplacedKeys};
 pub use self::text::{PublicText, Statement, public_part_digest};
 use crate::canonical::{self, Hex32, InvalidJson};
 use crate::contact::Contact;
+use crate::document_version::DocumentVersion;
 use crate::dsse::{Envelope, PublicKey};
 use crate::edtf::PartialDate;
 use crate::list::entry_id::EntryId;
@@ -115,6 +116,12 @@ impl FromStr for Choice {
     }
 }
 
+/// Reads an optional field that needs newer rules. `null` is refused: it would pass as an absent field under the older rules, and nodes
+/// that do not know the field would refuse a command that is in the log.
+fn not_null<'de, D: Deserializer<'de>, T: Deserialize<'de>>(d: D) -> Result<Option<T>, D::Error> {
+    T::deserialize(d).map(Some)
+}
+
 /// Defines a struct for each kind of command, with the fields that all kinds have, and the enum of them all.
 macro_rules! commands {
     ($($(#[$doc:meta])* $name:ident($payload_type:literal) { $($(#[$field_doc:meta])* $field:ident: $type:ty,)* })*) => {
@@ -203,6 +210,9 @@ commands! {
         public_part: Hex32,
         /// Commitments to the parts of the proposal that the members do not get.
         commitments: Vec<Hex32>,
+        /// The version of the text. `None` for the first one.
+        #[serde(default, skip_serializing_if = "Option::is_none", deserialize_with = "not_null")]
+        text_version: Option<DocumentVersion>,
     }
     /// Votes on a ballot.
     Vote("vote") {
@@ -334,9 +344,12 @@ impl Command {
     }
 
     /// The first version of the rules that knows everything in this command, and what needs that version. Nodes under earlier rules refuse
-    /// the command. If you add a command or a field, name it here.
+    /// the command. If you add a command or a field, name it here, and read a new optional field with `not_null`.
     pub fn needs_rules(&self) -> (u32, &'static str) {
         match self {
+            Self::Table(Table { text_version: Some(version), .. }) => {
+                (version.needs_rules(), "a newer version of the text")
+            }
             Self::ReplaceNode(_) | Self::ChangeContact(_) => (2, self.name()),
             Self::Table(Table { motion: Motion::Admit { member }, .. }) if member.contact.is_some() => {
                 (2, "a member's address for the public")

@@ -5,8 +5,10 @@ use crate::dsse::KeyId;
 use crate::list::command::{CommandId, MeasureId};
 use crate::list::entry_id::EntryId;
 use crate::member::MemberId;
+use crate::reason::Reason;
 use crate::spiffe::TrustDomain;
 use crate::timestamp::Timestamp;
+use crate::violation::{FieldProblem, FieldViolation};
 
 /// Why a command is not accepted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -29,15 +31,15 @@ pub enum Refusal {
     /// The command uses something that only newer rules know.
     #[error(
         "{what} needs version {needed} of the rules, and version {in_force} is in force: \
-         the members raise it by ballot, `comity member raise-version`"
+         the members raise it by ballot"
     )]
     RulesTooOld { what: &'static str, needed: u32, in_force: u32 },
     /// The party is not in the roster, or has no vote.
     #[error("{0} is not a voting member of this federation")]
     NotAMember(MemberId),
-    #[error("{0} is suspended: it decides nothing until it is readmitted")]
+    #[error("{0} is suspended: it cannot take decisions until it is readmitted")]
     Suspended(MemberId),
-    #[error("{0} was expelled: it decides nothing any more")]
+    #[error("{0} was expelled: it can no longer take decisions")]
     Expelled(MemberId),
     /// The recovery key has revoked the key that must sign.
     #[error("the {which} key of {member} was revoked by its recovery key: the members replace it by ballot")]
@@ -60,10 +62,10 @@ pub enum Refusal {
     #[error("public part: {0}")]
     PublicPart(String),
     /// Another command with this id was accepted before.
-    #[error("command id {0} was spent by another command: draw a new one")]
+    #[error("command id {0} was used by another command: generate a new one")]
     CommandIdSpent(CommandId),
     /// Only the proposal's originator can table it.
-    #[error("the proposal belongs to {0}, who alone tables it")]
+    #[error("the proposal belongs to {0}: only that member can table it")]
     NotTheOriginator(MemberId),
     /// A ballot about the same thing is open, or the proposal was adopted.
     #[error("this is tabled already, as ballot {0}")]
@@ -78,25 +80,25 @@ pub enum Refusal {
     #[error("ballot {ballot} is closed: {state}")]
     BallotClosed { ballot: Hex32, state: String },
     /// The member cannot vote on this ballot.
-    #[error("{0} is not of this ballot's electorate")]
+    #[error("{0} is not in this ballot's electorate")]
     NotInElectorate(MemberId),
     /// The member has voted, and the command does not replace that vote.
     #[error("{member} has voted {choice}, command {command}: a correction names the vote that it replaces")]
     AlreadyVoted { member: MemberId, choice: String, command: CommandId },
     /// The command replaces a vote that does not count any more.
-    #[error("the vote {0} does not stand, so nothing can replace it")]
+    #[error("the vote {0} is not current, so it cannot be replaced")]
     NothingToReplace(CommandId),
     /// Only the proposer can withdraw a ballot.
-    #[error("ballot {ballot} was tabled by {proposer}, who alone withdraws it")]
+    #[error("ballot {ballot} was tabled by {proposer}: only that member can withdraw it")]
     NotTheProposer { ballot: Hex32, proposer: MemberId },
     /// The member's last attestation was too short a time ago.
     #[error("{member} attested {last}: the next is at least {minimum_seconds} s later")]
     TooSoon { member: MemberId, last: Timestamp, minimum_seconds: u32 },
     /// A text is too long, or has characters that are not allowed.
     #[error("{field}: {problem}")]
-    Field { field: String, problem: String },
+    Field { field: String, code: FieldProblem, problem: String },
     /// A text with the same digest was tabled before.
-    #[error("a text with this digest was tabled before: draw a new salt")]
+    #[error("a text with this digest was tabled before: generate a new salt")]
     TextReused,
     /// There is no such entry.
     #[error("there is no entry {0}")]
@@ -108,7 +110,7 @@ pub enum Refusal {
     #[error("{member} is {found}; expected {expected}")]
     Standing { member: MemberId, found: String, expected: &'static str },
     /// The key belongs to somebody already, or did.
-    #[error("{field}: key {key} stands in the roster, or once did: each key has one purpose and one owner for ever")]
+    #[error("{field}: key {key} is or was in the roster: a key is never reused for another purpose or owner")]
     KeyInUse { field: &'static str, key: KeyId },
     /// The trust domain belongs to another member.
     #[error("the trust domain {0} is another member's")]
@@ -118,11 +120,11 @@ pub enum Refusal {
     Incarnation { found: u32, now: u32, next: u32 },
     /// The lost node was replaced before, or the command was signed for another loss.
     #[error(
-        "the next node of {member} is incarnation {next}, not {found}: sign the command anew, from an invitation of today"
+        "the next node of {member} is incarnation {next}, not {found}: sign the command again, with a current invitation"
     )]
     NotTheNextNode { member: MemberId, found: u32, next: u32 },
     /// No voting member would be left to decide it.
-    #[error("nobody would decide this: no voting member is left beside the one that it is about")]
+    #[error("nobody would decide this: no voting member is left except the one that it is about")]
     NoElectorate,
     /// The members cannot raise the rules to this version.
     #[error("rules version {version}: {problem}")]
@@ -131,22 +133,24 @@ pub enum Refusal {
     #[error("ballot {0} is not decided by silence: vote on it")]
     NoSilence(Hex32),
     /// The member has acknowledged the ballot before.
-    #[error("{0} has acknowledged notice already")]
+    #[error("{0} has already acknowledged this ballot")]
     Acknowledged(MemberId),
     /// The time for acknowledging the ballot is over.
-    #[error("notice could be acknowledged until {0}: whoever has not is absent, and may still hold, object or vote")]
+    #[error(
+        "the deadline for acknowledging it passed at {0}: a member that missed it is absent, and may still place a hold, object or vote"
+    )]
     NoticeOver(Timestamp),
     /// The member has used its one hold on this ballot.
     #[error("{0} has placed its hold on this ballot already, and may object")]
     HoldSpent(MemberId),
     /// The member has no hold on this ballot.
-    #[error("no hold of {0} stands on this ballot")]
+    #[error("{0} has no hold in force on this ballot")]
     NoHold(MemberId),
     /// The hold was extended before, or the member has agreed to it before.
     #[error("{by}: {problem}")]
     Extension { by: MemberId, problem: &'static str },
     /// The member has used this measure id before.
-    #[error("{member} has used the measure id `{id}` already: each names one measure for ever")]
+    #[error("{member} has used the measure id `{id}` already: a measure id is never reused")]
     MeasureIdUsed { member: MemberId, id: MeasureId },
     /// The member has no such measure in force on this entry.
     #[error("no measure `{id}` of {member} is in force on this entry")]
@@ -165,56 +169,67 @@ pub enum Refusal {
     NoSuchPerson(MemberId),
 }
 
+impl From<FieldViolation> for Refusal {
+    fn from(FieldViolation { field, problem, description }: FieldViolation) -> Self {
+        Self::Field { field, code: problem, problem: description }
+    }
+}
+
 impl Refusal {
-    /// The reason for programs, in upper case. It never changes.
+    /// The name of [`Self::code`].
     pub fn reason(&self) -> &'static str {
+        self.code().as_str()
+    }
+
+    /// The reason for programs. It never changes.
+    pub fn code(&self) -> Reason {
         match self {
-            Self::Envelope(_) => "ENVELOPE_INVALID",
-            Self::UnknownType(_) => "COMMAND_UNKNOWN",
-            Self::Payload(_) => "PAYLOAD_INVALID",
-            Self::OtherFederation { .. } => "OTHER_FEDERATION",
-            Self::RulesTooNew { .. } => "RULES_TOO_NEW",
-            Self::RulesTooOld { .. } => "RULES_TOO_OLD",
-            Self::NotAMember(_) => "NOT_A_MEMBER",
-            Self::Signature { .. } => "SIGNATURE_INVALID",
-            Self::PublicPart(_) => "PUBLIC_PART_INVALID",
-            Self::CommandIdSpent(_) => "COMMAND_ID_SPENT",
-            Self::NotTheOriginator(_) => "NOT_THE_ORIGINATOR",
-            Self::AlreadyTabled(_) => "ALREADY_TABLED",
-            Self::TooManyOpen { .. } => "TOO_MANY_OPEN_BALLOTS",
-            Self::NoSuchBallot(_) => "NO_SUCH_BALLOT",
-            Self::BallotClosed { .. } => "BALLOT_CLOSED",
-            Self::NotInElectorate(_) => "NOT_IN_ELECTORATE",
-            Self::AlreadyVoted { .. } => "ALREADY_VOTED",
-            Self::NothingToReplace(_) => "NOTHING_TO_REPLACE",
-            Self::NotTheProposer { .. } => "NOT_THE_PROPOSER",
-            Self::TooSoon { .. } => "TOO_SOON",
-            Self::Field { .. } => "FIELD_INVALID",
-            Self::Suspended(_) => "MEMBER_SUSPENDED",
-            Self::Expelled(_) => "MEMBER_EXPELLED",
-            Self::KeyRevoked { .. } => "KEY_REVOKED",
-            Self::PersonalSignatures { .. } => "PERSONAL_SIGNATURES",
-            Self::TextReused => "TEXT_REUSED",
-            Self::NoSuchEntry(_) => "NO_SUCH_ENTRY",
-            Self::EntryOffTheList { .. } => "ENTRY_OFF_THE_LIST",
-            Self::Standing { .. } => "MEMBER_STANDING",
-            Self::KeyInUse { .. } => "KEY_IN_USE",
-            Self::TrustDomainTaken(_) => "TRUST_DOMAIN_TAKEN",
-            Self::Incarnation { .. } | Self::NotTheNextNode { .. } => "INCARNATION",
-            Self::NoElectorate => "NO_ELECTORATE",
-            Self::RulesVersion { .. } => "RULES_VERSION",
-            Self::NoSilence(_) => "NO_SILENCE",
-            Self::Acknowledged(_) => "ALREADY_ACKNOWLEDGED",
-            Self::NoticeOver(_) => "NOTICE_OVER",
-            Self::HoldSpent(_) => "HOLD_SPENT",
-            Self::NoHold(_) => "NO_HOLD",
-            Self::Extension { .. } => "EXTENSION",
-            Self::MeasureIdUsed { .. } => "MEASURE_ID_USED",
-            Self::NoMeasure { .. } => "NO_MEASURE",
-            Self::Bound { .. } => "BOUND_REACHED",
-            Self::NoChange(_) => "NO_CHANGE",
-            Self::TooFewPeople { .. } => "TOO_FEW_PEOPLE",
-            Self::NoSuchPerson(_) => "NO_SUCH_PERSON",
+            Self::Envelope(_) => Reason::EnvelopeInvalid,
+            Self::UnknownType(_) => Reason::CommandUnknown,
+            Self::Payload(_) => Reason::PayloadInvalid,
+            Self::OtherFederation { .. } => Reason::OtherFederation,
+            Self::RulesTooNew { .. } => Reason::RulesTooNew,
+            Self::RulesTooOld { .. } => Reason::RulesTooOld,
+            Self::NotAMember(_) => Reason::NotAMember,
+            Self::Signature { .. } => Reason::SignatureInvalid,
+            Self::PublicPart(_) => Reason::PublicPartInvalid,
+            Self::CommandIdSpent(_) => Reason::CommandIdSpent,
+            Self::NotTheOriginator(_) => Reason::NotTheOriginator,
+            Self::AlreadyTabled(_) => Reason::AlreadyTabled,
+            Self::TooManyOpen { .. } => Reason::TooManyOpenBallots,
+            Self::NoSuchBallot(_) => Reason::NoSuchBallot,
+            Self::BallotClosed { .. } => Reason::BallotClosed,
+            Self::NotInElectorate(_) => Reason::NotInElectorate,
+            Self::AlreadyVoted { .. } => Reason::AlreadyVoted,
+            Self::NothingToReplace(_) => Reason::NothingToReplace,
+            Self::NotTheProposer { .. } => Reason::NotTheProposer,
+            Self::TooSoon { .. } => Reason::TooSoon,
+            Self::Field { .. } => Reason::FieldInvalid,
+            Self::Suspended(_) => Reason::MemberSuspended,
+            Self::Expelled(_) => Reason::MemberExpelled,
+            Self::KeyRevoked { .. } => Reason::KeyRevoked,
+            Self::PersonalSignatures { .. } => Reason::PersonalSignatures,
+            Self::TextReused => Reason::TextReused,
+            Self::NoSuchEntry(_) => Reason::NoSuchEntry,
+            Self::EntryOffTheList { .. } => Reason::EntryOffTheList,
+            Self::Standing { .. } => Reason::MemberStanding,
+            Self::KeyInUse { .. } => Reason::KeyInUse,
+            Self::TrustDomainTaken(_) => Reason::TrustDomainTaken,
+            Self::Incarnation { .. } | Self::NotTheNextNode { .. } => Reason::Incarnation,
+            Self::NoElectorate => Reason::NoElectorate,
+            Self::RulesVersion { .. } => Reason::RulesVersion,
+            Self::NoSilence(_) => Reason::NoSilence,
+            Self::Acknowledged(_) => Reason::AlreadyAcknowledged,
+            Self::NoticeOver(_) => Reason::NoticeOver,
+            Self::HoldSpent(_) => Reason::HoldSpent,
+            Self::NoHold(_) => Reason::NoHold,
+            Self::Extension { .. } => Reason::Extension,
+            Self::MeasureIdUsed { .. } => Reason::MeasureIdUsed,
+            Self::NoMeasure { .. } => Reason::NoMeasure,
+            Self::Bound { .. } => Reason::BoundReached,
+            Self::NoChange(_) => Reason::NoChange,
+            Self::TooFewPeople { .. } => Reason::TooFewPeople,
+            Self::NoSuchPerson(_) => Reason::NoSuchPerson,
         }
     }
 }

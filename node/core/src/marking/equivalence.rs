@@ -8,7 +8,7 @@ use crate::canonical;
 use crate::marking::{Marking, Tier};
 use crate::member::MemberId;
 use crate::timestamp::Timestamp;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// The meaning of one country's classification, and the period in which it was used.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -57,12 +57,15 @@ impl Equivalences {
     /// Every line that is wrong.
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > Self::MAX_BYTES {
-            return Err(Violations::one("document", format!("{} bytes: at most {}", bytes.len(), Self::MAX_BYTES)));
+            return Err(Violations::one(
+                "document",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: Self::MAX_BYTES },
+            ));
         }
         let document: Document = canonical::from_slice(bytes)?;
         let mut violations = Violations::default();
         if document.format != Self::FORMAT {
-            violations.push("format", format!("expected {}", Self::FORMAT));
+            violations.push("format", FieldProblem::Invalid.explained(format!("expected {}", Self::FORMAT)));
         }
         let mut lines = Vec::with_capacity(document.equivalences.len());
         for (i, line) in document.equivalences.into_iter().enumerate() {
@@ -70,11 +73,15 @@ impl Equivalences {
             if wording.is_empty() || line.wording.chars().count() > Marking::NATIONAL_MAX_CHARS {
                 violations.push(
                     format!("equivalences[{i}].wording"),
-                    format!("expected 1 to {} characters", Marking::NATIONAL_MAX_CHARS),
+                    FieldProblem::Invalid
+                        .explained(format!("expected 1 to {} characters", Marking::NATIONAL_MAX_CHARS)),
                 );
             }
             if line.from.zip(line.until).is_some_and(|(from, until)| from >= until) {
-                violations.push(format!("equivalences[{i}].until"), "expected later than `from`");
+                violations.push(
+                    format!("equivalences[{i}].until"),
+                    FieldProblem::Invalid.explained("expected later than `from`"),
+                );
             }
             lines.push((wording, line));
         }

@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use super::days_off::DaysOff;
 use super::fraction::Fraction;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// The parameters of the silence procedure. The defaults are those of UN sanctions committees, if they have one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -48,23 +48,44 @@ impl Silence {
 
     pub(super) fn check(&self, field: &str, v: &mut Violations) {
         if !(1..=Self::MAX_DAYS).contains(&self.period_days) {
-            v.push(format!("{field}.period_days"), format!("expected 1 to {} working days", Self::MAX_DAYS));
+            v.push(
+                format!("{field}.period_days"),
+                FieldProblem::between(1, Self::MAX_DAYS)
+                    .explained(format!("expected 1 to {} working days", Self::MAX_DAYS)),
+            );
         }
         // INVARIANT: notice ends before the period does. So when a period has ended, it is known who is absent.
         if !(1..=self.period_days).contains(&self.notice_days) {
-            v.push(format!("{field}.notice_days"), "expected 1 to period_days working days");
+            v.push(
+                format!("{field}.notice_days"),
+                FieldProblem::Invalid.explained("expected 1 to period_days working days"),
+            );
         }
         if !self.presence.is_valid() {
-            v.push(format!("{field}.presence"), "expected 0 < numerator/denominator <= 1");
+            v.push(
+                format!("{field}.presence"),
+                FieldProblem::Invalid.explained("expected 0 < numerator/denominator <= 1"),
+            );
         }
         if self.closing_hour > 23 {
-            v.push(format!("{field}.closing_hour"), "expected an hour UTC, 0 to 23");
+            v.push(
+                format!("{field}.closing_hour"),
+                FieldProblem::between(0, 23u8).explained("expected an hour UTC, 0 to 23"),
+            );
         }
         if !(1..=Self::MAX_MONTHS).contains(&self.hold_months) {
-            v.push(format!("{field}.hold_months"), format!("expected 1 to {} months", Self::MAX_MONTHS));
+            v.push(
+                format!("{field}.hold_months"),
+                FieldProblem::between(1, Self::MAX_MONTHS)
+                    .explained(format!("expected 1 to {} months", Self::MAX_MONTHS)),
+            );
         }
         if self.extension_months > Self::MAX_MONTHS {
-            v.push(format!("{field}.extension_months"), format!("expected 0 to {} months", Self::MAX_MONTHS));
+            v.push(
+                format!("{field}.extension_months"),
+                FieldProblem::between(0, Self::MAX_MONTHS)
+                    .explained(format!("expected 0 to {} months", Self::MAX_MONTHS)),
+            );
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Checks texts that people write.
 
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// The longest short text, such as an identifier or a part of an address.
 pub(super) const SHORT_MAX_CHARS: usize = 1_000;
@@ -30,18 +30,25 @@ fn check(violations: &mut Violations, field: &str, text: &str, max_chars: usize,
     if text.len() > max_chars {
         let chars = text.chars().count();
         if chars > max_chars {
-            violations.push(field, format!("{chars} characters: at most {max_chars}"));
+            violations.push(
+                field,
+                FieldProblem::TooLong { max: max_chars }.explained(format!("{chars} characters: at most {max_chars}")),
+            );
             return;
         }
     }
     if text.trim().is_empty() {
-        violations.push(field, "is empty");
+        violations.push(field, FieldProblem::Empty);
     }
     if text.chars().any(control) {
-        violations.push(field, "holds a control character: remove it");
+        violations.push(field, FieldProblem::InvisibleCharacter.explained("holds a control character: remove it"));
     }
     // Characters that override the writing direction can make a name look like another. Right-to-left scripts do not need them.
     if text.chars().any(|c| matches!(c, '\u{202A}'..='\u{202E}' | '\u{2066}'..='\u{2069}')) {
-        violations.push(field, "holds a bidirectional override (U+202A to U+202E, U+2066 to U+2069): remove it");
+        violations.push(
+            field,
+            FieldProblem::InvisibleCharacter
+                .explained("holds a bidirectional override (U+202A to U+202E, U+2066 to U+2069): remove it"),
+        );
     }
 }

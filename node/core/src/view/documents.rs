@@ -20,6 +20,7 @@ use crate::timestamp::Timestamp;
 pub struct DiscoverView {
     pub record: RecordId,
     pub version: VersionId,
+    /// The base kind.
     pub kind: RecordKind,
     /// The member that the record belongs to.
     pub originator: MemberId,

@@ -242,7 +242,7 @@ fn check_documents(number: u64, record: RecordId, documents: &[ItemDocument]) ->
             ViewName::Discover => return refuse("two discover views"),
             ViewName::Read => {
                 let view: ReadView = canonical::from_slice(document.text.as_bytes())?;
-                if view.body.kind() != record.kind() {
+                if view.body.kind().base() != record.kind() {
                     return refuse("a read view of another kind");
                 }
                 (Some(discover.read_commitment), view.record, view.version)

@@ -1,3 +1,4 @@
+use comity_core::document::DocumentVersion;
 use comity_core::release::PartyStatus;
 
 use super::*;
@@ -18,7 +19,13 @@ fn run(cases: &str) -> Vec<CaseOutcome> {
     let member = |code: &str| -> MemberId { code.parse().unwrap() };
     let policies = Policies::new([PartnerPolicy::parse(member("DE"), FILE).unwrap()]);
     let roster = |party| {
-        let de = Party { member: party, status: PartyStatus::Active, ceiling: Tier::Secret, voting: true };
+        let de = Party {
+            member: party,
+            status: PartyStatus::Active,
+            ceiling: Tier::Secret,
+            voting: true,
+            document_version: DocumentVersion::CURRENT,
+        };
         (party == member("DE")).then_some(de)
     };
     let cases = Cases::from_json(format!("{{\"cases\":[{cases}]}}").as_bytes()).unwrap();

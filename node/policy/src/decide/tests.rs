@@ -1,5 +1,6 @@
 use std::collections::BTreeSet;
 
+use comity_core::document::DocumentVersion;
 use comity_core::marking::{Caveat, Handling};
 use comity_core::release::PartyStatus;
 use comity_core::{Marking, RecordId, RecordKind, Tier};
@@ -36,7 +37,13 @@ impl Case {
         let (fr, de) = (member("FR"), member("DE"));
         let mut marking = Marking::originator_only(Tier::Confidential);
         marking.releasable_to.insert(de);
-        let party = Party { member: de, status: PartyStatus::Active, ceiling: Tier::Secret, voting: true };
+        let party = Party {
+            member: de,
+            status: PartyStatus::Active,
+            ceiling: Tier::Secret,
+            voting: true,
+            document_version: DocumentVersion::CURRENT,
+        };
         let header = RecordHeader::new(RecordId::new(fr, RecordKind::Proposal, [7; 10]), marking);
         Self { policies, party, header, share: Some(Share::PLAIN) }
     }

@@ -1,5 +1,6 @@
 //! What an explanation contains.
 
+use comity_core::obstacle::Obstacle;
 use comity_core::release::{Action, HardRule};
 use comity_core::{MemberId, RecordId, Timestamp};
 
@@ -16,9 +17,8 @@ pub struct Explanation {
     pub rules: Vec<RuleState>,
     /// Every action, from `discover` to `read_sources`.
     pub actions: Vec<ActionState>,
-    /// What prevents `read_sources` and what would change that, with one sentence for each reason, the most important first. Empty if
-    /// everything is allowed.
-    pub missing: Vec<String>,
+    /// What prevents `read_sources`, the most important first. Empty if everything is allowed.
+    pub missing: Vec<Obstacle>,
 }
 
 /// The result of one hard rule.

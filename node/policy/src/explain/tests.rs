@@ -1,3 +1,4 @@
+use comity_core::document::DocumentVersion;
 use comity_core::release::PartyStatus;
 use comity_core::testing::tries;
 use comity_core::{Marking, RecordId, RecordKind, Tier};
@@ -31,7 +32,13 @@ fn at() -> Timestamp {
 
 fn case() -> Case {
     let (fr, de): (MemberId, MemberId) = ("FR".parse().unwrap(), "DE".parse().unwrap());
-    let party = Party { member: de, status: PartyStatus::Active, ceiling: Tier::Secret, voting: true };
+    let party = Party {
+        member: de,
+        status: PartyStatus::Active,
+        ceiling: Tier::Secret,
+        voting: true,
+        document_version: DocumentVersion::FIRST,
+    };
     let mut marking = Marking::originator_only(Tier::Confidential);
     marking.releasable_to.insert(de);
     let header = RecordHeader::new(RecordId::new(fr, RecordKind::Proposal, [7; 10]), marking);
@@ -45,7 +52,7 @@ fn explain(case: &Case) -> Explanation {
 }
 
 fn missing(case: &Case) -> Vec<String> {
-    explain(case).missing
+    explain(case).missing.iter().map(ToString::to_string).collect()
 }
 
 #[test]
@@ -92,17 +99,16 @@ fn each_part_of_a_scope_is_explained() {
 fn every_hard_rule_has_its_sentence() {
     let all = "permit(principal, action, resource);";
     let case = || Case { file: all, ..case() };
-    let id = case().header.id;
     let first = |case: &Case| {
         let explanation = explain(case);
         let forbidding: Vec<HardRule> = explanation.rules.iter().filter(|s| s.forbids).map(|s| s.rule).collect();
         assert_eq!(forbidding.len(), 1, "{explanation:?}");
         assert_eq!(explanation.missing.len(), 1, "{explanation:?}");
-        (forbidding[0], explanation.missing[0].clone())
+        (forbidding[0], explanation.missing[0].to_string())
     };
     let mut own = case();
     own.header.originator = "AU".parse().unwrap();
-    let asks = "it is a record of AU: only AU releases it, comity release request asks for it";
+    let asks = "it is a record of AU: only AU can release it";
     assert_eq!(first(&own), (HardRule::NotOriginator, asks.to_owned()));
     for (status, how) in [(PartyStatus::Suspended, "suspended"), (PartyStatus::Expelled, "expelled")] {
         let mut out = case();
@@ -116,18 +122,22 @@ fn every_hard_rule_has_its_sentence() {
     assert_eq!(first(&high), (HardRule::AboveCeiling, above.to_owned()));
     let mut addressed = case();
     addressed.header.about = Some(RecordId::new("CA".parse().unwrap(), RecordKind::Proposal, [1; 10]));
-    let to = "it answers a record of CA: it goes to CA alone";
+    let to = "it answers a record of CA: it goes only to CA";
     assert_eq!(first(&addressed), (HardRule::Addressed, to.to_owned()));
     let mut hidden = case();
     hidden.header.marking.releasable_to.clear();
     let edit = "the marking does not name DE: edit marking.releasable_to";
     assert_eq!(first(&hidden), (HardRule::NotReleasable, edit.to_owned()));
-    let share = format!("nobody decided to share it with DE: comity proposal share {id} --with DE");
+    let share = "it is not shared with DE".to_owned();
     assert_eq!(first(&Case { share: None, ..case() }), (HardRule::NotShared, share));
     let ended = Case { share: Some(Share { until: Some(at()), granted: false }), ..case() };
-    let again =
-        format!("the decision to share it with DE ended on 2026-11-24T00:00:00Z: comity proposal share {id} --with DE");
+    let again = "the share with DE expired on 2026-11-24T00:00:00Z".to_owned();
     assert_eq!(first(&ended), (HardRule::Ended, again));
+    let mut newer = case();
+    newer.header.document_version = DocumentVersion::SECOND;
+    let held_back =
+        "it needs document version 2, and the node of DE reads version 1: it is held back until that node is upgraded";
+    assert_eq!(first(&newer), (HardRule::DocumentVersion, held_back.to_owned()));
 }
 
 #[test]
@@ -135,7 +145,9 @@ fn hard_rules_are_explained_before_policies() {
     let mut it = case();
     assert_eq!(
         missing(&it),
-        ["no policy permits read_sources: `de-sources` would, but for `resource.handling == \"free\"`"]
+        [
+            "no policy permits read_sources: `de-sources` would allow it, but has the condition `resource.handling == \"free\"`"
+        ]
     );
     it.header.marking.releasable_to.clear();
     it.share = None;
@@ -143,7 +155,7 @@ fn hard_rules_are_explained_before_policies() {
     let told = missing(&it);
     assert_eq!(told.len(), 5, "{told:?}");
     assert!(told[0].starts_with("the marking does not name DE"), "{told:?}");
-    assert!(told[1].starts_with("nobody decided to share it"), "{told:?}");
+    assert!(told[1].starts_with("it is not shared"), "{told:?}");
     assert_eq!(told[2..4], ["forbidden by `de-no-tiger`", "`de-no-sources-of-lion` forbids read_sources"]);
     assert!(told[4].starts_with("no policy permits read_sources"), "{told:?}");
 
@@ -151,15 +163,15 @@ fn hard_rules_are_explained_before_policies() {
     it.header.marking.handling = comity_core::marking::Handling::Free;
     assert_eq!(missing(&it), [""; 0], "all is allowed");
     it.share = Some(Share { granted: true, until: None });
-    let unless = "no policy permits read_sources: `de-sources` would, but for `unless { resource.onward && \
+    let unless = "no policy permits read_sources: `de-sources` would allow it, but has the condition `unless { resource.onward && \
                   principal.voting }`";
     assert_eq!(missing(&it), [unless]);
     it.header.tier = Tier::Secret;
     assert_eq!(
         missing(&it),
         [
-            "no policy permits discover or read: `de-proposals` would, but for `resource.tier <= 3`",
-            "no policy permits read_sources: `de-sources` would, but for `resource.tier <= 3` and `unless { \
+            "no policy permits discover or read: `de-proposals` would allow it, but has the condition `resource.tier <= 3`",
+            "no policy permits read_sources: `de-sources` would allow it, but has the condition `resource.tier <= 3` and `unless { \
              resource.onward && principal.voting }`",
         ]
     );
@@ -171,7 +183,7 @@ fn ended_policies_errors_and_missing_files_are_explained() {
     let it = Case { file: ended, ..case() };
     assert_eq!(
         missing(&it),
-        ["no policy permits discover, read or read_sources: `a` would, but for its end on 2026-11-24T00:00:00Z"]
+        ["no policy permits discover, read or read_sources: `a` would allow it, but expired on 2026-11-24T00:00:00Z"]
     );
     let policy = &explain(&it).actions[0].policies[0];
     assert_eq!((policy.ended, policy.applies, policy.is_in_force()), (Some(at()), Truth::True, false));

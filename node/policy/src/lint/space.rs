@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use cedar_policy::{Entities, PolicySet};
+use comity_core::document::DocumentVersion;
 use comity_core::marking::{Caveat, Compartment, Handling};
 use comity_core::release::{Action, Party, PartyStatus, RecordHeader};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
@@ -64,7 +65,7 @@ impl Space {
             |items: usize| u32::try_from(items).ok().and_then(|n| 2_usize.checked_pow(n)).unwrap_or(usize::MAX);
         match aspect {
             Aspect::Record => self.records.len(),
-            Aspect::Kind => RecordKind::ALL.len(),
+            Aspect::Kind => RecordKind::BASE.len(),
             Aspect::Originator => self.originators.len(),
             Aspect::Tier | Aspect::Ceiling => Tier::ALL.len(),
             Aspect::Caveats | Aspect::Onward | Aspect::Answers | Aspect::Voting => 2,
@@ -85,7 +86,7 @@ impl Space {
         let texts: BTreeSet<&str> =
             mentions.texts.get(&aspect).into_iter().flatten().chain(&mentions.loose).map(String::as_str).collect();
         match aspect {
-            Aspect::Kind => Values::of(&RecordKind::ALL.map(RecordKind::as_str), &texts),
+            Aspect::Kind => Values::of(&RecordKind::BASE.map(RecordKind::as_str), &texts),
             Aspect::Handling => Values::of(&HANDLINGS.map(Handling::as_str), &texts),
             Aspect::Originator => {
                 Values::of(&self.originators.iter().map(MemberId::as_str).collect::<Vec<_>>(), &texts)
@@ -131,7 +132,12 @@ impl Space {
         let kind = if has(Aspect::Kind) { Some(header.kind) } else { named.then(|| header.id.kind()) };
         let fits_kind = !has(Aspect::Answers)
             || match kind {
-                Some(RecordKind::Opinion | RecordKind::Request) => header.about.is_some(),
+                Some(
+                    RecordKind::Opinion
+                    | RecordKind::DelistingRequest
+                    | RecordKind::DelistingRefusal
+                    | RecordKind::Request,
+                ) => header.about.is_some(),
                 Some(RecordKind::Grant) | None => true,
                 Some(RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence | RecordKind::Recall) => {
                     header.about.is_none()
@@ -146,7 +152,13 @@ impl Space {
     }
 
     fn sample(&self, choice: &[(Aspect, usize)]) -> Sample {
-        let party = Party { member: self.party, status: PartyStatus::Active, ceiling: Tier::TopSecret, voting: true };
+        let party = Party {
+            member: self.party,
+            status: PartyStatus::Active,
+            ceiling: Tier::TopSecret,
+            voting: true,
+            document_version: DocumentVersion::CURRENT,
+        };
         let id = RecordId::new(self.party, RecordKind::Proposal, [0xFF; 10]);
         let header = RecordHeader::new(id, Marking::originator_only(Tier::Public));
         let mut sample = Sample { party, header, onward: false, action: Action::Discover };
@@ -162,7 +174,7 @@ impl Space {
         let tier = || Tier::ALL.get(value).copied().unwrap_or(Tier::TopSecret);
         match aspect {
             Aspect::Record => header.id = self.records.get(value).copied().unwrap_or(header.id),
-            Aspect::Kind => header.kind = RecordKind::ALL.get(value).copied().unwrap_or(header.kind),
+            Aspect::Kind => header.kind = RecordKind::BASE.get(value).copied().unwrap_or(header.kind),
             Aspect::Originator => header.originator = self.originators.get(value).copied().unwrap_or(header.originator),
             Aspect::Tier => header.tier = tier(),
             Aspect::Caveats => marking.caveats = (value == 1).then_some(Caveat::Orcon).into_iter().collect(),

@@ -1,4 +1,5 @@
 use cedar_policy::PolicySet;
+use comity_core::document::DocumentVersion;
 use comity_core::marking::{Caveat, Handling};
 use comity_core::release::{Action, Party, PartyStatus, RecordHeader};
 use comity_core::testing::tries;
@@ -154,7 +155,7 @@ fn too_many_combinations_are_reported() {
     );
     let twenty: String = (0..20)
         .map(|n| {
-            let (kind, tier) = (RecordKind::ALL[n % 7], n % 5);
+            let (kind, tier) = (RecordKind::BASE[n % 7], n % 5);
             permit(
                 &format!("p{n}"),
                 &format!(
@@ -226,7 +227,13 @@ fn questions() -> Vec<(RecordHeader, bool)> {
 fn allowed(policies: &[String], questions: &[(RecordHeader, bool)]) -> Vec<bool> {
     let set: PolicySet = policies.concat().parse().unwrap();
     let set = ByAction::new(set.policies());
-    let party = Party { member: de(), status: PartyStatus::Active, ceiling: Tier::TopSecret, voting: true };
+    let party = Party {
+        member: de(),
+        status: PartyStatus::Active,
+        ceiling: Tier::TopSecret,
+        voting: true,
+        document_version: DocumentVersion::CURRENT,
+    };
     let answers = questions.iter().map(|(header, onward)| answer(&set, &party, header, *onward).unwrap());
     answers.flat_map(|answer| Action::ALL.map(|action| answer.on(action).allow)).collect()
 }

@@ -1,3 +1,4 @@
+use comity_core::document::DocumentVersion;
 use comity_core::release::{Party, PartyStatus, RecordHeader, Share};
 use comity_core::{Marking, RecordId, RecordKind, Tier};
 use proptest::prelude::*;
@@ -207,6 +208,7 @@ fn a_value_that_an_attribute_never_has_is_refused() {
         r#"resource.kind == "propsal""#,
         r#""Proposal" != resource.kind"#,
         r#"["proposal", "opinoin"].contains(resource.kind)"#,
+        r#"resource.kind == "delisting_request""#,
         r#"resource.caveats.contains("ORCON")"#,
         r#"resource.caveats.containsAny(["orcn"])"#,
         r#"resource.handling == "always""#,
@@ -291,7 +293,7 @@ fn a_hostile_file_does_not_exhaust_the_stack() {
     ];
     let (own, mut accepted) = ("FR".parse().unwrap(), 0);
     let (status, ceiling) = (PartyStatus::Active, Tier::Secret);
-    let party = Party { member: de(), status, ceiling, voting: true };
+    let party = Party { member: de(), status, ceiling, voting: true, document_version: DocumentVersion::CURRENT };
     let mut marking = Marking::originator_only(Tier::Official);
     marking.releasable_to.insert(de());
     let id = RecordId::new(own, RecordKind::Proposal, [7; 10]);

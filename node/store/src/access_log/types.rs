@@ -67,7 +67,7 @@ pub enum Tampering {
     #[error("leaf {n} would be found under something else than it says")]
     Found { n: u64 },
     #[error(
-        "a search would pass leaves by: what {leaves} of the first {stop} are found by is there; `comity audit verify` names them"
+        "a search would pass leaves by: what {leaves} of the first {stop} are found by is there; verifying the log names them"
     )]
     Runs { leaves: u64, stop: u64 },
     #[error(

@@ -3,69 +3,11 @@
 use std::fmt;
 use std::str::FromStr;
 
-use comity_core::canonical::Hex32;
+use comity_core::approval::ApprovalKind;
 use comity_core::{KeyId, SpiffeId, Timestamp, VersionId};
 
+use crate::approvals::outcome::StoredOutcome;
 use crate::error::StoreError;
-
-/// Makes [`ApprovalKind`] from its variants and their texts.
-macro_rules! approval_kinds {
-    ($($(#[$description:meta])* $kind:ident = $text:literal,)*) => {
-        /// The kinds of actions that need a second person.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
-        pub enum ApprovalKind {
-            $($(#[$description])* $kind,)*
-        }
-
-        impl ApprovalKind {
-            pub const ALL: [Self; [$($text),*].len()] = [$(Self::$kind),*];
-            /// All texts, with commas between them.
-            const TEXTS: &str = concat!($(", ", $text),*).split_at(", ".len()).1;
-
-            /// The text that is stored and shown.
-            pub const fn as_str(self) -> &'static str {
-                match self {
-                    $(Self::$kind => $text,)*
-                }
-            }
-        }
-    };
-}
-
-approval_kinds! {
-    /// Share records with parties.
-    Share = "share",
-    /// Table a proposal for a decision by the members.
-    Table = "table",
-    /// Vote.
-    Vote = "vote",
-    /// Put a policy for a partner into force.
-    Policy = "policy",
-    /// Withdraw a proposal or a motion.
-    Withdraw = "withdraw",
-    /// Table a motion that comes from no proposal.
-    Motion = "motion",
-    /// Place a hold: silence does not count as consent while it lasts.
-    Hold = "hold",
-    /// Agree to extend another member's hold.
-    ExtendHold = "extend_hold",
-    /// Lift the member's own hold.
-    LiftHold = "lift_hold",
-    /// Object to a ballot by silence.
-    Object = "object",
-    /// Attach or end a national measure.
-    Measure = "measure",
-    /// Record that an entry was reviewed.
-    Review = "review",
-    /// Change the member's own keys and people.
-    Keys = "keys",
-    /// Allow or refuse the onward release of a record.
-    Grant = "grant",
-    /// Recall a record, or decide how this member answers recalls.
-    Recall = "recall",
-    /// Declare what the access log lost.
-    Restore = "restore",
-}
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum ApprovalState {
@@ -94,34 +36,15 @@ impl ApprovalState {
     }
 }
 
-/// A text is not a kind or a state of approvals.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("expected one of {expected}")]
-pub struct InvalidApprovalWord {
-    expected: &'static str,
-}
-
-impl FromStr for ApprovalKind {
-    type Err = InvalidApprovalWord;
-
-    fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let invalid = InvalidApprovalWord { expected: Self::TEXTS };
-        Self::ALL.into_iter().find(|kind| kind.as_str() == text).ok_or(invalid)
-    }
-}
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("expected one of pending, running, done, refused, failed")]
+pub struct InvalidApprovalState;
 
 impl FromStr for ApprovalState {
-    type Err = InvalidApprovalWord;
+    type Err = InvalidApprovalState;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let invalid = InvalidApprovalWord { expected: "pending, running, done, refused, failed" };
-        Self::ALL.into_iter().find(|state| state.as_str() == text).ok_or(invalid)
-    }
-}
-
-impl fmt::Display for ApprovalKind {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.pad(self.as_str())
+        Self::ALL.into_iter().find(|state| state.as_str() == text).ok_or(InvalidApprovalState)
     }
 }
 
@@ -151,15 +74,6 @@ pub struct NewApproval {
     pub expires: Timestamp,
 }
 
-/// The author's request that creates an approval. The author may repeat it.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct NewRequest {
-    /// Chosen by the author.
-    pub request_id: String,
-    /// The digest of the whole request.
-    pub digest: Hex32,
-}
-
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Approval {
     pub id: String,
@@ -183,7 +97,7 @@ pub struct Approval {
     pub decided_by: Option<SpiffeId>,
     pub decided: Option<Timestamp>,
     /// The result or the error of the action, or the reason for refusing it.
-    pub outcome: Option<String>,
+    pub outcome: Option<StoredOutcome>,
 }
 
 /// A person's signature over the command that the approved action submits. The caller has verified it.
@@ -200,20 +114,20 @@ pub struct ApprovalSignature {
 /// Why an approval was not changed.
 #[derive(Debug, thiserror::Error)]
 pub enum ApprovalError {
-    #[error("no approval {id}: `comity approve list` shows what waits")]
+    #[error("no approval {id}")]
     NotFound { id: String },
-    #[error("approval {id} exists already: draw a fresh id")]
+    #[error("approval {id} already exists: generate a new id")]
     IdTaken { id: String },
     #[error("{author} has {limit} actions waiting for approval: have some decided first")]
     TooMany { author: SpiffeId, limit: u64 },
-    #[error("approval {id} was asked for by the same person: another person must decide")]
+    #[error("approval {id} was requested by the same person: another person must decide")]
     SamePerson { id: String },
-    #[error("approval {id} expired at {expired}: ask for it again")]
+    #[error("approval {id} expired at {expired}: request it again")]
     Expired { id: String, expired: Timestamp },
     #[error("approval {id} is {state} already{}", by(decided_by))]
     NotPending { id: String, state: ApprovalState, decided_by: Option<SpiffeId> },
     #[error(
-        "approval {id}: it was handed in already and may still take effect, so that it cannot be refused: approve it again to know what came of it"
+        "approval {id}: it was already submitted and may still take effect, so it cannot be refused: approve it again to learn the outcome"
     )]
     Underway { id: String },
     #[error("approval {id} is {state}: expected running")]
@@ -224,15 +138,4 @@ pub enum ApprovalError {
 
 fn by(decided_by: &Option<SpiffeId>) -> String {
     decided_by.as_ref().map(|who| format!(", by {who}")).unwrap_or_default()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_unknown_kind_is_refused_with_the_known_ones() {
-        let known = ApprovalKind::ALL.map(ApprovalKind::as_str).join(", ");
-        assert_eq!("dance".parse::<ApprovalKind>().unwrap_err().to_string(), format!("expected one of {known}"));
-    }
 }

@@ -97,7 +97,7 @@ pub enum ImportError {
     Empty,
     #[error("the list is of {published}, and one of {current} is there already")]
     Older { published: PartialDate, current: PartialDate },
-    #[error("the newest snapshot is of {current}, and of which day this list is nobody says: tell it with --published")]
+    #[error("the newest snapshot is of {current}, and this list has no date of publication")]
     Undated { current: PartialDate },
     #[error("{removed} of the {records} designations that there were are gone")]
     Shrunk { removed: u64, records: u64 },

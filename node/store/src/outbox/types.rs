@@ -4,7 +4,7 @@ use std::fmt;
 use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
-use comity_core::document::LinkTarget;
+use comity_core::document::{DocumentVersion, LinkTarget};
 use comity_core::release::Action;
 use comity_core::{Marking, MemberId, RecordId, Timestamp, VersionId};
 
@@ -24,6 +24,8 @@ pub struct Candidate {
     pub marking: Arc<Marking>,
     /// The partner's record that it answers.
     pub about: Option<RecordId>,
+    /// The version that a node must read to get it.
+    pub document_version: DocumentVersion,
     /// Whether it was withdrawn or recalled. Then nobody may have it.
     pub taken_back: bool,
     /// The terms on which two people decided to share it with the party, if they did.

@@ -13,6 +13,7 @@ use crate::columns::{self, sql_int, sql_limit};
 use crate::database::Connection;
 use crate::error::StoreError;
 use crate::outbox::withheld;
+use crate::request_id::{RequestKind, keep_created};
 use crate::seal::{RecordKey, Sealer};
 use crate::sql::{Row, Value, insert_rows, query, select_in};
 
@@ -31,9 +32,9 @@ pub(super) async fn insert(
     let NewRecord { id, version, document, author, at, salts, request_id } = new;
     let (key, wrapped) = sealer.new_key(&id.to_string())?;
     query(
-        "INSERT INTO record (id, position, kind, state, version, marking, about, author, request_id, seal_key,
-             written_at, created_at, updated_at)
-         VALUES ($1, $2, $3, 'draft', $4, $5, $6, $7, $8, $9, $10, $10, $10)",
+        "INSERT INTO record (id, position, kind, state, version, marking, about, author, seal_key,
+             written_at, created_at, updated_at, document_version)
+         VALUES ($1, $2, $3, 'draft', $4, $5, $6, $7, $8, $9, $9, $9, $10)",
     )
     .bind(id.to_string())
     .bind(position)
@@ -42,11 +43,14 @@ pub(super) async fn insert(
     .bind(marking)
     .bind(document.about().map(|about| about.to_string()))
     .bind(author.to_string())
-    .bind(request_id)
     .bind(wrapped)
     .bind(at.as_micros())
+    .bind(i64::from(document.version().get()))
     .execute(&mut *connection)
     .await?;
+    if let Some(request) = request_id {
+        keep_created(connection, sealer, &author, RequestKind::Record, &request, id.to_string()).await?;
+    }
     insert_version(connection, &key, id, 1, &Revision { version, document, author, at, salts }).await
 }
 
@@ -59,8 +63,8 @@ pub(super) async fn insert_version(
 ) -> Result<(), StoreError> {
     let views = Views::of(id, revision.version, &revision.document, revision.salts);
     query(
-        "INSERT INTO record_version (record, version, ordinal, document, views, author, at)
-         VALUES ($1, $2, $3, $4, $5, $6, $7)",
+        "INSERT INTO record_version (record, version, ordinal, document, views, author, at, document_kind)
+         VALUES ($1, $2, $3, $4, $5, $6, $7, $8)",
     )
     .bind(id.to_string())
     .bind(revision.version.to_string())
@@ -69,6 +73,7 @@ pub(super) async fn insert_version(
     .bind(key.seal(VIEWS, &pack(&views))?)
     .bind(revision.author.to_string())
     .bind(revision.at.as_micros())
+    .bind(revision.document.kind().as_str())
     .execute(&mut *connection)
     .await?;
     query("DELETE FROM record_link WHERE record = $1").bind(id.to_string()).execute(&mut *connection).await?;
@@ -109,7 +114,8 @@ pub(super) async fn set_version(
     marking: i64,
 ) -> Result<(), StoreError> {
     query(
-        "UPDATE record SET version = $2, marking = $3, about = $4, written_at = $5, updated_at = $5, state = 'draft'
+        "UPDATE record SET version = $2, marking = $3, about = $4, written_at = $5, updated_at = $5, state = 'draft',
+             document_version = $6
          WHERE id = $1",
     )
     .bind(id.to_string())
@@ -117,6 +123,7 @@ pub(super) async fn set_version(
     .bind(marking)
     .bind(revision.document.about().map(|about| about.to_string()))
     .bind(revision.at.as_micros())
+    .bind(i64::from(revision.document.version().get()))
     .execute(connection)
     .await?;
     Ok(())
@@ -235,7 +242,7 @@ pub(super) async fn load_all(
     let rows = select_in(
         connection,
         "SELECT r.id, r.position, r.state, r.version, r.author, r.seal_key, r.written_at, r.created_at, r.updated_at, r.ballot,
-             r.recalled_at, v.ordinal, v.document
+             r.recalled_at, v.ordinal, v.document, v.document_kind
          FROM record r JOIN record_version v ON v.record = r.id AND v.version = r.version WHERE r.id IN ",
         None,
         &keys,
@@ -277,7 +284,8 @@ fn read(
 
 fn document_of(row: &Row, id: RecordId, key: &RecordKey) -> Result<Document, StoreError> {
     let document = key.open(DOCUMENT, &columns::bytes(row, DOCUMENT)?)?;
-    Document::from_json(id.kind(), &document).map_err(|_| StoreError::Corrupt { column: DOCUMENT })
+    let kind = columns::parsed_if_any(row, "document_kind")?.unwrap_or(id.kind());
+    Document::from_json(kind, &document).map_err(|_| StoreError::Corrupt { column: DOCUMENT })
 }
 
 async fn shares(
@@ -361,7 +369,7 @@ pub(super) async fn document(
     version: VersionId,
 ) -> Result<Option<Document>, StoreError> {
     let Some(key) = key_of(connection, sealer, id).await? else { return Ok(None) };
-    let row = query("SELECT document FROM record_version WHERE record = $1 AND version = $2")
+    let row = query("SELECT document, document_kind FROM record_version WHERE record = $1 AND version = $2")
         .bind(id.to_string())
         .bind(version.to_string())
         .fetch_optional(connection)
@@ -387,8 +395,8 @@ pub(super) async fn versions(connection: &mut Connection, id: RecordId) -> Resul
     rows.iter().map(read).collect()
 }
 
-/// The first record that an author created with a request id.
-pub(super) async fn first_of_request(
+/// The record and its first document, if its row has this request id. Only rows that versions up to 0.2.0 wrote have one.
+pub(crate) async fn first_of_request(
     connection: &mut Connection,
     sealer: &Sealer,
     author: &SpiffeId,

@@ -3,34 +3,11 @@ use comity_core::view::Views;
 
 use super::*;
 use crate::outbox::{Decided, PartyAccess, ReleasedChange};
-use crate::test_store::{TestStore, at, draft, member, person, proposal, record, revision, version};
+use crate::test_store::{TestStore, at, draft, member, proposal, record, revision, version};
 
 fn shown(id: RecordId, of: u8, parties: &[MemberId], second: i64) -> NewShare {
     let parties = parties.iter().copied().collect();
     NewShare { records: vec![(id, version(of))], parties, terms: StoredShare::PLAIN, at: at(second) }
-}
-
-#[tokio::test]
-async fn the_same_request_makes_one_proposal() {
-    let test = TestStore::new().await;
-    let records = test.store.records();
-    let with_request = |n, title: &str| {
-        let mut new = draft(n);
-        new.request_id = Some("req-1".to_owned());
-        new.document = proposal(title);
-        new
-    };
-    let first = records.create(with_request(1, "One")).await.unwrap();
-    // The client did not get the answer and asks again. The node makes other ids.
-    assert_eq!(records.create(with_request(2, "One")).await.unwrap(), first);
-    let other = records.create(with_request(3, "Another")).await;
-    assert!(matches!(other, Err(RecordError::RequestIdReused { id }) if id == first.id), "{other:?}");
-    let mut of_another = with_request(4, "Another");
-    of_another.author = person("operator", "desk-9");
-    records.create(of_another).await.unwrap();
-    let revised = records.revise(first.id, first.version, revision(9, "Later")).await.unwrap();
-    assert_eq!(records.create(with_request(5, "One")).await.unwrap(), revised, "as it is now");
-    assert_eq!(records.list(None, None, 10).await.unwrap().len(), 2);
 }
 
 #[tokio::test]

@@ -9,6 +9,7 @@ use comity_core::document::Document;
 use comity_core::{MemberId, RecordId, SpiffeId, Timestamp, VersionId};
 
 use crate::error::StoreError;
+use crate::request_id::RequestId;
 
 /// The state of a record for its own member. The agreed list knows what happened to a tabled proposal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
@@ -67,8 +68,8 @@ pub struct NewRecord {
     pub at: Timestamp,
     /// New random bytes, for the commitments to the read document and the sources document.
     pub salts: [Hex32; 2],
-    /// Chosen by the client, unique for the author, so that the client can repeat the call.
-    pub request_id: Option<String>,
+    /// Stored in the same transaction, so that a repeated request finds the record.
+    pub request_id: Option<RequestId>,
 }
 
 #[derive(Debug, Clone)]
@@ -178,8 +179,6 @@ pub enum RecordError {
     NotAppended { id: RecordId, reason: comity_core::document::NotAppended },
     #[error("{id} is a {}, and the document is a {}", id.kind(), kind)]
     Kind { id: RecordId, kind: comity_core::RecordKind },
-    #[error("this request id was used for another record, {id}: use a fresh one")]
-    RequestIdReused { id: RecordId },
     #[error("{id} exists already: draw a fresh id")]
     IdTaken { id: RecordId },
     #[error("{id} is not a record of {member}: only the originator writes it")]

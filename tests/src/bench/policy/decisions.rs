@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use cedar_policy::{Authorizer, Context, Entities, EntityUid, PolicySet, Request};
+use comity_core::document::DocumentVersion;
 use comity_core::marking::Caveat;
 use comity_core::release::{Action, Party, PartyStatus, RecordHeader, Share};
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier, Timestamp};
@@ -99,7 +100,13 @@ impl Partner {
             ));
         }
         let headers = headers(own, member)?;
-        let party = Party { member, status: PartyStatus::Active, ceiling: Tier::Secret, voting: true };
+        let party = Party {
+            member,
+            status: PartyStatus::Active,
+            ceiling: Tier::Secret,
+            voting: true,
+            document_version: DocumentVersion::CURRENT,
+        };
         Ok(Self { party, text, headers })
     }
 }

@@ -93,11 +93,19 @@ impl Cluster {
     /// Closes every node and opens it again. The nodes are not told of a readmission, as if they had been down at that
     /// time. A readmitted member must still get what changed meanwhile.
     pub async fn reopen(&mut self, wording_counts: bool, suspended: Option<usize>) {
+        let versions = |cluster: &Self| -> Vec<_> {
+            let known_at = |test_node: &TestNode| {
+                MEMBERS.map(|code| test_node.node().members.document_version_of(code.parse().unwrap()))
+            };
+            cluster.test_nodes.iter().map(known_at).collect()
+        };
+        let before = versions(self);
         for test_node in std::mem::take(&mut self.test_nodes) {
             test_node.opened.consensus.shutdown().await;
             test_node.opened.store.close().await;
         }
         self.open(wording_counts, suspended).await;
+        assert_eq!(versions(self), before, "the versions of partners outlast a restart");
     }
 
     pub fn test_node(&self, member: usize) -> &TestNode {

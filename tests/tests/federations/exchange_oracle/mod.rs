@@ -68,6 +68,26 @@ async fn a_record_that_is_recalled_in_transit_is_not_stored() {
     play_one_record(vec![Rule::everything()], vec![vec![Step::Cut { arrive: 0 }, recall]]).await;
 }
 
+/// France's node is a released one at first. It is upgraded and goes back: with the record stored, and with it on the way.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_partner_holds_a_newer_record_only_while_it_reads_its_version() {
+    let version = |is_upgraded| Step::Version { member: 0, is_upgraded };
+    let request = vec![
+        Step::Policy { by: 1, party: 0, rules: vec![Rule::everything()] },
+        Step::RequestDelisting { copy: first() },
+    ];
+    let cut = || Step::Cut { arrive: 0 };
+    let rounds = vec![
+        vec![],
+        request,
+        vec![Step::Restart { wording_counts: false, suspended: None }, version(true)],
+        vec![version(false)],
+        vec![version(true), cut(), version(false), cut()],
+        vec![version(true)],
+    ];
+    play_one_record(vec![Rule::everything()], rounds).await;
+}
+
 /// The late page has an upsert whose number has become a retraction meanwhile.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_record_that_arrives_after_its_retraction_is_retracted_again() {

@@ -13,6 +13,8 @@ pub type Member = usize;
 /// A national wording that one table of equivalences counts as secret, and the other does not know.
 pub const WORDING: &str = "SECRET DES ALLIES";
 const WORDING_TIER: u8 = 4;
+/// The kind that released nodes cannot read.
+pub const DELISTING_REQUEST: &str = "delisting_request";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Marking {
@@ -80,6 +82,13 @@ pub struct Record {
     pub went_to: BTreeSet<Member>,
 }
 
+impl Record {
+    /// Its kind for policies and in the view `discover`.
+    fn base_kind(&self) -> &str {
+        if self.kind == DELISTING_REQUEST { "opinion" } else { &self.kind }
+    }
+}
+
 /// What a policy may ask about.
 pub struct Asked<'a> {
     pub record: &'a str,
@@ -108,6 +117,8 @@ pub struct Oracle {
     pub policies: BTreeMap<(Member, Member), Vec<Written>>,
     pub wording_counts: bool,
     pub suspended: Option<Member>,
+    /// The members whose nodes name the second document version. The others name none, like released nodes.
+    pub upgraded: BTreeSet<Member>,
     /// Each member's copies of other members' records, by record id.
     pub copies: BTreeMap<Member, BTreeMap<String, Copy>>,
 }
@@ -145,6 +156,7 @@ impl Oracle {
             && !record.withdrawn
             && !record.recalled
             && tier <= CEILINGS[party]
+            && (record.kind != DELISTING_REQUEST || self.upgraded.contains(&party))
             && record.answers.is_none_or(|whom| whom == party || whom == record.by)
             && (onward || record.marking.to.contains(&party))
             && terms.until.is_none_or(|until| at < until);
@@ -153,7 +165,7 @@ impl Oracle {
         }
         let asked = Asked {
             record: &record.id,
-            kind: &record.kind,
+            kind: record.base_kind(),
             marking: &record.marking,
             tier,
             onward,
@@ -176,7 +188,7 @@ impl Oracle {
             document[field] = value;
             document
         };
-        let mut discover = with("kind", json!(record.kind));
+        let mut discover = with("kind", json!(record.base_kind()));
         discover["originator"] = json!(MEMBERS[record.by]);
         discover["marking"] = record.marking.json();
         let mut said = serde_json::Map::new();

@@ -56,6 +56,15 @@ pub enum Step {
     Opine {
         copy: Index,
     },
+    /// A request for delisting, in the form that released nodes cannot read.
+    RequestDelisting {
+        copy: Index,
+    },
+    /// A member's node is upgraded, or goes back to a released version.
+    Version {
+        member: usize,
+        is_upgraded: bool,
+    },
     Request {
         copy: Index,
         end: End,
@@ -290,6 +299,8 @@ fn step() -> impl Strategy<Value = Step> {
         1 => record().prop_map(|record| Step::Withdraw { record }),
         4 => (pair(), file()).prop_map(|((by, party), rules)| Step::Policy { by, party, rules }),
         2 => record().prop_map(|copy| Step::Opine { copy }),
+        4 => record().prop_map(|copy| Step::RequestDelisting { copy }),
+        4 => (member(), any::<bool>()).prop_map(|(member, is_upgraded)| Step::Version { member, is_upgraded }),
         4 => (record(), end()).prop_map(|(copy, end)| Step::Request { copy, end }),
         4 => (record(), proptest::bool::weighted(0.8), proptest::option::of(end()))
             .prop_map(|(request, granted, end)| Step::Answer { request, granted, end }),

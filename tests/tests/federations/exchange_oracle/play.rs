@@ -7,9 +7,10 @@ mod onward;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use comity_app::{Action, AppError, NewGrant, RecordAction, Withdrawal};
+use comity_app::{AppError, NewGrant, Withdrawal};
 use comity_core::access::Outcome;
-use comity_core::document::{GrantDecision, Stance};
+use comity_core::action::{Action, RecordAction};
+use comity_core::document::{DocumentVersion, GrantDecision, Stance};
 use comity_core::{MemberId, RecordId, Timestamp};
 use proptest::sample::Index;
 use serde_json::{Value, json};
@@ -17,7 +18,7 @@ use serde_json::{Value, json};
 use crate::exchange_oracle::cluster::{Cluster, TestNode};
 use crate::exchange_oracle::connection::Connections;
 use crate::exchange_oracle::documents::written;
-use crate::exchange_oracle::oracle::{Copy, Marking, Member, Oracle, Record, Terms, text_of};
+use crate::exchange_oracle::oracle::{Copy, DELISTING_REQUEST, Marking, Member, Oracle, Record, Terms, text_of};
 use crate::exchange_oracle::plan::{CEILINGS, Case, End, KINDS, MEMBERS, Rule, Step};
 
 /// The time until `Soon`, in microseconds.
@@ -36,7 +37,7 @@ const PAIRS: [(Member, Member); 6] = [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2
 pub async fn play(case: &Case) {
     let mut play = Play {
         cluster: Cluster::build().await,
-        oracle: Oracle::default(),
+        oracle: Oracle { upgraded: [1].into(), ..Oracle::default() },
         connections: Connections::default(),
         requests: Vec::new(),
         recalls: BTreeSet::new(),
@@ -154,6 +155,9 @@ impl Play {
             }
             Step::Policy { by, party, rules } => self.write_policy(*by, *party, rules).await,
             Step::Opine { copy } => self.opine(copy).await,
+            Step::RequestDelisting { copy } => self.request_delisting(copy).await,
+            Step::Version { member, is_upgraded: true } => self.oracle.upgraded.extend([*member]),
+            Step::Version { member, is_upgraded: false } => self.oracle.upgraded.retain(|upgraded| upgraded != member),
             Step::Request { copy, end } => self.request(copy, *end).await,
             Step::Answer { request, granted, end } => self.answer(request, *granted, *end).await,
             Step::Grant { record, to, end } => self.grant(record, to, *end).await,
@@ -306,6 +310,27 @@ impl Play {
         self.add_answer(by, &asked.action, "opinion", marking, read, Oracle::owner(&about));
     }
 
+    async fn request_delisting(&mut self, copy: &Index) {
+        let Some((by, about, copy)) = self.copy(copy, &["proposal"]) else { return };
+        let (test_node, owner) = (self.test_node(by), Oracle::owner(&about));
+        let marking = copy.marking.answering(owner);
+        let read = json!({
+            "marking": marking.json(), "about": about, "entry": "CW-2026-0001", "received": "2026-01-12", "due": "2026-04-12",
+        });
+        let (records, kind, bytes) = (&test_node.node().records, DELISTING_REQUEST.parse().unwrap(), read.to_string());
+        let row = records.create_record(&test_node.operator, kind, bytes.as_bytes(), None).await.unwrap().row;
+        let asked =
+            records.ask_share(&test_node.operator, vec![(row.id, None)], vec![code(owner)], None).await.unwrap();
+        test_node.approve(&asked).await;
+        self.add_answer(by, &asked.action, DELISTING_REQUEST, marking, read, owner);
+    }
+
+    /// The receiver names its version, as when it opens a stream.
+    async fn name_version(&self, (from, to): (Member, Member)) {
+        let version = if self.oracle.upgraded.contains(&to) { DocumentVersion::SECOND } else { DocumentVersion::FIRST };
+        self.test_node(from).node().exchange.note_document_version(code(to), version).await.unwrap();
+    }
+
     fn is_open(&self, (from, to): (Member, Member)) -> bool {
         self.oracle.suspended.is_none_or(|suspended| ![from, to].contains(&suspended))
     }
@@ -315,6 +340,7 @@ impl Play {
         if !self.is_open(pair) {
             return;
         }
+        self.name_version(pair).await;
         let (from, to) = (self.cluster.test_node(pair.0), self.cluster.test_node(pair.1));
         let connection = self.connections.entry(pair).or_default();
         let stored = to.node().exchange.progress_from(from.member()).await.unwrap();
@@ -354,6 +380,7 @@ impl Play {
             }
             return 0;
         }
+        self.name_version(pair).await;
         let connection = self.connections.entry(pair).or_default();
         for page in std::mem::take(&mut connection.late) {
             to.receive(from.member(), page).await;

@@ -33,6 +33,7 @@ pub fn list_without(federation: &Federation, genesis: &Arc<Genesis>, target: Mem
         motion: Motion::Suspend { target },
         public_part: text.digest(),
         commitments: Vec::new(),
+        text_version: None,
     });
     let ballot = Hex32(comity_core::sha256(&tabling.to_payload()));
     let mut submissions = vec![Submission { envelope: sign(&tabling, others[0]), public_text: Some(text.clone()) }];

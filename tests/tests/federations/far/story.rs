@@ -6,7 +6,8 @@ use crate::support::{flat, program};
 
 #[test]
 fn the_demo_runs_over_long_distances() {
-    let output = Command::new(program()).args(["demo", "--once", "--far"]).stdin(Stdio::null()).output().unwrap();
+    let output =
+        Command::new(program()).args(["demo", "--once", "--simulate-latency"]).stdin(Stdio::null()).output().unwrap();
     let told = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "{told}");
     for words in ["235 ms between Ottawa and Canberra", "Germany's node pulled it", "The whole story took"] {

@@ -39,7 +39,7 @@ async fn seven_members_do_everything_over_long_connections_that_break() {
     };
     clock.say("founded: all nodes serve");
 
-    let watch = ["list", "watch", "--agreed", "--limit", "2", "--patience-s", "60", "-o", "json"];
+    let watch = ["list", "watch", "--agreed", "--limit", "2", "--reconnect-timeout-s", "60", "-o", "json"];
     let mut watch = setup.process("AU", Operator, &watch);
     let watch = watch.stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let entry = listed(&setup, "FR", "DOE, Ada").await;

@@ -153,6 +153,16 @@ impl Writer {
         });
         let opinion = self.write(random, RecordKind::Opinion, opinion).await;
         self.share(opinion, "DE", None).await;
+        // Only its version keeps this from Germany, which names none.
+        let unreadable = json!({
+            "marking": { "tier": "restricted", "releasable_to": ["DE"] },
+            "about": RecordId::new("DE".parse().unwrap(), RecordKind::Proposal, random.bytes()),
+            "entry": "CW-2026-0001",
+            "received": "2026-01-12",
+            "due": "2026-04-12",
+        });
+        let unreadable = self.write(random, RecordKind::DelistingRequest, unreadable).await;
+        self.share(unreadable, "DE", None).await;
         let elsewhere = self.write(random, kind, incident(&title("Canada's"), "restricted", &["CA"])).await;
         self.share(elsewhere, "CA", None).await;
         elsewhere.0

@@ -157,6 +157,7 @@ impl Peer {
             federation: self.federation.0.to_vec(),
             cursor: cursor.to_vec(),
             last_number: None,
+            document_version: None,
         }))
         .await
     }
@@ -166,6 +167,7 @@ impl Peer {
             federation: federation.to_vec(),
             cursor: Vec::new(),
             last_number: None,
+            document_version: None,
         }))
         .await
     }

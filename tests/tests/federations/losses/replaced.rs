@@ -67,7 +67,7 @@ impl Coalition {
     async fn finds_put_back(&mut self, host: usize, may_ask: bool) -> bool {
         self.setup.federation.spawn(host).unwrap();
         let is_put_back = |status: &Value| status["standing"] == "put-back";
-        let asks = |status: &Value| may_ask && status["warnings"].to_string().contains("comity list export --commands");
+        let asks = |status: &Value| may_ask && status["warnings"].to_string().contains("an export of the list");
         let admin = self.setup.context(MEMBERS[host], Admin);
         let is_clear = |status: &Value| is_put_back(status) || asks(status);
         let said = self.setup.runner.until("put-back", &admin, &["node", "status"], is_clear).await;
@@ -104,7 +104,7 @@ impl Coalition {
         setup.ok(other, Admin, &invited).await;
         let replace = ["member", "replace-node", &invite, "--recovery-key", &recovery, "--keys", &own];
         setup.ok(member, Admin, &[replace.as_slice(), &common].concat()).await;
-        setup.ok(other, Admin, &["member", "hand-in", &file(&anew.join("replace-node.json"))]).await;
+        setup.ok(other, Admin, &["member", "submit", &file(&anew.join("replace-node.json"))]).await;
         setup.ok(other, Admin, &invited).await;
         let join = ["member", "join", &invite, "--listen", &place.peer, "--operator-listen", &place.operator];
         setup.ok(member, Admin, &[join.as_slice(), &common].concat()).await;

@@ -1,4 +1,4 @@
-//! Chromium opens the console's link and acts as several people, with scripts off. axe-core finds no barrier on any
+//! Chromium opens the console's link and acts as several people, with scripts off. axe-core finds no accessibility violation on any
 //! page.
 
 use std::path::PathBuf;
@@ -21,7 +21,7 @@ pub fn axe() -> Option<String> {
     Some(std::fs::read_to_string(need(Need::Axe)?).unwrap())
 }
 
-/// Checks a page for barriers in each language, width and colour scheme.
+/// Checks a page's accessibility in each language, width and colour scheme.
 pub fn look(browser: &mut Browser, axe: &str, address: &str, path: &str, name: &str) {
     let from = path.replace('%', "%25").replace('&', "%26").replace('+', "%2B");
     // The first two combinations cover both languages, both widths and both colour schemes.
@@ -30,11 +30,11 @@ pub fn look(browser: &mut Browser, axe: &str, address: &str, path: &str, name: &
     for (language, width, is_dark) in ways.into_iter().take(count) {
         browser.look_like(width, 900, is_dark).unwrap();
         browser.open(&format!("http://{address}/language?code={language}&from={from}")).unwrap();
-        // An error page has no barriers either, so check that this is not one by accident.
+        // An error page is accessible too, so check that this is not one by accident.
         let wrong = browser.find("(document.querySelector('main [role=alert]') || {}).textContent || ''").unwrap();
         assert_eq!(wrong == "", name != "nothing", "{path}: {wrong}");
-        let barriers = browser.barriers(axe).unwrap();
-        assert_eq!(barriers, Vec::<String>::new(), "{path} in {language}, {width} pixels wide");
+        let violations = browser.accessibility_violations(axe).unwrap();
+        assert_eq!(violations, Vec::<String>::new(), "{path} in {language}, {width} pixels wide");
         if let Some(folder) = std::env::var_os(PICTURES) {
             browser.picture(&PathBuf::from(folder).join(format!("{name}-{language}-{width}.png"))).unwrap();
         }
@@ -75,7 +75,7 @@ pub fn path(browser: &mut Browser) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn pages_work_for_two_people_without_scripts_and_have_no_barriers() {
+async fn pages_work_for_two_people_without_scripts_and_are_accessible() {
     let Some(axe) = axe() else { return };
     let setup = Setup::start(&["FR", "DE", "CA", "AU"], "unanimity").await;
     let visitor = Visitor::at(&setup).await;
@@ -102,7 +102,7 @@ async fn pages_work_for_two_people_without_scripts_and_have_no_barriers() {
     browser.click(&format!("main a[href='{page}']")).unwrap();
     browser.click("main .confirm button").unwrap();
     assert!(browser.find("document.title").unwrap().as_str().unwrap().starts_with("Error: "));
-    assert_eq!(browser.barriers(&axe).unwrap(), Vec::<String>::new(), "a form with errors");
+    assert_eq!(browser.accessibility_violations(&axe).unwrap(), Vec::<String>::new(), "a form with errors");
     browser.fill("input[value='yes']", "").unwrap();
     browser.click("main .confirm button").unwrap();
     let said = browser.find("document.querySelector('[role=status]').textContent").unwrap();
@@ -112,7 +112,7 @@ async fn pages_work_for_two_people_without_scripts_and_have_no_barriers() {
     from_a_draft_to_an_entry(browser, &visitor, &axe);
 
     browser.click("form[action='/sign-out'] button").unwrap();
-    assert_eq!(browser.barriers(&axe).unwrap(), Vec::<String>::new(), "signed out");
+    assert_eq!(browser.accessibility_violations(&axe).unwrap(), Vec::<String>::new(), "signed out");
     browser.open(&format!("http://{}/approvals", visitor.address)).unwrap();
     assert_eq!(browser.find("document.querySelector('h1').textContent").unwrap(), "You are signed out");
 }
@@ -185,7 +185,7 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
             assert!(said.contains("Approved and carried out"), "{said}");
         }
     }
-    assert!(text(browser).contains("The states have put "), "the story has an end: {}", text(browser));
+    assert!(text(browser).contains("The states have designated "), "the story has an end: {}", text(browser));
     act_as(browser, visitor, "de-operator-desk-1");
     visitor.act_as("de-operator-desk-1");
     for number in ["N-2019-4788", "n20194788"] {

@@ -1,5 +1,6 @@
 //! Tests what users see in the console, and that the node's rules apply there.
 
+mod acknowledge;
 mod browser;
 mod officers;
 mod own;

@@ -63,7 +63,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
 
     // Allow proposals, where nothing was allowed. Germany can then read them.
     let preview = choose(browser, &visitor, &[("proposals", true), ("incidents", true)]);
-    assert!(preview.contains("Germany may read our proposals and our reports of attacks"), "{preview}");
+    assert!(preview.contains("Germany may read our proposals and our incident reports"), "{preview}");
     let said = send(browser);
     assert!(said.contains("Another person of your ministry decides it now"), "{said}");
     approve(&setup).await;
@@ -94,7 +94,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     let approval = format!("/approvals/{}", approvals["approvals"][0]["id"].as_str().unwrap());
     look(browser, &axe, &visitor.address, &approval, "partner-approval");
     browser.open(&format!("http://{}{approval}", visitor.address)).unwrap();
-    assert!(text(browser).contains("Germany may read our reports of attacks, marked"), "{}", text(browser));
+    assert!(text(browser).contains("Germany may read our incident reports, marked"), "{}", text(browser));
     let reaches = browser.find("[...document.querySelectorAll('main table')].pop().textContent").unwrap();
     assert!(reaches.as_str().unwrap().contains(&id), "the approver reads which record is lost: {reaches}");
     approve(&setup).await;
@@ -117,7 +117,7 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
     browser.fill("input[name='record']", &id.to_lowercase()).unwrap();
     browser.click("main form button").unwrap();
     let found = text(browser);
-    for words in ["Germany", "received it", "had it taken back", "desk-1 (operator)", "Cosigned by"] {
+    for words in ["Germany", "received it", "lost access to it", "desk-1 (operator)", "Cosigned by"] {
         assert!(found.contains(words), "{words}: {found}");
     }
     let asked = browser.find("location.pathname + location.search").unwrap().as_str().unwrap().to_owned();
@@ -158,10 +158,7 @@ async fn no_form_replaces_a_policy_that_was_written_by_hand() {
 
     visitor.act_as("fr-policy-legal-1");
     let start = visitor.get("/").text;
-    assert!(
-        start.contains("href=\"/partners/DE\"") && start.contains("Say what Germany may see from then on"),
-        "{start}"
-    );
+    assert!(start.contains("href=\"/partners/DE\"") && start.contains("Renew the policy for Germany"), "{start}");
     let shown = visitor.get("/partners/DE").text;
     assert!(shown.contains("written by hand") && shown.contains("resource.tier &#60;= 1"), "{shown}");
     assert!(!shown.contains("/partners/DE/change"), "{shown}");

@@ -81,7 +81,7 @@ async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
     browser.look_like(WIDTH, HEIGHT, false).unwrap();
     let console = enter(browser, &setup, &operator).await;
     show(browser, &format!("{console}/"), "TALVERI, Nadja", "start");
-    show(browser, &format!("{console}/ballots/{ballot}"), "Take notice", "ballot");
+    show(browser, &format!("{console}/ballots/{ballot}"), "Acknowledge", "ballot");
 
     let console = enter(browser, &setup, &setup.context("FR", Role::Approver)).await;
     let approval = format!("{console}/approvals/{}", asked["id"].as_str().unwrap());
@@ -94,8 +94,8 @@ async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
     // Each possible answer to a ballot in the silence procedure.
     let (visitor, page) = (Visitor::at(&setup).await, format!("/ballots/{ballot}"));
     visitor.act_as(&operator);
-    assert!(visitor.get(&page).text.contains("One more state must take notice"));
-    assert!(!visitor.send(&page, "choice=notice").text.contains("must take notice"));
+    assert!(visitor.get(&page).text.contains("One more state must acknowledge it"));
+    assert!(!visitor.send(&page, "choice=notice").text.contains("must acknowledge it"));
     for (choice, then) in [("hold", "value=\"lift\""), ("object", "<h2>Result</h2>")] {
         let asked = visitor.send(&page, &format!("choice={choice}&reason=Doubts.")).text;
         assert!(!asked.contains(then), "{asked}");

@@ -40,9 +40,9 @@ async fn a_request_that_its_author_withdrew_cannot_be_decided() {
     visitor.read_in("fr");
     let shown = visitor.get(&page).text;
     let decided = shown.split("<details>").next().unwrap();
-    assert!(decided.contains("Soumettre à tous les États le texte sur DOE, Ada"), "{decided}");
-    assert!(!decided.contains("public part") && !shown.contains("lay the"), "{decided}");
-    assert!(visitor.get("/approvals").text.contains("Soumettre à tous les États le texte sur DOE, Ada"));
+    assert!(decided.contains("Déposer la proposition de désigner DOE, Ada"), "{decided}");
+    assert!(!decided.contains("public part") && !shown.contains("table the"), "{decided}");
+    assert!(visitor.get("/approvals").text.contains("Déposer la proposition de désigner DOE, Ada"));
 
     // Only its author sees the option to withdraw it, and only its author can.
     visitor.act_as("fr-approver-desk-2");
@@ -71,6 +71,44 @@ async fn a_request_that_its_author_withdrew_cannot_be_decided() {
     assert!(visitor.get("/list?name=doe").text.contains("from=%2Flist%3Fname%3Ddoe"), "the search in English");
     let wrong = visitor.send("/proposals/new", "marking.tier=secret&marking.handling=never");
     assert!(wrong.status == 422 && wrong.text.contains("<strong>SECRET"), "{}", wrong.text);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_rejected_proposal_is_shown_as_rejected_until_it_is_tabled_again() {
+    let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
+    let mut visitor = Visitor::at(&setup).await;
+    let proposal = setup.draft_of("FR", "DOE, Ada", "The case.").await;
+    let page = format!("/proposals/{proposal}");
+    let assert_status = |visitor: &Visitor, status: &str, not: &str| {
+        for address in ["/proposals", page.as_str()] {
+            let shown = visitor.get(address).text;
+            assert!(shown.contains(&format!(">{status}<")) && !shown.contains(&format!(">{not}<")), "{shown}");
+        }
+    };
+    visitor.act_as("fr-operator-desk-1");
+    let ballot = setup.table("FR", &proposal).await;
+    assert_status(&visitor, "tabled", "draft");
+
+    for member in ["DE", "CA"] {
+        setup.ballot(member, &ballot, |_| true).await;
+        setup.approved(member, Operator, &["ballot", "vote", &ballot, "no", "--yes"]).await;
+    }
+    setup.ballot("FR", &ballot, |ballot| ballot["state"] == "rejected").await;
+    assert_status(&visitor, "rejected", "tabled");
+    let shown = visitor.get(&page).text;
+    assert!(shown.contains("Too few states voted yes.") && shown.contains(&format!("/ballots/{ballot}")), "{shown}");
+    assert!(shown.contains("Table it again") && !shown.contains(&format!("{page}/edit")), "{shown}");
+
+    let again = setup.table("FR", &proposal).await;
+    assert_status(&visitor, "tabled", "rejected");
+    for member in ["FR", "DE"] {
+        setup.vote(member, &again).await;
+    }
+    let adopted = setup.ballot("FR", &again, |ballot| ballot["state"] == "adopted").await;
+    let entry = adopted["entry"].as_str().unwrap();
+    assert_status(&visitor, &format!("adopted as {entry}"), "tabled");
+    visitor.read_in("fr");
+    assert_status(&visitor, &format!("adoptée sous le numéro {entry}"), "déposée");
 }
 
 /// A form with a file, as browsers send it.
@@ -121,7 +159,7 @@ async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
     let page = visitor.get(&reference).text;
     assert!(page.contains(&sha256) && page.contains("Would see nothing") && page.contains("The service"), "{page}");
     let asked = visitor.send(&reference, "parties=DE");
-    assert!(asked.text.contains("Show “tape.wav” to Germany. Another person"), "{}", asked.text);
+    assert!(asked.text.contains("Share “tape.wav” with Germany. Another person"), "{}", asked.text);
     assert!(asked.text.contains("SECRET"), "what was asked for names a secret record: {}", asked.text);
 }
 
@@ -148,7 +186,10 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
 
     visitor.act_as("fr-operator-desk-1");
     let start = visitor.get("/").text;
-    assert!(start.contains("Answer Germany, who wants to pass “The quiet title” on to Canada"), "{start}");
+    assert!(
+        start.contains("Answer Germany, who requests the onward release of “The quiet title” to Canada"),
+        "{start}"
+    );
     let id = start.split("href=\"/releases/").nth(1).unwrap().split('"').next().unwrap();
     let page = format!("/releases/{id}");
     let shown = visitor.get(&page).text;
@@ -162,7 +203,7 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
         look(&mut browser, &axe, &visitor.address, &page, "release");
     }
     let wrong = visitor.send(&page, "grant=no&purpose=");
-    assert!(wrong.status == 422 && wrong.text.contains("Say why"), "{}", wrong.text);
+    assert!(wrong.status == 422 && wrong.text.contains("Give a reason"), "{}", wrong.text);
     let asked = visitor.send(&page, "grant=no&purpose=Not+now.");
     assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
     let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;
@@ -173,7 +214,7 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
 
     let fields = "subject.kind=person&primary_name=DOE&marking.tier=restricted&marking.handling=never";
     let edited = visitor.send(&format!("/proposals/{proposal}/edit"), fields).text;
-    assert!(edited.contains("no longer have it, until you show them the new version: Germany"), "{edited}");
+    assert!(edited.contains("no longer have it, until you share the new version with them: Germany"), "{edited}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -205,7 +246,7 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
     };
     visitor.act_as("de-approver-desk-2");
     let start = visitor.get("/").text;
-    assert!(start.contains("Show “a question about The quiet title” to France"), "{start}");
+    assert!(start.contains("Share “a question about The quiet title” with France"), "{start}");
     approve("DE").await;
     let is_there =
         |count: usize| move |found: &Value| found["records"].as_array().is_some_and(|all| all.len() == count);
@@ -252,7 +293,7 @@ async fn a_partners_recall_is_shown_to_people_who_may_have_printed_the_record() 
 
     visitor.act_as("de-operator-desk-1");
     let start = visitor.get("/").text;
-    assert!(start.contains("a record that France took back"), "{start}");
+    assert!(start.contains("a record that France recalled"), "{start}");
     let id = start.split("href=\"/recalls/").nth(1).unwrap().split('"').next().unwrap();
     let asked = visitor.send(&format!("/recalls/{id}"), "because=A+copy+is+with+a+court.");
     assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
@@ -270,7 +311,7 @@ async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
     setup.runner.until("the entry", &german, &["list", "show", &entry], |_| true).await;
     visitor.act_as(&german);
     let asked = visitor.send(&format!("/requests/register/{entry}"), request).text;
-    let held_back = "off the list has not reached France";
+    let held_back = ") has not reached France";
     assert!(!visitor.get("/").text.contains(held_back), "nobody has approved it yet");
     let id = asked.split("href=\"/approvals/").nth(1).unwrap().split('"').next().unwrap();
     setup.ok("DE", Approver, &["approve", "yes", id]).await;
@@ -279,9 +320,12 @@ async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
 
     visitor.act_as("fr-operator-desk-1");
     let registered = visitor.send(&format!("/requests/register/{entry}"), request);
+    let proposal = setup.ok("FR", Operator, &["list", "show", &entry]).await["proposal"].as_str().unwrap().to_owned();
+    let shown = visitor.get(&format!("/proposals/{proposal}")).text;
+    assert!(shown.contains("– delisting request") && !shown.contains("waits for a second person"), "{shown}");
     let delist = format!("/list/{entry}/delist");
     assert!(registered.text.contains(&format!("href=\"{delist}\"")), "{}", registered.text);
-    let task = format!("Answer the request to take DOE, Ada ({entry}) off the list");
+    let task = format!("Answer the request to delist DOE, Ada ({entry})");
     let start = visitor.get("/").text;
     assert!(start.contains(&task), "{start}");
 
@@ -345,7 +389,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
 
     visitor.act_as("fr-approver-desk-2");
     let shown = visitor.get(&page).text;
-    assert!(shown.contains("What changes") && shown.contains("Your own key signs with a yes"), "{shown}");
+    assert!(shown.contains("What changes") && shown.contains("If you approve, your own key signs"), "{shown}");
     assert!(shown.contains("<mark>The longer</mark> case for publication."), "{shown}");
     // A key signs only what its owner was shown. A digest other than the page's means another text.
     let digest = shown.split("name=\"signs\" value=\"").nth(1).unwrap().split('"').next().unwrap();
@@ -388,12 +432,12 @@ const SCOPE: &str = "[[include]]\nprogramme = { authority = \"UN-SC\", code = \"
 fn compared(browser: &mut Browser, address: &str) -> String {
     wait_until_blocking("the comparison of the lists", || {
         browser.open(&format!("http://{address}/")).unwrap();
-        Some(text(browser)).filter(|start| !start.contains("they are being compared"))
+        Some(text(browser)).filter(|start| !start.contains("the lists are being compared"))
     })
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barriers() {
+async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_accessible_pages() {
     let Some(axe) = axe() else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let (list, scope) = (setup.file("list.xml", OFFICIAL), setup.file("scope.toml", SCOPE));
@@ -410,7 +454,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barrie
 
     // Make a draft from the gap, with the contents of the official list.
     act_as(browser, &visitor, "fr-operator-desk-1");
-    let waiting = "See whom official lists have and the agreed list lacks: 1";
+    let waiting = "Review gaps in the agreed list: 1";
     let start = compared(browser, address);
     assert!(start.contains(waiting), "{start}");
     look(browser, &axe, address, "/proposals/gaps", "gaps");
@@ -420,7 +464,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barrie
     look(browser, &axe, address, &gap, "gap");
     open(browser, &gap);
     let said = send(browser);
-    assert!(said.contains("Begun: "), "{said}");
+    assert!(said.contains("Draft created: "), "{said}");
     browser
         .fill("textarea[name='statement_of_case']", "He signed for the precursors on 4 April at night in person.")
         .unwrap();
@@ -506,7 +550,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_pages_without_barrie
                 let common = browser.find(&format!("document.querySelector('{place}').textContent")).unwrap();
                 assert_eq!(common, "He signed for the precursors on 4 April at night");
             }
-            assert_eq!(browser.barriers(&axe).unwrap(), Vec::<String>::new());
+            assert_eq!(browser.accessibility_violations(&axe).unwrap(), Vec::<String>::new());
             open(browser, "/");
         }
         let said = answer(browser, "approvals", "yes");

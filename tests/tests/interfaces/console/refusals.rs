@@ -1,8 +1,5 @@
 //! Each page as each role: the console refuses what the node refuses, and nothing else.
 
-use std::collections::BTreeSet;
-
-use comity_api::table::{Listener, find};
 use comity_core::Role;
 
 use crate::console::visitor::{Visitor, keys};
@@ -35,11 +32,6 @@ fn example(path: &str) -> String {
 async fn each_page_refuses_the_same_roles_as_its_call() {
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
-    for page in comity_console::pages() {
-        let call = find(Listener::Operator, &format!("/comity.v1.{}", page.call)).unwrap_or_else(|| panic!("{page:?}"));
-        let [shown, allowed] = [page.roles, call.roles].map(|roles| roles.iter().collect::<BTreeSet<_>>());
-        assert_eq!(shown, allowed, "{}: whoever may make its call has a use for it", page.path);
-    }
     for (role, name) in ROLES {
         visitor.act_as(&setup.federation.host("FR").unwrap().context(role, name));
         for page in comity_console::pages() {
@@ -49,7 +41,7 @@ async fn each_page_refuses_the_same_roles_as_its_call() {
             assert_eq!(
                 (answer.status == 403, is_refused),
                 {
-                    let refused = !page.roles.contains(&role);
+                    let refused = !page.call.roles.contains(&role);
                     (refused, refused)
                 },
                 "{path} as {role}: {} {}",

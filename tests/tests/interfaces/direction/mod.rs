@@ -45,18 +45,10 @@ const ALLOWED: &[(&str, &[&str])] = &[
     ("comity-import", &["comity-core"]),
     ("comity-publish", &["comity-core"]),
     ("comity-client", &["comity-core", "comity-identity", "comity-proto"]),
-    ("comity-console", &["comity-core", "comity-proto", "comity-client"]),
+    ("comity-console", &["comity-core", "comity-client"]),
     (
         "comity-cli",
-        &[
-            "comity-core",
-            "comity-identity",
-            "comity-import",
-            "comity-publish",
-            "comity-proto",
-            "comity-client",
-            "comity-console",
-        ],
+        &["comity-core", "comity-identity", "comity-import", "comity-publish", "comity-client", "comity-console"],
     ),
     (
         "comity-demo",

@@ -28,7 +28,7 @@ pub struct Typed {
 pub enum End {
     /// By itself with this exit code: `# exit code N` at the end of the line, otherwise 0.
     Code(u8),
-    /// With Ctrl-C, when the reader has seen enough: `# Ctrl-C ends it`.
+    /// With Ctrl-C, when the reader has seen enough: `# Ctrl-C stops it`.
     Interrupted,
 }
 
@@ -122,7 +122,7 @@ fn command(line: usize, first: &str, more: &[(usize, &str)], shown: Option<Vec<S
     // For a command with such a document, the first line says how it ends.
     let last = if first.contains("<<'") { first } else { more.last().map_or(first, |(_, line)| *line) };
     let end = match last.rsplit_once("# ").map(|(_, comment)| comment) {
-        Some("Ctrl-C ends it") => End::Interrupted,
+        Some("Ctrl-C stops it") => End::Interrupted,
         Some(comment) => {
             comment.strip_prefix("exit code ").map_or(End::Code(0), |code| End::Code(code.parse().unwrap()))
         }
@@ -149,7 +149,7 @@ comity c \\
 ```console
 $ comity e      # exit code 3
 error: f
-$ comity g      # Ctrl-C ends it
+$ comity g      # Ctrl-C stops it
 ```
 ";
     let typed = commands("page", text);
@@ -162,7 +162,7 @@ $ comity g      # Ctrl-C ends it
             (7, "cat > a <<'END'\nb   # exit code 9\nEND", None, End::Code(0)),
             (10, "comity c \\\n    --d", None, End::Code(0)),
             (14, "comity e      # exit code 3", Some(error.as_slice()), End::Code(3)),
-            (16, "comity g      # Ctrl-C ends it", Some([].as_slice()), End::Interrupted),
+            (16, "comity g      # Ctrl-C stops it", Some([].as_slice()), End::Interrupted),
         ]
     );
 }

@@ -65,12 +65,3 @@ pub fn as_found(line: &Line, found: &Found) -> String {
     }
     row
 }
-
-/// People type the names of calls to search the access log, so the command line must know the names that the node
-/// records.
-#[test]
-fn the_command_line_knows_every_call() {
-    let mut served: Vec<&str> = comity_api::table::RPCS.iter().map(|rpc| rpc.name).collect();
-    served.sort_unstable();
-    assert_eq!(comity_cli::recorded_calls().collect::<Vec<_>>(), served);
-}

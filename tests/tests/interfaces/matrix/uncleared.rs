@@ -47,7 +47,7 @@ async fn add_uncleared_person(fixture: &Fixture, member: &str) {
 /// Adds approvals and drafts that are about hidden records. Returns all ids that an uncleared person must not learn.
 async fn add_related(fixture: &Fixture) -> Vec<String> {
     let (setup, Subject { record, recall, recalled, approval, .. }) = (&fixture.setup, &fixture.subject);
-    let because = ["--because", "an order of a court"];
+    let because = ["--reason", "an order of a court"];
     let retain = [&["recall", "retain", record][..], &because].concat();
     let retained = id(&setup.ok(HOLDER, Operator, &retain).await);
     let cannot = [&["recall", "cannot-comply", recall][..], &because].concat();

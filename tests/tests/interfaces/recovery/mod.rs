@@ -25,7 +25,7 @@ const READS: &str = r#"@id("reads") permit (principal, action in [Action::"disco
 
 /// The rows of the table in `new-node.md`.
 const CONSENSUS_DB: &str = "`consensus.db` alone";
-const FOLDER_FROM_BACKUP: &str = "the data folder, and you put it back from a backup";
+const FOLDER_FROM_BACKUP: &str = "the data folder, and you restored it from a backup";
 const FOLDER_WITHOUT_BACKUP: &str = "the data folder, and there is no backup";
 const MACHINE: &str = "the machine, with its keys";
 const AUTHORITY: &str = "`ca.key`, and [no valid certificate is left](authority-key.md)";
@@ -118,7 +118,7 @@ impl Ministry {
 
     /// Runs commands as FR's people, at the node that the members now accept.
     fn next_desk(&self) -> Runner {
-        Runner::new(&self.setup.federation.hosts[FR].folder.join("anew/fr"))
+        Runner::new(&self.setup.federation.hosts[FR].folder.join("new/fr"))
     }
 
     /// Checks that FR's node serves and has `records`, and that partners report `lost`, which can be recalled.

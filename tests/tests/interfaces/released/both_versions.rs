@@ -106,20 +106,20 @@ impl Programs {
         setup
     }
 
+    /// Runs the released command, which must succeed.
+    pub(crate) fn run(&self, setup: &Setup, member: &str, role: Role, arguments: &[&str]) -> Value {
+        let mut command = Command::new(&self.comity);
+        command.arg("--config").arg(setup.federation.contexts()).arg("--state").arg(setup.file_at("state-of-then"));
+        command.args(["--context", &setup.context(member, role), "-o", "json"]).args(arguments).stdin(Stdio::null());
+        let output = command.output().unwrap();
+        let message = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "the released `comity {}`: {message}", arguments.join(" "));
+        serde_json::from_slice(&output.stdout).unwrap()
+    }
+
     /// People of a member with a new node can still use the old command.
     async fn commands_work_at(&self, setup: &Setup, member: &str) {
-        let run = |role: Role, arguments: &[&str]| -> Value {
-            let mut command = Command::new(&self.comity);
-            command.arg("--config").arg(setup.federation.contexts()).arg("--state").arg(setup.file_at("state-of-then"));
-            command
-                .args(["--context", &setup.context(member, role), "-o", "json"])
-                .args(arguments)
-                .stdin(Stdio::null());
-            let output = command.output().unwrap();
-            let said = String::from_utf8_lossy(&output.stderr);
-            assert!(output.status.success(), "`comity {}` of then: {said}", arguments.join(" "));
-            serde_json::from_slice(&output.stdout).unwrap()
-        };
+        let run = |role: Role, arguments: &[&str]| self.run(setup, member, role, arguments);
         let drafted = setup.draft(member, &[]).await;
         let shown = run(Operator, &["proposal", "show", &drafted]);
         assert_eq!(shown["id"], drafted.as_str(), "{shown}");
@@ -138,7 +138,7 @@ impl Programs {
 }
 
 /// One member shares a proposal with another, which then has all of it.
-async fn exchange(setup: &Setup, from: &str, to: &str) -> String {
+pub(crate) async fn exchange(setup: &Setup, from: &str, to: &str) -> String {
     permit(setup, from, to).await;
     let proposal = setup.draft(from, &[to]).await;
     setup.approved(from, Operator, &["proposal", "share", &proposal, "--with", to]).await;

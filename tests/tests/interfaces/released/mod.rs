@@ -4,6 +4,7 @@
 mod answers;
 mod both_versions;
 mod command_lines;
+mod document_versions;
 mod interface;
 mod keep;
 mod kept;

@@ -38,7 +38,7 @@ async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue
         until_all_have_attested(&setup).await;
         let words = [
             "`comity list verify` says NOT PROVEN",
-            "DE (its node knows version 1), FR (its node knows version 1).",
+            "DE (its node supports version 1), FR (its node supports version 1).",
             "comity member suspend DE --statement TEXT",
             "RULES_VERSION",
         ];

@@ -8,6 +8,7 @@ use comity_core::canonical::Hex32;
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::export::annulling_leaves;
 use comity_core::list::{EntryId, ListState, Publication};
+use comity_core::reason::Reason;
 
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;
@@ -60,8 +61,8 @@ impl AgreedList {
         loop {
             let agreed = self.agreed().map(|agreed| agreed.heads).or_else(|| fallback.clone());
             let agreed = agreed.ok_or_else(|| AppError::Precondition {
-                reason: "NOTHING_AGREED",
-                problem: "no position of the list is agreed yet: see `comity list status`".into(),
+                reason: Reason::NothingAgreed,
+                problem: "no position of the list is agreed yet".into(),
             })?;
             let note = by_majority.borrow_and_update().clone();
             if let Some(contents) = self.consensus.read(|list| Contents::of(list, agreed, note)) {
@@ -73,8 +74,7 @@ impl AgreedList {
                 _ = by_majority.changed() => {}
                 () = tokio::time::sleep_until(deadline) => {
                     return Err(AppError::NoQuorum(
-                        "an entry was annulled, and too few nodes have cosigned that to prove it: more than half are needed. See `comity \
-                         node status`".into(),
+                        "an entry was annulled, and too few nodes have cosigned that to prove it: more than half are needed".into(),
                     ));
                 }
             }

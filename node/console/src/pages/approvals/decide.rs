@@ -1,7 +1,9 @@
-//! Carries out the decision: approve or refuse exactly what was shown, or take back one's own request.
+//! Carries out the decision: approve or refuse exactly what was shown, or withdraw one's own request.
 
-use comity_client::answer::Approval;
-use comity_proto::v1;
+use comity_client::answer::{Approval, ApprovalState};
+use comity_core::approval::ApprovalId;
+use comity_core::dsse::EnvelopeSignature;
+use comity_core::outcome::Outcome;
 
 use crate::page::Done;
 use crate::problem::Problem;
@@ -11,23 +13,23 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     choose: "Choose yes or no.", "Choisissez oui ou non.";
-    why: "Say why, so that your colleague knows what to change.", "Dites pourquoi, pour que votre collègue sache quoi modifier.";
+    why: "Give a reason, so that your colleague knows what to change.", "Indiquez le motif, pour que votre collègue sache quoi modifier.";
     changed: "What this is about has changed since you looked at it. Nothing was signed and nothing was done: read it again below.", "Ceci a changé depuis que vous l’avez consulté. Rien n’a été signé ni exécuté : relisez ci-dessous.";
-    said_yes: "Approved and carried out: {}", "Approuvé et exécuté : {}";
-    said_no: "Refused. Nothing was done: {}", "Refusé. Rien n’a été fait : {}";
-    taken_back: "Taken back. Nobody decides it any more: {}", "Retiré. Personne n’en décide plus : {}";
-    said_failed: "Approved, but it could not be carried out: {}", "Approuvé, mais l’exécution a échoué : {}";
+    approved: "Approved and carried out: {}", "Approuvé et exécuté : {}";
+    refused: "Refused. Nothing was done: {}", "Refusé. Rien n’a été fait : {}";
+    withdrawn: "Withdrawn. Nobody decides it any more: {}", "Retiré. Personne n’en décide plus : {}";
+    failed: "Approved, but it could not be carried out: {}", "Approuvé, mais l’exécution a échoué : {}";
+    undecided: "The node does not confirm a decision yet: {}", "Le nœud ne confirme pas encore de décision : {}";
+    no_effect: "Approved, but it had no effect: {}", "Approuvé, mais sans effet : {}";
 } }
 
-/// The value of the form that takes back one's own request.
-pub(super) const TAKE_BACK: &str = "take_back";
+/// The value of the form that withdraws one's own request.
+pub(super) const WITHDRAW: &str = "take_back";
 
-async fn take_back(visit: &Visit) -> Result<Done, Problem> {
-    let request = v1::WithdrawApprovalRequest { id: visit.id("id").to_owned(), request_id: visit.request_id() };
-    let answer = visit.node().approvals().withdraw_approval(request).await?.into_inner();
-    let approval = Approval::from(answer);
-    let said = fill(Words::of(visit.language).taken_back, &[&visit.approval(&approval).await]);
-    Ok(Done::new(format!("/approvals/{}", approval.id), said).marked(&approval.banner))
+async fn withdraw(visit: &Visit) -> Result<Done, Problem> {
+    let approval = Approval::withdraw(visit.node(), &visit.parsed_id("id")?).await?;
+    let message = fill(Words::of(visit.language).withdrawn, &[&visit.approval(&approval).await]);
+    Ok(Done::new(format!("/approvals/{}", approval.id), message).marked(&approval.banner))
 }
 
 pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
@@ -35,36 +37,38 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
     let approve = match visit.typed("approve") {
         "yes" => true,
         "no" => false,
-        TAKE_BACK => return take_back(visit).await,
+        WITHDRAW => return withdraw(visit).await,
         _ => return Err(Problem::field("approve", words.choose)),
     };
     if !approve && visit.typed("reason").is_empty() {
         return Err(Problem::field("reason", words.why));
     }
-    let id = visit.id("id").to_owned();
-    let signature = if approve { signature(visit, &id).await? } else { None };
-    let request = v1::DecideApprovalRequest {
-        id,
-        approve,
-        reason: if approve { String::new() } else { visit.typed("reason").to_owned() },
-        signature,
-        etag: visit.typed("etag").to_owned(),
-        request_id: visit.request_id(),
+    let id: ApprovalId = visit.parsed_id("id")?;
+    let approval = match approve {
+        true => {
+            Approval::approve(visit.node(), &id, visit.typed("etag"), signature(visit, &id).await?.as_ref()).await?
+        }
+        false => Approval::refuse(visit.node(), &id, visit.typed("reason")).await?,
     };
-    let answer = visit.node().approvals().decide_approval(request).await?.into_inner();
-    let approval = Approval::from(answer);
-    let what = visit.approval(&approval).await;
-    let (to, said) = match approval.state.as_str() {
-        // The page of the approval says why.
-        "failed" => (format!("/approvals/{}", approval.id), fill(words.said_failed, &[&what])),
-        "refused" => ("/".to_owned(), fill(words.said_no, &[&what])),
-        _ => ("/".to_owned(), fill(words.said_yes, &[&what])),
+    let outcome = approval.outcome.as_ref().and_then(|outcome| outcome.code.as_ref());
+    let has_no_effect = matches!(outcome, Some(Outcome::VoteNotCounted { .. } | Outcome::ShareExpired { .. }));
+    // The page of the approval says why.
+    let (start, own) = ("/".to_owned(), format!("/approvals/{id}"));
+    let (to, text) = match approval.state {
+        ApprovalState::Done if has_no_effect => (own, words.no_effect),
+        ApprovalState::Done => (start, words.approved),
+        ApprovalState::Refused => (start, words.refused),
+        ApprovalState::Failed => (own, words.failed),
+        ApprovalState::Pending | ApprovalState::Running | ApprovalState::Expired | ApprovalState::Unknown => {
+            (own, words.undecided)
+        }
     };
-    Ok(Done::new(to, said).marked(&approval.banner))
+    let message = fill(text, &[&visit.approval(&approval).await]);
+    Ok(Done::new(to, message).marked(&approval.banner))
 }
 
 /// The person's signature, if one is required, over exactly what was shown.
-async fn signature(visit: &Visit, id: &str) -> Result<Option<v1::PersonalSignature>, Problem> {
+async fn signature(visit: &Visit, id: &ApprovalId) -> Result<Option<EnvelopeSignature>, Problem> {
     if visit.node().signing_key().is_none() {
         return Ok(None);
     }

@@ -1,73 +1,76 @@
 //! The texts that others will read after the approval: the reason of a vote, a measure, the statement of a motion.
 
-use comity_core::action_name::ActionName;
+use comity_core::Timestamp;
+use comity_core::action::{Action, CommandAction, LogAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::approval::Details;
 use comity_core::document::Purpose;
-use serde_json::Value;
+use comity_core::edtf::PartialDate;
+use comity_core::list::{Command, Measure};
 
 use crate::language::Language;
-use crate::parts::{Fact, facts_of};
-
-/// The fields of an action with such texts. Other fields are ids.
-const SAID: [&str; 12] = [
-    "statement",
-    "reason",
-    "because",
-    "purpose",
-    "note",
-    "imposes",
-    "legal act",
-    "programme",
-    "reference",
-    "from",
-    "until",
-    "ended",
-];
+use crate::parts::Fact;
 
 /// All these texts, and the reasons of the state that proposed the ballot.
-pub(super) fn stated(language: Language, details: &Value) -> Vec<Fact> {
-    let action = details.get("action").and_then(|action| action.as_object()?.iter().next());
-    let said = match action.map(|(name, said)| (ActionName::from_text(name), said)) {
-        // The measure after the change, because the action only has its id.
-        Some((Some(ActionName::EndMeasure), _)) => details.get("change").and_then(|change| change.get("after")),
-        // Changes of these are shown beside the old version.
-        Some((Some(ActionName::Policy | ActionName::People | ActionName::Keys | ActionName::Custody), _)) | None => {
-            None
+pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
+    let fact = |field: &str, text: &str| Fact::new(language.term("field", field), text);
+    let until = |at: &Option<Timestamp>| at.map(|at| fact("until", &language.end(Some(at.to_jiff()))));
+    let facts = match &details.action {
+        Action::Command(action) => match action {
+            CommandAction::Motion { statement, .. } => vec![fact("statement", statement)],
+            CommandAction::Vote { reason, .. } => reason.iter().map(|reason| fact("reason", reason)).collect(),
+            CommandAction::Hold { reason, .. } | CommandAction::Object { reason, .. } => vec![fact("reason", reason)],
+            CommandAction::AttachMeasure { measure, .. } => measure_facts(language, measure),
+            // The action only has the id of the measure.
+            CommandAction::EndMeasure { ended, .. } => {
+                let measure = details.change.as_ref().and_then(|change| change.measure_before());
+                let facts = measure.map(|measure| measure_facts(language, &measure)).unwrap_or_default();
+                facts.into_iter().chain([fact("ended", &language.date(*ended))]).collect()
+            }
+            CommandAction::Keys { payload_type, payload, .. } => {
+                let command = Command::from_payload(payload_type, payload.as_bytes()).and_then(Result::ok);
+                vec![fact(
+                    "command",
+                    &command.map_or_else(|| payload.clone(), |command| language.key_command(&command)),
+                )]
+            }
+            CommandAction::Table { .. }
+            | CommandAction::Withdraw { .. }
+            | CommandAction::ExtendHold { .. }
+            | CommandAction::LiftHold { .. }
+            | CommandAction::Review { .. } => Vec::new(),
+        },
+        Action::Record(RecordAction::Share { until: at, .. }) => until(at).into_iter().collect(),
+        // The title of the approval names the use.
+        Action::Record(RecordAction::Grant { grant, .. }) => {
+            [fact("purpose", &Purpose::from_text(&grant.purpose).text)].into_iter().chain(until(&grant.until)).collect()
         }
-        Some((_, said)) => Some(said),
+        Action::Recall(RecallAction::Recall { recall, .. }) => vec![fact("reason", &recall.reason)],
+        Action::Recall(RecallAction::HoldCopy { because, .. }) => {
+            because.iter().map(|text| fact("reason", text)).collect()
+        }
+        Action::Recall(
+            RecallAction::RecallLost { reason, .. } | RecallAction::CannotComply { because: reason, .. },
+        )
+        | Action::Log(LogAction::DeclareLoss { reason, .. }) => vec![fact("reason", reason)],
+        // These are shown as a change.
+        Action::Record(RecordAction::Custody { .. })
+        | Action::Policy(PolicyAction::Policy { .. } | PolicyAction::People { .. }) => Vec::new(),
     };
-    let said = said.map(facts_of).unwrap_or_default().into_iter().filter_map(|fact| {
-        let name = fact.label.rsplit(", ").next().unwrap_or_default().to_owned();
-        let is_said = SAID.contains(&name.as_str()) && fact.values.iter().any(|value| value.text != "null");
-        is_said.then(|| in_words(language, Fact { label: name, ..fact }))
-    });
-    let proposer = details.get("statement").and_then(Value::as_str);
-    let proposer = proposer.map(|text| Fact::new(language.term("field", "proposer_says"), text));
-    proposer.into_iter().chain(said).collect()
+    details.statement.iter().map(|text| fact("proposer_says", text)).chain(facts).collect()
 }
 
-/// Replaces the codes in a fact by words.
-pub(super) fn in_words(language: Language, mut fact: Fact) -> Fact {
-    let names: Vec<String> = fact.label.split(", ").map(|name| name.replace(' ', "_")).collect();
-    let group = names.last().map(String::as_str).unwrap_or_default();
-    for value in &mut fact.values {
-        let text = std::mem::take(&mut value.text);
-        if group == "about" && text.contains("-P-") {
-            value.to = format!("/proposals/{text}");
-        }
-        value.text = match group {
-            // The title of the approval names the use.
-            "purpose" => Purpose::from_text(&text).text,
-            "text" => language.opinion_text(text),
-            "releasable_to" => language.member(&text).to_owned(),
-            "from" | "until" | "ended" => match text.parse() {
-                Ok(instant) => language.end(Some(instant)),
-                Err(_) => language.written_date(&text),
-            },
-            _ => language.known_term(group, &text).map_or(text, str::to_owned),
-        };
-    }
-    fact.label = names.iter().map(|name| language.term("field", name)).collect::<Vec<_>>().join(", ");
-    fact
+fn measure_facts(language: Language, measure: &Measure) -> Vec<Fact> {
+    let label = |field: &str| language.term("field", field);
+    let date = |field: &str, day: Option<PartialDate>| Fact::several(&label(field), day.map(|day| language.date(day)));
+    let facts = [
+        Fact::several(&label("imposes"), measure.imposes.iter().map(|kind| language.term("imposes", kind.as_str()))),
+        Fact::several(&label("legal_act"), [&measure.legal_act]),
+        Fact::several(&label("programme"), [&measure.programme]),
+        Fact::several(&label("reference"), &measure.reference),
+        date("from", Some(measure.from)),
+        date("until", measure.until),
+    ];
+    facts.into_iter().flatten().collect()
 }
 
 #[cfg(test)]
@@ -76,32 +79,33 @@ mod tests {
 
     use super::*;
 
-    fn lines(details: &Value) -> Vec<String> {
+    fn lines(details: serde_json::Value) -> Vec<String> {
         let line = |fact: Fact| {
             let values: Vec<&str> = fact.values.iter().map(|value| value.text.as_str()).collect();
             format!("{}: {}", fact.label, values.join("; "))
         };
-        stated(Language::French, details).into_iter().map(line).collect()
+        stated(Language::French, &serde_json::from_value(details).unwrap()).into_iter().map(line).collect()
     }
 
     #[test]
     fn an_approver_sees_the_reasons_and_measures_of_an_action() {
-        let vote = json!({
-            "action": { "vote": { "ballot": "a6", "choice": "no", "reason": "C’est lui.", "replaces": null, "command_id": "90" } },
-            "statement": "Somebody else was meant.",
-        });
-        assert_eq!(lines(&vote), ["motifs de l’État qui propose: Somebody else was meant.", "motif: C’est lui."]);
-        let silent = json!({ "action": { "vote": { "ballot": "a6", "choice": "yes", "reason": null } } });
-        assert!(lines(&silent).is_empty());
+        let (ballot, command_id, entry) = ("a6".repeat(32), "90".repeat(16), "CW-2026-0001");
+        let vote = |reason: Option<&str>| json!({ "vote": { "ballot": ballot, "choice": "no", "reason": reason, "replaces": null, "command_id": command_id } });
+        let with_reason = json!({ "action": vote(Some("C’est lui.")), "statement": "Somebody else was meant." });
+        assert_eq!(lines(with_reason), ["motifs de l’État qui propose: Somebody else was meant.", "motif: C’est lui."]);
+        assert!(lines(json!({ "action": vote(None) })).is_empty());
 
-        let measure =
-            json!({ "id": "FR-1", "legal_act": "Arrêté 3", "imposes": ["asset_freeze"], "from": "2026-02-03" });
-        let attach = json!({ "action": { "attach_measure": { "entry": "CW-2026-0001", "measure": measure } } });
-        let said = ["impose: gel des avoirs", "acte juridique: Arrêté 3", "à partir du: 3 février 2026"];
-        let mut shown = lines(&attach);
-        shown.sort_by_key(|line| said.iter().position(|known| known == line));
-        assert_eq!(shown, said);
-        let end = json!({ "action": { "end_measure": { "measure": "FR-1" } }, "change": { "after": measure } });
-        assert_eq!(lines(&end).len(), 3);
+        let measure = json!({ "id": "FR-1", "programme": "P", "legal_act": "Arrêté 3", "imposes": ["asset_freeze"], "from": "2026-02-03" });
+        let facts = [
+            "impose: gel des avoirs",
+            "acte juridique: Arrêté 3",
+            "régime de sanctions: P",
+            "à partir du: 3 février 2026",
+        ];
+        let attach = json!({ "attach_measure": { "entry": entry, "measure": measure, "command_id": command_id } });
+        assert_eq!(lines(json!({ "action": attach })), facts);
+        let end = json!({ "end_measure": { "entry": entry, "measure": "FR-1", "ended": "2026-03-04", "command_id": command_id } });
+        let ended = lines(json!({ "action": end, "change": { "before": measure } }));
+        assert_eq!(ended, [facts.as_slice(), &["a pris fin le: 4 mars 2026"]].concat());
     }
 }

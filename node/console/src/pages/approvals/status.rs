@@ -1,6 +1,6 @@
-//! The state of an approval, as a tag.
+//! The status of an approval, as a tag.
 
-use comity_client::answer::Approval;
+use comity_client::answer::{Approval, ApprovalState};
 
 use super::words::Words;
 use crate::language::Language;
@@ -8,15 +8,15 @@ use crate::parts::{Cell, Tone};
 
 pub(crate) fn state(language: Language, approval: &Approval) -> Cell {
     let words = Words::of(language);
-    let (text, tone) = match approval.state.as_str() {
-        "pending" => (words.pending, Tone::Waiting),
-        "running" => (words.running, Tone::Waiting),
-        "done" => (words.done, Tone::Calm),
-        "refused" if approval.is_taken_back() => (words.taken_back, Tone::Calm),
-        "refused" => (words.refused, Tone::Alarm),
-        "failed" => (words.failed, Tone::Alarm),
-        "expired" => (words.expired, Tone::Alarm),
-        other => return Cell::from(other),
+    let (text, tone) = match approval.state {
+        ApprovalState::Pending => (words.pending, Tone::Waiting),
+        ApprovalState::Running => (words.running, Tone::Waiting),
+        ApprovalState::Done => (words.done, Tone::Calm),
+        ApprovalState::Refused if approval.is_withdrawn() => (words.withdrawn, Tone::Calm),
+        ApprovalState::Refused => (words.refused, Tone::Alarm),
+        ApprovalState::Failed => (words.failed, Tone::Alarm),
+        ApprovalState::Expired => (words.expired, Tone::Alarm),
+        ApprovalState::Unknown => (words.unknown, Tone::Waiting),
     };
     Cell::tag(text, tone)
 }

@@ -5,7 +5,7 @@ use comity_client::accesses::{Seen, Tally, Touch, each};
 
 use super::proof::{self, Proof};
 use super::question::{self, Kind, Question};
-use super::rows;
+use super::{rows, unverified};
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::parts::{Cell, Form, Item, NextPage, Table};
@@ -16,9 +16,9 @@ use crate::visit::Visit;
 texts! { struct Words {
     ask: "Look it up", "Rechercher";
     nothing: "Nothing in the log matches.", "Rien dans le journal ne correspond.";
-    archived: "Entries before number {} lie in archive files, which are not searched here. Your administrator has them.", "Les entrées antérieures au numéro {} se trouvent dans des fichiers d’archive, qui ne sont pas consultés ici. Votre administrateur les détient.";
-    left_out: "{} accesses are left out, since there are too many kinds of them. Choose a shorter time.", "{} accès sont omis, car il y en a de trop de sortes. Choisissez une période plus courte.";
-    others: "Who saw a copy at a partner’s ministry stands in that partner’s own log.", "Les personnes qui ont vu une copie chez un partenaire figurent dans le journal de ce partenaire.";
+    archived: "Entries before number {} are in archive files, which are not searched here. Your administrator has them.", "Les entrées antérieures au numéro {} se trouvent dans des fichiers d’archive, qui ne sont pas consultés ici. Votre administrateur les détient.";
+    left_out: "{} accesses are left out, since there are too many kinds of them. Choose a shorter period.", "{} accès sont omis, car il y en a de trop de sortes. Choisissez une période plus courte.";
+    others: "Who saw a copy at a partner’s ministry is recorded in that partner’s own log.", "Les personnes qui ont vu une copie chez un partenaire figurent dans le journal de ce partenaire.";
     all: "Other questions", "Autres questions";
 } }
 
@@ -69,10 +69,11 @@ pub(super) async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Probl
 async fn find(visit: &Visit, kind: Kind, question: &Question) -> Result<(Vec<(Touch, Seen)>, Vec<String>), Problem> {
     let words = Words::of(visit.language);
     let mut tally = Tally::default();
-    let archived = each(visit.node(), question.filter.clone(), |access| {
+    let archived = each(visit.node(), &question.filter, |access| {
         question.rows(access).into_iter().for_each(|row| tally.add(row, access));
     })
-    .await?;
+    .await
+    .map_err(|error| unverified::not_read(visit.language, error))?;
     let mut rows: Vec<(Touch, Seen)> = tally.rows().map(|(touch, seen)| (touch.clone(), *seen)).collect();
     rows.sort_by_key(|(_, seen)| seen.first_leaf);
     let counted = |text: &str, number: u64| (number > 0).then(|| fill(text, &[&number.to_string()]));

@@ -6,6 +6,7 @@ use comity_core::access::Attested;
 use jiff::Timestamp;
 
 use super::question::Question;
+use super::unverified::not_proven;
 use crate::language::Language;
 use crate::parts::{Cell, Fact};
 use crate::problem::Problem;
@@ -13,18 +14,18 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    proven: "What is shown here is proved", "Ce qui est affiché ici est prouvé";
-    proven_sentence: "The first and the last entry behind each row were checked on this machine: they stand in the log as they were written, and other states have cosigned it since.", "La première et la dernière entrée de chaque ligne ont été vérifiées sur cette machine : elles figurent dans le journal telles qu’elles ont été écrites, et d’autres États l’ont cosigné depuis.";
-    alone: "Other states have not vouched for all of this yet", "D’autres États ne se sont pas encore portés garants de tout ceci";
-    alone_sentence: "The entries stand in the log that your ministry’s node signed. Until enough other states have cosigned it, that node alone vouches for them. They are asked each minute: look again then.", "Les entrées figurent dans le journal signé par le nœud de votre ministère. Tant que trop peu d’autres États l’ont cosigné, ce nœud seul s’en porte garant. Ils sont sollicités chaque minute : consultez de nouveau cette page ensuite.";
+    proven: "What is shown here is verified", "Ce qui est affiché ici est vérifié";
+    proven_sentence: "The first and the last entry behind each row were verified on this machine: they are in the log unchanged, and other states have cosigned it since.", "La première et la dernière entrée de chaque ligne ont été vérifiées sur cette machine : elles figurent dans le journal telles qu’elles ont été écrites, et d’autres États l’ont cosigné depuis.";
+    alone: "Other states have not cosigned all of this yet", "D’autres États n’ont pas encore cosigné tout ceci";
+    alone_sentence: "The entries are in the log that your ministry’s node signed. Until enough other states have cosigned it, they are signed only by that node. Cosignatures are requested every minute: reload this page then.", "Les entrées figurent dans le journal signé par le nœud de votre ministère. Tant que trop peu d’autres États l’ont cosigné, elles ne sont signées que par ce nœud. Ils sont sollicités chaque minute : consultez de nouveau cette page ensuite.";
     cosigned: "Other states have cosigned the log", "D’autres États ont cosigné le journal";
-    cosigned_sentence: "Nobody can change an entry of it unseen.", "Personne ne peut en modifier une entrée sans que cela se voie.";
+    cosigned_sentence: "Any change to an entry would be detected.", "Personne ne peut en modifier une entrée sans que cela se voie.";
     by: "Cosigned by", "Cosigné par";
     nobody: "nobody yet", "personne pour le moment";
     of: "{} of {} other states; {} are needed", "{} des {} autres États ; {} sont nécessaires";
     up_to: "Up to entry", "Jusqu’à l’entrée";
     when: "Last cosigned", "Dernière cosignature";
-    other: "an entry of the access log is not what the node’s search said", "une entrée du journal des accès n’est pas ce que la recherche du nœud a indiqué";
+    other: "an entry of the access log differs from the result of the node’s search", "une entrée du journal des accès n’est pas ce que la recherche du nœud a indiqué";
 } }
 
 /// The content of the box below an answer.
@@ -37,7 +38,7 @@ pub(super) struct Proof {
 
 /// For the log as a whole.
 pub(super) async fn of_log(visit: &Visit) -> Result<Vec<Fact>, Problem> {
-    let cosigned = cosigned_checkpoint(visit.node()).await?;
+    let cosigned = cosigned_checkpoint(visit.node()).await.map_err(|error| not_proven(visit.language, error))?;
     Ok(facts(visit.language, cosigned.checkpoint.size, &cosigned.attested))
 }
 
@@ -49,7 +50,7 @@ pub(super) async fn of_rows(visit: &Visit, question: &Question, rows: &mut [(Tou
     leaves.sort_unstable();
     leaves.dedup();
     if leaves.is_empty() {
-        let cosigned = cosigned_checkpoint(visit.node()).await?;
+        let cosigned = cosigned_checkpoint(visit.node()).await.map_err(|error| not_proven(visit.language, error))?;
         let (title, sentence, is_whole) = match cosigned.is_confirmed {
             true => (words.cosigned, words.cosigned_sentence, true),
             false => (words.alone, words.alone_sentence, false),
@@ -61,7 +62,7 @@ pub(super) async fn of_rows(visit: &Visit, question: &Question, rows: &mut [(Tou
             facts: facts(language, cosigned.checkpoint.size, &cosigned.attested),
         });
     }
-    let proven = prove(visit.node(), leaves).await?;
+    let proven = prove(visit.node(), leaves).await.map_err(|error| not_proven(language, error))?;
     for (touch, seen) in rows {
         for (leaf, at) in [(seen.first_leaf, &mut seen.first), (seen.last_leaf, &mut seen.last)] {
             // INVARIANT: a row is only called proved if the proved entry says the same.

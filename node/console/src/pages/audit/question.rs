@@ -2,11 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use comity_client::accesses::{Access, Part, Touch, host};
-use comity_client::wire::to_wire;
+use comity_client::accesses::{Access, AccessFilter, Part, Touch, host};
+use comity_core::access::Outcome;
 use comity_core::list::EntryId;
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
-use comity_proto::v1;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
@@ -28,13 +27,13 @@ texts! { struct Words {
     id: "Number of the record", "Numéro du document";
     id_hint: "Such as FR-P-8K3M9QXT2V4N6R7W. In the answers here, each number leads to this question.", "Par exemple FR-P-8K3M9QXT2V4N6R7W. Dans les réponses, chaque numéro mène à cette question.";
     name: "Name", "Nom";
-    name_hint: "As it stands at the top of their pages and in the answers here, such as desk-1.", "Tel qu’il figure en haut de leurs pages et dans les réponses, par exemple desk-1.";
+    name_hint: "As it appears at the top of their pages and in the answers here, such as desk-1.", "Tel qu’il figure en haut de leurs pages et dans les réponses, par exemple desk-1.";
     role: "In which role?", "Dans quel rôle ?";
     party: "Partner", "Partenaire";
     since: "From", "Du";
     since_hint: "The first day, such as 1 December 2026. Leave it empty to begin with the oldest entry.", "Le premier jour, par exemple 1er décembre 2026. Laissez vide pour commencer à l’entrée la plus ancienne.";
     until: "To", "Au";
-    until_hint: "The last day. Leave it empty to go on to today.", "Le dernier jour. Laissez vide pour aller jusqu’à aujourd’hui.";
+    until_hint: "The last day. Leave it empty to include today.", "Le dernier jour. Laissez vide pour aller jusqu’à aujourd’hui.";
     no_id: "Write the whole number, such as FR-P-8K3M9QXT2V4N6R7W.", "Écrivez le numéro entier, par exemple FR-P-8K3M9QXT2V4N6R7W.";
     no_name: "Write a name such as desk-1.", "Écrivez un nom tel que desk-1.";
     choose: "Choose one of these.", "Choisissez une de ces possibilités.";
@@ -104,7 +103,7 @@ pub(super) async fn fields(visit: &Visit, kind: Kind) -> Result<Vec<Item>, Probl
         }
         Kind::Partner => {
             let parties = roster::others(visit).await?;
-            let parties = parties.iter().map(|party| choice("party", party, language.member(party)));
+            let parties = parties.iter().map(|party| choice("party", party.as_str(), language.member(party.as_str())));
             vec![Item::Choices(visit.choices("party", words.party, parties.collect()))]
         }
         Kind::Refused => Vec::new(),
@@ -118,7 +117,7 @@ pub(super) async fn fields(visit: &Visit, kind: Kind) -> Result<Vec<Item>, Probl
 #[derive(Debug)]
 pub(super) struct Question {
     kind: Kind,
-    pub(super) filter: v1::AccessRecordFilter,
+    pub(super) filter: AccessFilter,
 }
 
 impl Question {
@@ -129,23 +128,23 @@ impl Question {
 
     fn read(visit: &Visit, kind: Kind, fields: &Fields) -> Result<Self, Problem> {
         let words = Words::of(visit.language);
-        let mut filter = v1::AccessRecordFilter::default();
+        let mut filter = AccessFilter::default();
         match kind {
             Kind::Record => {
                 let typed = fields.get("record");
-                filter.resource = whole_id(typed).ok_or_else(|| Problem::field("record", words.no_id))?;
+                filter.resource = Some(whole_id(typed).ok_or_else(|| Problem::field("record", words.no_id))?);
             }
             Kind::Person => {
                 let role = fields.get("role").parse().map_err(|_| Problem::field("role", words.choose))?;
                 let name = fields.get("name").to_ascii_lowercase();
                 let id = SpiffeId::new(visit.node().row().trust_domain.clone(), role, &name);
-                filter.who = id.map_err(|_| Problem::field("name", words.no_name))?.to_string();
+                filter.who = Some(id.map_err(|_| Problem::field("name", words.no_name))?);
             }
             Kind::Partner => {
                 let party = fields.get("party").parse::<MemberId>();
-                filter.member = party.map_err(|_| Problem::field("party", words.choose))?.to_string();
+                filter.member = Some(party.map_err(|_| Problem::field("party", words.choose))?);
             }
-            Kind::Refused => filter.outcome = "denied".to_owned(),
+            Kind::Refused => filter.outcome = Some(Outcome::Denied),
         }
         let day = |name: &str| match fields.get(name) {
             "" => Ok(None),
@@ -155,8 +154,8 @@ impl Question {
         if since.zip(until).is_some_and(|(since, until)| until < since) {
             return Err(Problem::field("until", words.order));
         }
-        filter.since = since.and_then(begin).map(to_wire);
-        filter.until = until.and_then(end).map(to_wire);
+        filter.since = since.and_then(begin);
+        filter.until = until.and_then(end);
         Ok(Self { kind, filter })
     }
 
@@ -166,13 +165,13 @@ impl Question {
     }
 
     fn row(&self, touch: Touch) -> Option<Touch> {
-        let is_policy = matches!(touch.part, Part::Sent | Part::TakenBack);
+        let is_policy = matches!(touch.part, Part::Sent | Part::Withdrawn);
         let policies = if is_policy { touch.policies } else { BTreeSet::new() };
         let touch = Touch { version: String::new(), policies, ..touch };
         match self.kind {
-            Kind::Record if touch.resource != self.filter.resource => None,
+            Kind::Record if self.filter.resource.as_ref() != Some(&touch.resource) => None,
             Kind::Person if touch.resource.is_empty() => None,
-            Kind::Partner if !matches!(touch.part, Part::Sent | Part::TakenBack) => None,
+            Kind::Partner if !matches!(touch.part, Part::Sent | Part::Withdrawn) => None,
             // The port does not identify the caller.
             Kind::Refused | Kind::Record => Some(Touch { who: host(&touch.who).to_owned(), ..touch }),
             Kind::Person | Kind::Partner => Some(touch),

@@ -1,12 +1,15 @@
 //! The rows of an answer in words. Ids are links to further questions.
 
 use comity_client::accesses::{Part, Seen, Touch};
+use comity_client::answer::BallotKind;
+use comity_core::rpc::Rpc;
 use comity_core::{Role, SpiffeId};
 use jiff::tz::TimeZone;
 
 use super::question::{Kind, whole_id};
 use crate::fields::address;
 use crate::language::Language;
+use crate::motion::kind_name;
 use crate::parts::{Cell, Table, Tone};
 use crate::texts::{fill, texts};
 
@@ -23,7 +26,7 @@ texts! { struct Words {
     last: "Last", "Dernière fois";
     refused: "refused", "refusé";
     received: "received it", "réception";
-    taken_back: "had it taken back", "reprise";
+    withdrawn: "lost access to it", "retrait de l’accès";
     once: "once", "une fois";
     several: "{} times", "{} fois";
     towards: "towards {}", "envers : {}";
@@ -32,11 +35,11 @@ texts! { struct Words {
     approval: "Approval", "Approbation";
     entry: "Entry of the agreed list", "Inscription sur la liste commune";
     policy: "What {} may see", "Accès d’un partenaire : {}";
-    member: "{}: its part in the coalition", "{} : sa participation à la coalition";
+    member: "{}: its membership", "{} : son statut de membre";
     rule: "Rule for ballots: {}", "Règle pour les scrutins : {}";
     official_list: "Official list: {}", "Liste officielle : {}";
     more: "{} more", "{} autres";
-    failed_policy: "the policy {} has an error", "la règle {} contient une erreur";
+    failed_policy: "the policy {} has an error", "la politique {} contient une erreur";
     entries: "entries {} to {} of the log", "entrées {} à {} du journal";
     entry_number: "entry {} of the log", "entrée {} du journal";
 } }
@@ -72,14 +75,14 @@ fn when(language: Language, seen: &Seen) -> [Cell; 3] {
     let entries =
         if first == last { fill(words.entry_number, &[&first]) } else { fill(words.entries, &[&first, &last]) };
     let times = seen.times.to_string();
-    let said = if seen.times == 1 { words.once.to_owned() } else { fill(words.several, &[&times]) };
-    [Cell::from(said).saved(times).note(entries), time(seen.first), time(seen.last)]
+    let how_often = if seen.times == 1 { words.once.to_owned() } else { fill(words.several, &[&times]) };
+    [Cell::from(how_often).saved(times).note(entries), time(seen.first), time(seen.last)]
 }
 
 /// A partner, a person or an address. Partners and people of this ministry are links to the questions about them.
 fn who(language: Language, touch: &Touch) -> Cell {
     let party = touch.party.as_ref().map(|party| (party, language.member(party.as_str())));
-    if let (Part::Sent | Part::TakenBack | Part::Received, Some((code, name))) = (touch.part, party) {
+    if let (Part::Sent | Part::Withdrawn | Part::Received, Some((code, name))) = (touch.part, party) {
         return Cell::link(name, address("/audit/partner", [("party", code.as_str())]));
     }
     let name = party.map(|(_, name)| name.to_owned()).unwrap_or_default();
@@ -98,13 +101,19 @@ fn who(language: Language, touch: &Touch) -> Cell {
 }
 
 /// What a name in the log means. One without words in `terms.tsv`, such as that of a file, is shown as it is.
-fn said(language: Language, group: &str, name: &str) -> String {
+fn in_words(language: Language, group: &str, name: &str) -> String {
     language.known_term(group, name).unwrap_or(name).to_owned()
 }
 
 /// Some actions have details after their name: `unlisted /a/path`, `start unconfirmed, 1 of 2 heard`.
 fn action(language: Language, touch: &Touch) -> Cell {
     let action = touch.action.as_str();
+    if let Some(rpc) = Rpc::find(action) {
+        return match language {
+            Language::English => rpc.english.into(),
+            Language::French => rpc.french.into(),
+        };
+    }
     let before = |mark: &str| action.split_once(mark).map_or(action, |(name, _)| name);
     let known = [action, before(", "), before(" ")].into_iter().find_map(|name| language.known_term("action", name));
     known.unwrap_or(action).into()
@@ -114,9 +123,9 @@ fn done(language: Language, touch: &Touch) -> Cell {
     let words = Words::of(language);
     match touch.part {
         Part::Sent => words.received.into(),
-        Part::TakenBack => words.taken_back.into(),
+        Part::Withdrawn => words.withdrawn.into(),
         Part::Refused => Cell::tag(words.refused, Tone::Alarm).note(action(language, touch).text),
-        _ => action(language, touch),
+        Part::Person | Part::Received | Part::Other => action(language, touch),
     }
 }
 
@@ -124,14 +133,14 @@ fn done(language: Language, touch: &Touch) -> Cell {
 fn sees(language: Language, touch: &Touch) -> Cell {
     let policies = touch.policies.iter().map(|policy| match policy.strip_prefix("error:") {
         Some(policy) => fill(Words::of(language).failed_policy, &[policy]),
-        None => said(language, "because", policy),
+        None => in_words(language, "because", policy),
     });
     let policies = policies.collect::<Vec<_>>().join(", ");
-    Cell::from(said(language, "view", &touch.view)).long_note(&policies, &short(&policies))
+    Cell::from(in_words(language, "view", &touch.view)).long_note(&policies, &short(&policies))
 }
 
 fn why(language: Language, touch: &Touch) -> Cell {
-    said(language, "reason", &touch.reason).into()
+    in_words(language, "reason", &touch.reason).into()
 }
 
 /// The record or other object, with its number as a link to the question who saw it.
@@ -159,7 +168,7 @@ fn named(language: Language, name: &str) -> Cell {
         return fill(words.member, &[language.member(member)]).into();
     }
     if let Some(kind) = name.strip_prefix("rules/") {
-        return fill(words.rule, &[&language.term("ballot", kind)]).into();
+        return fill(words.rule, &[kind_name(language, BallotKind::from_word(kind))]).into();
     }
     if let Some(count) = name.strip_suffix(" more") {
         return fill(words.more, &[count]).into();
@@ -168,7 +177,7 @@ fn named(language: Language, name: &str) -> Cell {
     let (list, record) = name.split_once(':').unwrap_or((name, ""));
     match language.known_term("official_list", list) {
         Some(list) => Cell::from(fill(words.official_list, &[list])).note(record),
-        None => said(language, "resource", name).into(),
+        None => in_words(language, "resource", name).into(),
     }
 }
 
@@ -218,18 +227,19 @@ mod tests {
         };
         for (name, words) in [
             ("unlisted /comity.v1.X/Y", "asked for something that the node does not offer"),
-            ("start unconfirmed, 1 of 2 heard", "let the node serve before other states had confirmed its access log"),
+            ("start unconfirmed, 1 of 2 heard", "started the node before other states had confirmed its access log"),
+            ("RecordService/GetRecord", "opened it"),
             ("handshake operator", "tried to connect as one of your people"),
         ] {
             assert_eq!(action(Language::English, &touch(name, "list")).text, words);
         }
         for (name, words) in [
-            ("member/DE", "Allemagne : sa participation à la coalition"),
-            ("rules/delist", "Règle pour les scrutins : Retirer de la liste"),
+            ("member/DE", "Allemagne : son statut de membre"),
+            ("rules/delist", "Règle pour les scrutins : Radier"),
             ("eu-fsf:EU.27.28", "Liste officielle : Union européenne"),
             ("un-sc", "Liste officielle : Conseil de sécurité de l’ONU"),
             ("3 more", "3 autres"),
-            ("gaps", "Personnes et organismes absents de la liste commune"),
+            ("gaps", "Lacunes de la liste commune"),
         ] {
             assert_eq!(thing(Language::French, &touch("x", name)).text, words);
         }

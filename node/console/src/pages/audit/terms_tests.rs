@@ -1,18 +1,19 @@
-//! Every name that the node can write into its access log has words here. The names are looked for in the node's source, because this crate
-//! does not use the node's crates.
+//! Every name that the node can write into its access log has words here, except for RPCs, whose rows have them. The names are looked for in
+//! the node's source, because this crate does not use the node's crates.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use comity_core::access::{LOG_WRITTEN_AGAIN, PAGE_RECEIVED, PAGE_SENT, SEGMENT_ARCHIVED, TABLED};
+use comity_core::reason::Reason;
 use comity_core::recall;
 use comity_core::release::HardRule;
 
 use crate::language::Language;
 
-/// The crates that write into the access log.
-const SOURCES: [&str; 2] = ["node/app/src", "node/api/src"];
+/// The code that chooses names for the access log.
+const SOURCES: [&str; 3] = ["node/app/src", "node/api/src", "node/core/src/action"];
 
 /// Expressions that put a name into an access record, each with the group of its words.
 const WRITTEN_BY: [(&str, &str); 8] = [
@@ -100,15 +101,9 @@ fn written() -> BTreeSet<(String, String)> {
     names
 }
 
-/// Why calls and connections are refused: each text that is written like a reason.
+/// Why calls and connections are refused.
 fn reasons() -> BTreeSet<String> {
-    let is_reason = |text: &&str| text.len() > 3 && text.bytes().all(|b| b.is_ascii_uppercase() || b == b'_');
-    let mut reasons = BTreeSet::new();
-    let refusals = without_tests(&repository().join("node/core/src/list/refusal.rs"));
-    for code in SOURCES.iter().flat_map(|folder| code_in(&repository().join(folder))).chain([refusals]) {
-        let code = code.replace("env!(\"", "env!(");
-        reasons.extend(code.split('"').filter(is_reason).map(str::to_owned));
-    }
+    let mut reasons: BTreeSet<String> = Reason::ALL.iter().map(|reason| reason.as_str().to_owned()).collect();
     for file in ["acceptor.rs", "refusal.rs"] {
         let code = without_tests(&repository().join("node/identity/src").join(file));
         let is_reason = |text: &&str| {
@@ -117,25 +112,8 @@ fn reasons() -> BTreeSet<String> {
         reasons.extend(code.split('"').filter(is_reason).map(str::to_owned));
     }
     // A refusal without a reason of its own is recorded by the name of its gRPC code.
-    reasons.extend((1..=16).map(|code| format!("{:?}", tonic::Code::from_i32(code))));
+    reasons.extend((1..=16).map(|code| format!("{:?}", comity_client::StatusCode::from_i32(code))));
     reasons
-}
-
-/// `Service/Method` of each RPC.
-fn rpcs() -> Vec<String> {
-    let mut rpcs = Vec::new();
-    for file in fs::read_dir(repository().join("proto/comity/v1")).unwrap() {
-        let text = fs::read_to_string(file.unwrap().path()).unwrap();
-        let mut service = "";
-        for line in text.lines().map(str::trim) {
-            if let Some(rest) = line.strip_prefix("service ") {
-                service = rest.split([' ', '{']).next().unwrap();
-            } else if let Some(rest) = line.strip_prefix("rpc ") {
-                rpcs.push(format!("{service}/{}", rest.split('(').next().unwrap()));
-            }
-        }
-    }
-    rpcs
 }
 
 #[test]
@@ -144,7 +122,6 @@ fn every_name_in_the_access_log_has_a_translation() {
     assert!(names.contains(&("resource".to_owned(), "gaps".to_owned())), "{names:?}");
     assert!(names.contains(&("action".to_owned(), "declare loss".to_owned())), "{names:?}");
     let mut add = |group: &str, more: Vec<String>| names.extend(more.into_iter().map(|name| (group.to_owned(), name)));
-    add("action", rpcs());
     let actions = [PAGE_SENT, PAGE_RECEIVED, TABLED, LOG_WRITTEN_AGAIN, SEGMENT_ARCHIVED, "handshake"];
     add("action", actions.map(str::to_owned).into());
     add("action", ["peer", "operator"].map(|port| format!("handshake {port}")).into());
@@ -152,9 +129,7 @@ fn every_name_in_the_access_log_has_a_translation() {
     add("view", recall::Answer::ALL.map(|answer| answer.as_str().to_owned()).into());
     let reasons = reasons();
     assert!(reasons.contains("ROLE_NOT_ALLOWED") && reasons.contains("not_tls"), "{reasons:?}");
-    // The node's warnings are written like reasons, and are shown on the start page.
-    let is_warning = |name: &String| Language::English.known_term("warning", name).is_some();
-    add("reason", reasons.into_iter().filter(|name| !is_warning(name)).collect());
+    add("reason", reasons.into_iter().collect());
 
     let lacks_words = |(group, name): &&(String, String)| Language::English.known_term(group, name).is_none();
     let missing: Vec<_> = names.iter().filter(lacks_words).collect();

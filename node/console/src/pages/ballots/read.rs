@@ -1,18 +1,17 @@
 //! Reading a ballot from the node.
 
 use comity_client::Tabled;
-use comity_client::answer::Ballot;
-use comity_proto::v1;
+use comity_client::answer::{Ballot, BallotError};
 
 use crate::problem::Problem;
 use crate::visit::Visit;
 
 /// Reads the ballot in the address and checks its text against its id.
 pub(super) async fn read(visit: &Visit) -> Result<(Ballot, Tabled), Problem> {
-    let id = visit.id("id");
-    let answer = visit.node().ballots().get_ballot(v1::GetBallotRequest { id: id.to_owned() }).await?.into_inner();
-    if !answer.id.starts_with(&id.to_ascii_lowercase()) {
-        return Err(Problem::NotProved(answer.id));
-    }
-    Ok(Ballot::read(visit.node(), answer)?)
+    let ballot = Ballot::find(visit.node(), visit.id("id")).await.map_err(|error| match error {
+        BallotError::Call(error) => Problem::from(error),
+        BallotError::Wrong(error) => Problem::from(error),
+    })?;
+    let tabled = ballot.tabled(visit.node())?;
+    Ok((ballot, tabled))
 }

@@ -1,10 +1,10 @@
 //! Adds a measure of this state to an entry. No ballot is needed.
 
-use comity_client::answer::Entry;
+use comity_client::answer::{self, Entry, EntryFilter};
 use comity_core::Role;
-use comity_core::list::{Command, Measure};
+use comity_core::list::{Command, EntryId, Measure};
 use comity_core::proposal::PublicPart;
-use comity_proto::v1;
+use comity_core::subject::Slug;
 
 use super::entry::entry_of;
 use crate::marking::HighestMarking;
@@ -19,7 +19,8 @@ texts! { struct Words {
     title: "Add a measure against {}", "Ajouter une mesure visant {}";
     intro: "Each state decides on its own measures. Nobody votes on this; it is published with the entry.", "Chaque État décide de ses propres mesures. Personne ne vote à ce sujet ; la mesure est publiée avec l’inscription.";
     imposes: "What does your state impose?", "Qu’impose votre État ?";
-    sought: "The entry asks for this.", "L’inscription le demande.";
+    sought: "The entry calls for this.", "L’inscription le demande.";
+    choose: "Choose from the measures that are offered.", "Choisissez parmi les mesures proposées.";
     legal_act: "Legal act", "Acte juridique";
     legal_act_hint: "As your official journal names it, such as “Arrêté du 3 février 2026”.", "Tel que le nomme votre journal officiel, par exemple « Arrêté du 3 février 2026 ».";
     programme: "Sanctions programme", "Régime de sanctions";
@@ -29,9 +30,11 @@ texts! { struct Words {
     from_hint: "Such as 3 February 2026.", "Par exemple 3 février 2026.";
     until: "In force until, if that is known already", "En vigueur jusqu’au, si c’est déjà connu";
     sentence: "once a second person of your ministry has approved it, it is published for everybody. It can be ended later, and stays in the history.", "une fois approuvée par une seconde personne de votre ministère, la mesure est publiée pour tous. Elle peut être levée plus tard, et reste dans l’historique.";
-    send: "Ask for approval", "Demander l’approbation";
+    send: "Request approval", "Demander l’approbation";
 } }
 
+/// How many entries are searched for a programme that this state has named before.
+const SEARCHED_MAX: usize = 50;
 /// The most frequent measures.
 const USUAL: [&str; 3] = ["asset_freeze", "travel_ban", "funds_ban"];
 
@@ -69,51 +72,38 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 /// The programme that this state has named before, on this entry or on one of the first of the list. Empty if there is none.
 async fn programme(visit: &Visit, entry: &Entry) -> Result<String, Problem> {
     let own = |entry: &Entry| {
-        let measure = entry.measures.iter().rfind(|measure| measure.member == visit.person.member.as_str());
+        let measure = entry.measures.iter().rfind(|measure| measure.member == visit.person.member);
         measure.map(|measure| measure.programme.clone())
     };
     if let Some(programme) = own(entry) {
         return Ok(programme);
     }
-    let entries = visit.node().list().list_entries(v1::ListEntriesRequest::default()).await?.into_inner().entries;
-    Ok(entries.into_iter().rev().find_map(|entry| own(&Entry::from(entry))).unwrap_or_default())
+    let (entries, _) = Entry::list(visit.node(), &EntryFilter::default(), SEARCHED_MAX).await?;
+    Ok(entries.iter().rev().find_map(own).unwrap_or_default())
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
-    let entry = visit.id("id").to_owned();
-    let date = |name: &str| match visit.typed(name) {
-        "" => Ok(String::new()),
-        text => visit.language.read_date(text).map(|date| date.to_string()).map_err(|why| Problem::field(name, why)),
-    };
+    let entry: EntryId = visit.parsed_id("id")?;
+    let measure = typed_measure(visit)?;
+    let approval = answer::Measure::attach(visit.node(), &entry, &measure).await?;
+    let is_asked = |command: &Command| matches!(command, Command::AttachMeasure(attach) if attach.entry == entry && attach.measure == measure);
+    signatures::deferred(visit, format!("/list/{entry}"), approval, is_asked).await
+}
+
+fn typed_measure(visit: &Visit) -> Result<Measure, Problem> {
+    let date = |name: &str| visit.language.read_date(visit.typed(name)).map_err(|why| Problem::field(name, why));
+    let optional = |name: &str| Some(visit.typed(name)).filter(|text| !text.is_empty()).map(str::to_owned);
+    let imposes: Result<Vec<Slug>, _> = visit.typed.all("measure.imposes").map(str::parse).collect();
     // A measure needs an id that was never used. The id of the request is one.
-    let request_id = visit.request_id();
-    let drawn: String = request_id.chars().filter(char::is_ascii_alphanumeric).take(10).collect();
-    let measure = v1::Measure {
-        id: format!("{}-{}", visit.person.member, drawn.to_ascii_uppercase()),
+    let unique: String = visit.request_id().chars().filter(char::is_ascii_alphanumeric).take(10).collect();
+    let id = format!("{}-{}", visit.person.member, unique.to_ascii_uppercase());
+    Ok(Measure {
+        id: id.parse().map_err(|_| Problem::OldForm)?,
         programme: visit.typed("measure.programme").to_owned(),
         legal_act: visit.typed("measure.legal_act").to_owned(),
-        reference: visit.typed("measure.reference").to_owned(),
-        imposes: visit.typed.all("measure.imposes").map(str::to_owned).collect(),
+        reference: optional("measure.reference"),
+        imposes: imposes.map_err(|_| Problem::field("measure.imposes", Words::of(visit.language).choose))?,
         from: date("measure.from")?,
-        until: date("measure.until")?,
-        ..Default::default()
-    };
-    let asked = measure.clone();
-    let request = v1::AttachMeasureRequest { entry: entry.clone(), measure: Some(measure), request_id };
-    let approval = visit.node().list().attach_measure(request).await?.into_inner();
-    signatures::deferred(visit, format!("/list/{entry}"), approval, |command| match command {
-        Command::AttachMeasure(attach) => {
-            let same = &attach.measure;
-            attach.entry.to_string() == entry
-                && same.id.as_str() == asked.id
-                && same.legal_act == asked.legal_act
-                && same.programme == asked.programme
-                && same.reference.as_deref().unwrap_or_default() == asked.reference
-                && same.from.to_string() == asked.from
-                && same.until.map(|until| until.to_string()).unwrap_or_default() == asked.until
-                && same.imposes.iter().map(|kind| kind.as_str()).eq(asked.imposes.iter().map(String::as_str))
-        }
-        _ => false,
+        until: optional("measure.until").map(|_| date("measure.until")).transpose()?,
     })
-    .await
 }

@@ -1,26 +1,46 @@
-//! Reads an entry and describes its state.
+//! Reads an entry and describes its status.
 
-use comity_client::answer::Entry;
+use comity_client::answer::{Entry, EntryStatus};
+use comity_client::wire::text_or_empty;
+use comity_core::list::EntryId;
 
-use super::words::Words;
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
+use crate::texts::texts;
 use crate::visit::Visit;
 
-/// The state of an entry, as a tag.
-pub(super) fn standing(language: Language, entry: &Entry) -> Cell {
-    let tone = if entry.status == "listed" { Tone::Calm } else { Tone::Alarm };
-    let note = match entry.status.as_str() {
-        "merged" => entry.merged_into.clone(),
-        "delisted" => language.term("ground", &entry.ground),
-        _ if !entry.agreed => Words::of(language).not_agreed.to_owned(),
-        _ => String::new(),
-    };
-    Cell::tag(language.term("entry", &entry.status), tone).note(note)
+texts! { struct Words {
+    listed: "On the list", "Sur la liste";
+    delisted: "Delisted", "Radiée";
+    merged: "Merged into another entry", "Fusionnée avec une autre inscription";
+    unknown: "Unknown to this version", "Inconnu de cette version";
+    not_agreed: "adopted; the other nodes’ signatures are pending", "adoptée ; les signatures des autres nœuds sont attendues";
+} }
+
+/// The status of an entry, as a tag.
+pub(super) fn status(language: Language, entry: &Entry) -> Cell {
+    let words = Words::of(language);
+    match entry.status {
+        EntryStatus::Listed => {
+            Cell::tag(words.listed, Tone::Calm).note(if entry.agreed { "" } else { words.not_agreed })
+        }
+        EntryStatus::Delisted => {
+            let ground = entry.ground.map(|ground| language.term("ground", ground.as_str()));
+            Cell::tag(words.delisted, Tone::Alarm).note(ground.unwrap_or_default())
+        }
+        EntryStatus::Merged => Cell::tag(words.merged, Tone::Alarm).note(text_or_empty(entry.merged_into.as_ref())),
+        EntryStatus::Unknown => Cell::tag(words.unknown, Tone::Alarm),
+    }
+}
+
+/// The subject's name, or the entry's id if the name was erased.
+pub(super) fn name(entry: &Entry) -> String {
+    if entry.subject.is_empty() { entry.id.to_string() } else { entry.subject.clone() }
 }
 
 /// The entry in the address.
 pub(super) async fn entry_of(visit: &Visit) -> Result<Entry, Problem> {
-    Ok(Entry::get(visit.node(), visit.id("id")).await?)
+    let id: EntryId = visit.parsed_id("id")?;
+    Ok(Entry::get(visit.node(), &id).await?)
 }

@@ -1,16 +1,15 @@
 //! The history of an entry, the newest change last, with the changes of its text.
 
-use comity_client::answer::Publication;
-use comity_client::collect;
-use comity_core::list::{Authority, PublishedEvent};
+use comity_client::answer::PublicLeaf;
+use comity_core::list::{Authority, EntryId, PublishedEvent};
 use comity_core::proposal::PublicPart;
-use comity_proto::v1;
 
 use crate::case::Case;
 use crate::language::Language;
 use crate::parts::{Cell, Change, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
+use crate::unverified;
 use crate::visit::Visit;
 
 /// How many publications about one entry are shown.
@@ -21,26 +20,26 @@ texts! { struct Words {
     when: "When", "Date";
     what: "What", "Événement";
     by: "By", "Par";
+    listed: "Listed", "Inscription";
+    amended: "Amended", "Modification";
+    delisted: "Delisted: {}", "Radiation : {}";
+    merged: "Merged with another entry: {}", "Fusion avec une autre inscription : {}";
+    measure_attached: "Measure added: {} ({})", "Ajout d’une mesure : {} ({})";
+    reviewed: "Reviewed and kept", "Réexamen et maintien";
+    federation: "Change to the members or the rules", "Changement des membres ou des règles";
     members: "the states, on a proposal of {}", "les États, sur proposition de {}";
-    ended: "as of {}", "avec effet au {}";
+    measure_ended: "End of a measure: as of {}", "Fin d’une mesure : avec effet au {}";
     changed: "What changed on {}", "Ce qui a changé le {}";
 } }
 
 /// The history as a table, and the changes of the text.
-pub(super) async fn read(visit: &Visit, entry: &str) -> Result<(Table, Vec<Change>), Problem> {
+pub(super) async fn read(visit: &Visit, entry: &EntryId) -> Result<(Table, Vec<Change>), Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (leaves, _) = collect(LEAVES_MAX, |page_size, page_token| {
-        let (mut client, entry) = (visit.node().list(), entry.to_owned());
-        async move {
-            let request = v1::ListPublicationsRequest { page_size, page_token, entry };
-            let page = client.list_publications(request).await?.into_inner();
-            Ok((page.publications, page.next_page_token))
-        }
-    })
-    .await?;
+    let leaves = PublicLeaf::list(visit.node(), Some(entry), LEAVES_MAX).await?;
     let (mut rows, mut changes, mut before) = (Vec::new(), Vec::new(), None::<PublicPart>);
     for leaf in leaves {
-        let leaf = Publication::read(leaf).map_err(|error| Problem::NotProvedToClient(error.to_string()))?;
+        let leaf =
+            leaf.parse().map_err(|error| Problem::NotProved(unverified::invalid_publication(language, &error)))?;
         let publication = &leaf.publication;
         let at = language.time(Some(publication.list_time.to_jiff()));
         if leaf.sets_text() {
@@ -57,26 +56,31 @@ pub(super) async fn read(visit: &Visit, entry: &str) -> Result<(Table, Vec<Chang
 }
 
 fn event(language: Language, event: &PublishedEvent) -> Cell {
-    let said = |code: &str, more: String| {
-        let what = language.term("event", code);
-        Cell::from(if more.is_empty() { what } else { format!("{what}: {more}") })
-    };
-    match event {
-        PublishedEvent::Listed { .. } => said("listed", String::new()),
-        PublishedEvent::Amended { .. } => said("amended", String::new()),
-        PublishedEvent::Delisted { ground, .. } => said("delisted", language.term("ground", ground.as_str())),
-        PublishedEvent::Merged { into, .. } => said("merged", into.to_string()),
+    let words = Words::of(language);
+    Cell::from(match event {
+        PublishedEvent::Listed { .. } => words.listed.to_owned(),
+        PublishedEvent::Amended { .. } => words.amended.to_owned(),
+        PublishedEvent::Delisted { ground, .. } => fill(words.delisted, &[&language.term("ground", ground.as_str())]),
+        PublishedEvent::Merged { into, .. } => fill(words.merged, &[&into.to_string()]),
         PublishedEvent::MeasureAttached { measure, .. } => {
             let imposes = measure.imposes.iter().map(|code| language.term("imposes", code.as_str()));
-            said("measure_attached", format!("{} ({})", imposes.collect::<Vec<_>>().join(", "), measure.legal_act))
+            fill(words.measure_attached, &[&imposes.collect::<Vec<_>>().join(", "), &measure.legal_act])
         }
-        PublishedEvent::MeasureEnded { ended, .. } => {
-            said("measure_ended", fill(Words::of(language).ended, &[&language.date(*ended)]))
-        }
-        PublishedEvent::Reviewed { .. } => said("reviewed", String::new()),
-        // There are no other publications about an entry.
-        _ => said("rules", String::new()),
-    }
+        PublishedEvent::MeasureEnded { ended, .. } => fill(words.measure_ended, &[&language.date(*ended)]),
+        PublishedEvent::Reviewed { .. } => words.reviewed.to_owned(),
+        // These are not about an entry, so a node does not return them here.
+        PublishedEvent::Admitted { .. }
+        | PublishedEvent::Suspended { .. }
+        | PublishedEvent::Readmitted { .. }
+        | PublishedEvent::Expelled { .. }
+        | PublishedEvent::KeysReplaced { .. }
+        | PublishedEvent::KeysRotated { .. }
+        | PublishedEvent::KeysRevoked { .. }
+        | PublishedEvent::NodeReplaced { .. }
+        | PublishedEvent::ContactChanged { .. }
+        | PublishedEvent::RuleChanged { .. }
+        | PublishedEvent::VersionRaised { .. } => words.federation.to_owned(),
+    })
 }
 
 fn by(language: Language, by: &Authority) -> Cell {

@@ -11,7 +11,7 @@ texts! { struct Words {
     title: "What each state has imposed", "Ce que chaque État a imposé";
     state: "State", "État";
     imposes: "Measure", "Mesure";
-    stands: "How it stands", "Situation";
+    status: "Status", "Statut";
     legal_act: "Legal act", "Acte juridique";
     in_force: "in force", "en vigueur";
     in_force_until: "in force until {}", "en vigueur jusqu’au {}";
@@ -24,28 +24,28 @@ texts! { struct Words {
 pub(super) fn table(language: Language, entry: &Entry) -> Table {
     let words = Words::of(language);
     let rows = entry.measures.iter().map(|measure| {
-        let programme = [measure.programme.as_str(), measure.reference.as_str()];
+        let programme = [measure.programme.as_str(), measure.reference.as_deref().unwrap_or_default()];
         let programme = programme.into_iter().filter(|text| !text.is_empty()).collect::<Vec<_>>().join(", ");
         vec![
-            Cell::from(language.member(&measure.member)),
+            Cell::from(language.member(measure.member.as_str())),
             imposes(language, measure).into(),
-            standing(language, measure),
+            status(language, measure),
             Cell::from(&measure.legal_act).note(programme),
         ]
     });
-    let columns = [words.state, words.imposes, words.stands, words.legal_act];
+    let columns = [words.state, words.imposes, words.status, words.legal_act];
     Table::new(language, words.title, &columns, rows.collect())
 }
 
 /// `asset freeze, travel ban`
 pub(super) fn imposes(language: Language, measure: &Measure) -> String {
-    measure.imposes.iter().map(|code| language.term("imposes", code)).collect::<Vec<_>>().join(", ")
+    measure.imposes.iter().map(|code| language.term("imposes", code.as_str())).collect::<Vec<_>>().join(", ")
 }
 
-fn standing(language: Language, measure: &Measure) -> Cell {
+fn status(language: Language, measure: &Measure) -> Cell {
     let words = Words::of(language);
-    let since = fill(words.since, &[&language.written_date(&measure.from)]);
-    match measure.standing() {
+    let since = fill(words.since, &[&language.date(measure.from)]);
+    match measure.status {
         MeasureStanding::InForce(None) => Cell::tag(words.in_force, Tone::Calm).note(since),
         MeasureStanding::InForce(Some(last)) => {
             Cell::tag(fill(words.in_force_until, &[&language.date(last)]), Tone::Calm).note(since)

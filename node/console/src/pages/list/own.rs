@@ -1,8 +1,8 @@
 //! Other statements of this state about an entry: it has reviewed and keeps it, or one of its measures has ended.
 
+use comity_client::answer::{Entry, Measure};
 use comity_core::Role;
-use comity_core::list::Command;
-use comity_proto::v1;
+use comity_core::list::{Command, EntryId, MeasureId};
 
 use super::entry::entry_of;
 use super::measures;
@@ -16,15 +16,15 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Review {}", "Réexaminer {}";
-    what: "What does your state say?", "Que dit votre État ?";
+    what: "What does your state want to record?", "Que souhaite consigner votre État ?";
     keep: "We have reviewed this entry and keep it", "Nous avons réexaminé cette inscription et la maintenons";
-    keep_note: "The time until the next review begins anew.", "Le délai jusqu’au prochain réexamen recommence.";
+    keep_note: "The time until the next review starts again.", "Le délai jusqu’au prochain réexamen recommence.";
     end: "End our measure: {}", "Lever notre mesure : {}";
     ended: "When did the measure end?", "Quand la mesure a-t-elle pris fin ?";
     ended_hint: "Only to end a measure. Such as 3 February 2026.", "Seulement pour lever une mesure. Par exemple 3 février 2026.";
     sentence: "once a second person of your ministry has approved it, it is published for everybody and stays in the history.", "une fois approuvé par une seconde personne de votre ministère, ceci est publié pour tous et reste dans l’historique.";
-    send: "Ask for approval", "Demander l’approbation";
-    choose: "Choose what your state says.", "Choisissez ce que dit votre État.";
+    send: "Request approval", "Demander l’approbation";
+    choose: "Choose what to record.", "Choisissez ce qu’il faut consigner.";
 } }
 
 /// The beginning of the value for a measure that ends.
@@ -36,7 +36,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         return Err(Problem::OtherRole);
     }
     let entry = entry_of(visit).await?;
-    let own = entry.measures.iter().filter(|it| it.member == visit.person.member.as_str() && it.ended.is_empty());
+    let own = entry.measures.iter().filter(|it| it.member == visit.person.member && it.ended.is_none());
     let ends = own.map(|measure| {
         let label = fill(words.end, &[&measures::imposes(language, measure)]);
         Choice::new(format!("{END}{}", measure.id), label).note(&measure.legal_act)
@@ -53,24 +53,17 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (id, request_id, chosen) = (visit.id("id").to_owned(), visit.request_id(), visit.typed("measure"));
+    let (id, chosen): (EntryId, _) = (visit.parsed_id("id")?, visit.typed("measure"));
     let to = format!("/list/{id}");
     if chosen == "keep" {
-        let request = v1::ReviewEntryRequest { entry: id.clone(), request_id };
-        let approval = visit.node().list().review_entry(request).await?.into_inner();
-        let is_asked = |command: &Command| matches!(command, Command::Review(review) if review.entry.to_string() == id);
+        let approval = Entry::review(visit.node(), &id).await?;
+        let is_asked = |command: &Command| matches!(command, Command::Review(review) if review.entry == id);
         return signatures::deferred(visit, to, approval, is_asked).await;
     }
-    let measure = chosen.strip_prefix(END).ok_or_else(|| Problem::field("measure", words.choose))?;
+    let measure = chosen.strip_prefix(END).and_then(|measure| measure.parse::<MeasureId>().ok());
+    let measure = measure.ok_or_else(|| Problem::field("measure", words.choose))?;
     let ended = language.read_date(visit.typed("ended")).map_err(|why| Problem::field("ended", why))?;
-    let request =
-        v1::EndMeasureRequest { entry: id.clone(), measure: measure.to_owned(), ended: ended.to_string(), request_id };
-    let approval = visit.node().list().end_measure(request).await?.into_inner();
-    signatures::deferred(visit, to, approval, |command| match command {
-        Command::EndMeasure(end) => {
-            end.entry.to_string() == id && end.measure.as_str() == measure && end.ended == ended
-        }
-        _ => false,
-    })
-    .await
+    let approval = Measure::end(visit.node(), &id, &measure, ended).await?;
+    let is_asked = |command: &Command| matches!(command, Command::EndMeasure(end) if end.entry == id && end.measure == measure && end.ended == ended);
+    signatures::deferred(visit, to, approval, is_asked).await
 }

@@ -2,9 +2,9 @@
 
 use askama::Template;
 use comity_client::answer::Entry;
-use comity_core::Role;
+use comity_core::{MemberId, Role};
 
-use super::entry::{entry_of, standing};
+use super::entry::{entry_of, name, status};
 use super::{history, measures};
 use crate::case::Case;
 use crate::marking::HighestMarking;
@@ -16,11 +16,11 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     number: "Number", "Numéro";
-    stands: "How it stands", "Situation";
-    ended: "Left the list", "Retrait de la liste";
+    status: "Status", "Statut";
+    ended: "No longer listed since", "Ne figure plus sur la liste depuis le";
     listed: "Listed", "Inscription";
     proposed_by: "Proposed by", "Proposé par";
-    consents: "Said yes", "Ont dit oui";
+    consents: "Voted yes", "Ont voté pour";
     silent: "Did not object (abstained or did not vote)", "Sans objection (abstention ou absence de vote)";
     absent: "Not counted", "Non comptés";
     review: "To be reviewed by", "À réexaminer avant le";
@@ -29,10 +29,10 @@ texts! { struct Words {
     see_ballot: "See the ballot", "Voir le scrutin";
     no_text: "There is no text: the listing was annulled, and its text erased. Do not rely on older copies.", "Il n’y a pas de texte : l’inscription a été annulée et son texte effacé. Ne vous fondez pas sur d’anciennes copies.";
     own: "What your ministry can do", "Ce que votre ministère peut faire";
-    delist: "Propose to take it off the list", "Proposer sa radiation de la liste";
-    amend: "Propose a change of this entry", "Proposer une modification de cette inscription";
+    delist: "Propose to delist it", "Proposer sa radiation de la liste";
+    amend: "Propose an amendment", "Proposer une modification de cette inscription";
     attach: "Add a measure of your state", "Ajouter une mesure de votre État";
-    request: "Register a request to take it off the list", "Enregistrer une demande de radiation";
+    request: "Register a delisting request", "Enregistrer une demande de radiation";
     keep: "Record a review, or end a measure of your state", "Consigner un réexamen, ou lever une mesure de votre État";
 } }
 
@@ -54,7 +54,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let entry = entry_of(visit).await?;
     let part = entry.text().ok();
     let (history, changes) = history::read(visit, &entry.id).await?;
-    let can_ask = visit.person.role == Role::Operator && visit.node().row().voting && entry.status == "listed";
+    let can_ask = visit.person.role == Role::Operator && visit.node().row().voting && entry.is_listed();
     let own = [(words.attach, "measure"), (words.keep, "review")];
     let own = own.into_iter().filter(|_| can_ask);
     let page = One {
@@ -71,25 +71,26 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         history,
         changes,
     };
-    let title = if entry.subject.is_empty() { entry.id } else { entry.subject };
-    PageContent::new(title, HighestMarking::default(), &page)?.with_undecided(visit, visit.id("id")).await
+    PageContent::new(name(&entry), HighestMarking::default(), &page)?.with_undecided(visit, &entry.id).await
 }
 
 fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let states = |label: &str, codes: &[String]| Fact::several(label, codes.iter().map(|code| language.member(code)));
+    let states = |label: &str, members: &[MemberId]| {
+        Fact::several(label, members.iter().map(|member| language.member(member.as_str())))
+    };
     let is_overdue = entry.review_due_time.is_some_and(|due| due < jiff::Timestamp::now());
-    let review = (entry.status == "listed" && entry.review_due_time.is_some())
+    let review = (entry.is_listed() && entry.review_due_time.is_some())
         .then(|| Cell::from(language.end(entry.review_due_time)).note(if is_overdue { words.overdue } else { "" }));
     // Only operators and approvers may read ballots.
-    let can_read = matches!(visit.person.role, Role::Operator | Role::Approver) && !entry.ballot.is_empty();
+    let can_read = matches!(visit.person.role, Role::Operator | Role::Approver);
     let facts = [
-        Some(Fact::new(words.number, entry.id.as_str())),
-        Fact::several(words.stands, [standing(language, entry)]),
+        Some(Fact::new(words.number, entry.id.to_string())),
+        Fact::several(words.status, [status(language, entry)]),
         entry.end_time.map(|_| Fact::new(words.ended, language.time(entry.end_time))),
         Some(Fact::new(words.listed, language.time(entry.list_time))),
         review.and_then(|review| Fact::several(words.review, [review])),
-        Some(Fact::new(words.proposed_by, language.member(&entry.proposer))),
+        Some(Fact::new(words.proposed_by, language.member(entry.proposer.as_str()))),
         states(words.consents, &entry.consents),
         states(words.silent, &entry.silent),
         states(words.absent, &entry.absent),

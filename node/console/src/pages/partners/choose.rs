@@ -5,7 +5,7 @@ use comity_core::{MemberId, Role, Tier, Timestamp};
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
 
-use super::policy::Standing;
+use super::policy::PartnerPolicy;
 use crate::fields::{Fields, address};
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -19,27 +19,27 @@ use crate::visit::Visit;
 texts! { struct Words {
     title: "Choose what {} may see", "Choisir ce que peut voir un partenaire : {}";
     records: "Which of our records may it read?", "Quels documents peut-il lire ?";
-    records_hint: "Choose none to show it nothing.", "N’en choisissez aucun pour ne rien lui montrer.";
+    records_hint: "Choose none to let it see nothing.", "N’en choisissez aucun pour qu’il ne voie rien.";
     proposals: "Proposals", "Propositions";
-    proposals_note: "Cases against somebody who is to be listed, with your assessment.", "Dossiers visant quelqu’un à inscrire sur la liste, avec votre évaluation.";
-    incidents: "Attacks", "Attaques";
-    incidents_note: "When, where and with what, and who found what.", "Quand, où et avec quoi, et qui a constaté quoi.";
+    proposals_note: "Cases for designating somebody, with your assessment.", "Dossiers en vue d’une désignation, avec votre évaluation.";
+    incidents: "Incidents", "Incidents";
+    incidents_note: "Attacks: when, where and with what, and who found what.", "Les attaques : quand, où et avec quoi, et qui a constaté quoi.";
     evidence: "References to evidence", "Références à des preuves";
     evidence_note: "What there is. The material itself never leaves your ministry.", "Ce qui existe. Les pièces elles-mêmes ne quittent jamais votre ministère.";
     answers: "Our answers to its own records", "Nos réponses à ses propres documents";
-    answers_note: "Our opinions on its proposals, and our requests. Without this it receives none of them.", "Nos avis sur ses propositions, et nos demandes. Sans cela, il n’en reçoit aucun.";
+    answers_note: "Our opinions on its proposals, our delisting and release requests, and our answers to its requests. Without this it receives none of them.", "Nos avis sur ses propositions, nos demandes de radiation et de transmission, et nos réponses à ses demandes. Sans cela, il n’en reçoit aucun.";
     up_to: "Up to which marking?", "Jusqu’à quel marquage ?";
     sources: "May it see their sources?", "Peut-il en voir les sources ?";
     yes: "Yes", "Oui";
     no: "No", "Non";
     until: "Until when?", "Jusqu’à quand ?";
-    until_hint: "The last day, such as 7 February 2027. Leave it empty if no end is set.", "Le dernier jour, par exemple 7 février 2027. Laissez vide si aucune fin n’est prévue.";
+    until_hint: "The last day, such as 7 February 2027. Leave it empty if the policy does not expire.", "Le dernier jour, par exemple 7 février 2027. Laissez vide si la politique n’expire pas.";
     go_on: "Show me what this would change", "Voir ce que cela changerait";
-    go_on_note: "Nothing is changed or asked for yet.", "Rien n’est encore modifié ni demandé.";
+    go_on_note: "Nothing is changed or requested yet.", "Rien n’est encore modifié ni demandé.";
     choose: "Choose one of these.", "Choisissez une de ces possibilités.";
-    is_over: "This day is over. Write one that is still to come.", "Ce jour est passé. Écrivez un jour à venir.";
-    by_hand: "This policy was written by hand, and no form changes it.", "Cette règle a été écrite à la main ; aucun formulaire ne la modifie.";
-    see: "See the policy", "Voir la règle";
+    is_past: "This day is in the past. Enter a day in the future.", "Ce jour est passé. Saisissez un jour futur.";
+    by_hand: "This policy was written by hand, and no form changes it.", "Cette politique a été écrite à la main ; aucun formulaire ne la modifie.";
+    see: "See the policy", "Voir la politique";
 } }
 
 #[derive(Template)]
@@ -64,15 +64,15 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Policy {
         return Err(Problem::OtherRole);
     }
-    let standing = Standing::of(visit).await?;
+    let current = PartnerPolicy::of(visit).await?;
     // After coming back from the next page, the form has the same choices.
-    let chosen = standing.chosen().map(|in_force| read(language, standing.party, &visit.query).unwrap_or(in_force));
+    let chosen = current.chosen().map(|in_force| read(language, current.party, &visit.query).unwrap_or(in_force));
     let page = Choose {
         words,
-        see: Cell::link(words.see, format!("/partners/{}", standing.party)),
+        see: Cell::link(words.see, format!("/partners/{}", current.party)),
         offer: chosen.map(|chosen| offer(visit, &chosen)),
     };
-    PageContent::new(fill(words.title, &[language.member(standing.party.as_str())]), HighestMarking::default(), &page)
+    PageContent::new(fill(words.title, &[language.member(current.party.as_str())]), HighestMarking::default(), &page)
 }
 
 fn offer(visit: &Visit, chosen: &Permission) -> Offer {
@@ -144,12 +144,12 @@ fn read_until(language: Language, text: &str) -> Result<Timestamp, &'static str>
     let until = match text.parse::<Timestamp>() {
         Ok(until) => until,
         Err(_) => {
-            let next = language.read_day(text)?.tomorrow().map_err(|_| words.is_over)?;
-            let next = next.to_zoned_datetime(TimeZone::system()).map_err(|_| words.is_over)?;
+            let next = language.read_day(text)?.tomorrow().map_err(|_| words.is_past)?;
+            let next = next.to_zoned_datetime(TimeZone::system()).map_err(|_| words.is_past)?;
             Timestamp::from_jiff(next.timestamp())
         }
     };
-    if until.to_jiff() > jiff::Timestamp::now() { Ok(until) } else { Err(words.is_over) }
+    if until.to_jiff() > jiff::Timestamp::now() { Ok(until) } else { Err(words.is_past) }
 }
 
 /// The choices as fields, for an address or for hidden fields.
@@ -168,11 +168,11 @@ pub(super) fn address_of(page: &str, chosen: &Permission) -> String {
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
-    let standing = Standing::of(visit).await?;
-    if standing.chosen().is_none() {
+    let current = PartnerPolicy::of(visit).await?;
+    if current.chosen().is_none() {
         return Err(Problem::field("policy", Words::of(visit.language).by_hand));
     }
-    let chosen = read(visit.language, standing.party, &visit.typed)?;
+    let chosen = read(visit.language, current.party, &visit.typed)?;
     Ok(Done::go_on(address_of("preview", &chosen)))
 }
 
@@ -202,7 +202,11 @@ mod tests {
             ("records=proposals&up_to=secret&sources=no&until=soon", "until"),
         ] {
             let problem = read(Language::English, party, &Fields::read(typed.as_bytes())).unwrap_err();
-            assert_eq!(problem.fields().iter().map(|(name, _)| *name).collect::<Vec<_>>(), [field], "{typed}");
+            assert_eq!(
+                problem.fields(Language::English).iter().map(|(name, _)| *name).collect::<Vec<_>>(),
+                [field],
+                "{typed}"
+            );
         }
         let none = read(Language::English, party, &Fields::read(b"form_token=x")).unwrap();
         assert_eq!(none, Permission::nothing(party));

@@ -19,28 +19,28 @@ pub(super) enum InForce {
 }
 
 /// The policy for a partner, if there is one.
-pub(super) struct Standing {
+pub(super) struct PartnerPolicy {
     pub(super) party: MemberId,
     pub(super) policy: Option<Policy>,
-    pub(super) is: InForce,
+    pub(super) kind: InForce,
 }
 
-impl Standing {
+impl PartnerPolicy {
     /// For the partner in the address.
     pub(super) async fn of(visit: &Visit) -> Result<Self, Problem> {
-        let party: MemberId = visit.id("party").parse().map_err(|_| Problem::Missing)?;
+        let party: MemberId = visit.parsed_id("party")?;
         // If it does not exist, asking for it would add a refusal to the access log.
-        let is_there = Policy::in_force(visit.node()).await?.iter().any(|policy| policy.party == party.as_str());
-        let policy = if is_there { Some(Policy::get(visit.node(), party.as_str(), 0).await?) } else { None };
-        if policy.is_none() && !roster::others(visit).await?.iter().any(|other| other == party.as_str()) {
+        let exists = Policy::in_force(visit.node()).await?.iter().any(|policy| policy.party == party);
+        let policy = if exists { Some(Policy::get(visit.node(), party, 0).await?) } else { None };
+        if policy.is_none() && !roster::others(visit).await?.contains(&party) {
             return Err(Problem::Missing);
         }
-        Ok(Self { is: policy.as_ref().map_or(InForce::Nothing, InForce::of), party, policy })
+        Ok(Self { kind: policy.as_ref().map_or(InForce::Nothing, InForce::of), party, policy })
     }
 
     /// The chosen permissions, as the beginning for the form. `None` if a form must not replace the policy.
     pub(super) fn chosen(&self) -> Option<Permission> {
-        match &self.is {
+        match &self.kind {
             InForce::Nothing => Some(Permission::nothing(self.party)),
             InForce::Chosen(permission) => Some(permission.clone()),
             InForce::ByHand => None,
@@ -48,8 +48,8 @@ impl Standing {
     }
 
     /// The version. 0 if there is no policy.
-    pub(super) fn version(&self) -> i64 {
-        self.policy.as_ref().map_or(0, |policy| policy.version)
+    pub(super) fn version(&self) -> u64 {
+        self.policy.as_ref().map_or(0, |policy| policy.version.unsigned_abs())
     }
 }
 

@@ -1,13 +1,12 @@
 //! Shows which records a partner would newly see and lose, before approval is requested.
 
 use askama::Template;
-use comity_client::answer::{SimulatedChange, Simulation};
+use comity_client::answer::{Policy, SimulatedChange, Simulation};
 use comity_core::Role;
-use comity_proto::v1;
 
 use super::choose;
 use super::describe::record;
-use super::policy::Standing;
+use super::policy::PartnerPolicy;
 use crate::fields::Fields;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -28,12 +27,12 @@ texts! { struct Words {
     marking: "Marking", "Marquage";
     sees_now: "It sees now", "Il voit actuellement";
     sees_then: "It would see", "Il verrait";
-    same: "Of the records that it has been shown, it would see what it sees now. The change counts for those that you show it later.", "Des documents qui lui ont été montrés, il verrait la même chose qu’actuellement. La modification vaut pour ceux que vous lui montrerez plus tard.";
+    same: "Of the records that are shared with it, it would see what it sees now. The change applies to those that you share later.", "Des documents partagés avec lui, il verrait la même chose qu’actuellement. La modification vaut pour ceux que vous partagerez plus tard.";
     more: "{} more changes are not named here.", "{} autres changements ne sont pas désignés ici.";
-    sentence: "nothing changes before a second person of your ministry has approved this. What the partner then receives can be called back, not unsent.", "rien ne change avant qu’une seconde personne de votre ministère l’ait approuvé. Ce que le partenaire reçoit ensuite peut être rappelé, mais l’envoi ne peut être annulé.";
-    send: "Ask for approval", "Demander l’approbation";
+    sentence: "nothing changes before a second person of your ministry has approved this. What the partner then receives can be recalled, but not unsent.", "rien ne change avant qu’une seconde personne de votre ministère l’ait approuvé. Ce que le partenaire reçoit ensuite peut être rappelé, mais l’envoi ne peut être annulé.";
+    send: "Request approval", "Demander l’approbation";
     back: "Choose something else", "Choisir autre chose";
-    no_change: "This is what it may see already: there is nothing to ask for.", "C’est déjà ce qu’il peut voir : il n’y a rien à demander.";
+    no_change: "This is what it may see already: there is nothing to request.", "C’est déjà ce qu’il peut voir : il n’y a rien à demander.";
     changed: "Somebody else has changed this while you were looking at it. Compare again below.", "Quelqu’un d’autre a modifié ceci pendant que vous le consultiez. Comparez de nouveau ci-dessous.";
 } }
 
@@ -56,9 +55,9 @@ struct Preview {
 }
 
 /// The choices of the last page.
-fn chosen(visit: &Visit, standing: &Standing) -> Result<Permission, Problem> {
+fn chosen(visit: &Visit, current: &PartnerPolicy) -> Result<Permission, Problem> {
     let fields: &Fields = if visit.typed.is_empty() { &visit.query } else { &visit.typed };
-    choose::read(visit.language, standing.party, fields)
+    choose::read(visit.language, current.party, fields)
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -66,27 +65,26 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Policy {
         return Err(Problem::OtherRole);
     }
-    let standing = Standing::of(visit).await?;
+    let current = PartnerPolicy::of(visit).await?;
     // INVARIANT: no form replaces a policy that was written by hand.
-    let now = standing.chosen().ok_or(Problem::Missing)?;
-    let then = chosen(visit, &standing)?;
-    let name = language.member(standing.party.as_str());
-    let simulated = Simulation::get(visit.node(), standing.party.as_str(), then.to_policy()).await?;
+    let now = current.chosen().ok_or(Problem::Missing)?;
+    let then = chosen(visit, &current)?;
+    let name = language.member(current.party.as_str());
+    let simulated = Simulation::get(visit.node(), current.party, then.to_policy()).await?;
     let marking = HighestMarking::of(simulated.changes.iter().map(|change| change.banner.as_str()));
     let (changes, pages) = visit.part_of(simulated.changes);
-    let (gained, lost): (Vec<_>, Vec<_>) =
-        changes.into_iter().partition(|change| level(&change.after) > level(&change.before));
+    let (gained, lost): (Vec<_>, Vec<_>) = changes.into_iter().partition(|change| change.after > change.before);
     let table = |caption: &'static str, changes: Vec<SimulatedChange>| {
         let rows = changes.into_iter().map(|change| {
-            let sees = |level: &str| Cell::from(super::describe::sees(language, &change.record, level));
-            vec![record(language, &change.record), change.banner.into(), sees(&change.before), sees(&change.after)]
+            let sees = |level| Cell::from(super::describe::sees(language, change.record, level));
+            vec![record(language, change.record), change.banner.into(), sees(change.before), sees(change.after)]
         });
         let columns = [words.record, words.marking, words.sees_now, words.sees_then];
         Table::new(language, caption, &columns, rows.collect())
     };
     let ask = (now != then).then(|| {
         let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.send));
-        let fields = choose::fields(&then).into_iter().chain([(VERSION, standing.version().to_string())]);
+        let fields = choose::fields(&then).into_iter().chain([(VERSION, current.version().to_string())]);
         fields.fold(ask, |ask, (name, value)| ask.hidden(name, value))
     });
     let page = Preview {
@@ -105,22 +103,15 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     PageContent::new(fill(words.title, &[name]), marking, &page)
 }
 
-/// The order of the views, from nothing to everything.
-fn level(sees: &str) -> usize {
-    ["discover", "read", "read_sources"].iter().position(|level| *level == sees).map_or(0, |at| at + 1)
-}
-
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
-    let standing = Standing::of(visit).await?;
-    standing.chosen().ok_or(Problem::Missing)?;
-    let chosen = chosen(visit, &standing)?;
-    if visit.typed(VERSION) != standing.version().to_string() {
+    let current = PartnerPolicy::of(visit).await?;
+    current.chosen().ok_or(Problem::Missing)?;
+    let chosen = chosen(visit, &current)?;
+    if visit.typed(VERSION) != current.version().to_string() {
         return Err(Problem::field(VERSION, Words::of(visit.language).changed));
     }
-    let party = standing.party.to_string();
-    let (text, etag) = (chosen.to_policy(), standing.version().to_string());
-    let request = v1::ApplyPolicyRequest { party: party.clone(), text, etag, request_id: visit.request_id() };
-    let approval = visit.node().policies().apply_policy(request).await?.into_inner();
+    let party = current.party;
+    let approval = Policy::apply(visit.node(), party, chosen.to_policy(), Some(current.version())).await?;
     // There is no signed command for a policy.
     signatures::deferred(visit, format!("/partners/{party}"), approval, |_| false).await
 }

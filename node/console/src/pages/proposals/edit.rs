@@ -2,13 +2,14 @@
 
 use askama::Template;
 use comity_client::answer::{Entry, Record};
-use comity_core::Role;
+use comity_core::document::Document;
+use comity_core::list::EntryId;
 use comity_core::marking::{Marking, Tier};
 use comity_core::proposal::Proposal;
 use comity_core::subject::{Subject, SubjectKind};
-use comity_proto::v1;
+use comity_core::{MemberId, Role};
 
-use super::record::own_proposal;
+use super::record::{form_etag, names, own_proposal};
 use super::{form, official, read};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -19,18 +20,18 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     new: "A new proposal", "Une nouvelle proposition";
-    change: "Change the proposal on {}", "Modifier la proposition concernant {}";
-    amend: "A new text for the entry on {}", "Un nouveau texte pour l’inscription de {}";
+    change: "Edit the proposal on {}", "Modifier la proposition concernant {}";
+    amend: "An amendment of the entry on {}", "Une modification de l’inscription de {}";
     amend_intro: "The form begins with the text as it is on the agreed list now. Write it as it should be. Before the states decide, you and they see the old and the new side by side.", "Le formulaire commence par le texte qui figure actuellement sur la liste commune. Écrivez-le tel qu’il devrait être. Avant la décision des États, vous et eux voyez l’ancien et le nouveau côte à côte.";
     official: "A new proposal, from official lists", "Une nouvelle proposition, d’après des listes officielles";
-    official_intro: "The form begins with what these official lists say: {}. Check it, and write what it has to do with chemical weapons.", "Le formulaire commence par ce que disent ces listes officielles : {}. Vérifiez-le, et écrivez quel est le lien avec les armes chimiques.";
-    intro: "Only the name has to be there for a draft. Everything is kept on your ministry’s node, nothing in this browser.", "Pour un projet, seul le nom est nécessaire. Tout est conservé sur le nœud de votre ministère, rien dans ce navigateur.";
+    official_intro: "The form begins with what these official lists say: {}. Check it, and describe its involvement with chemical weapons.", "Le formulaire commence par ce que disent ces listes officielles : {}. Vérifiez-le, et écrivez quel est le lien avec les armes chimiques.";
+    intro: "A draft needs only the name. Everything is kept on your ministry’s node, nothing in this browser.", "Pour un projet, seul le nom est nécessaire. Tout est conservé sur le nœud de votre ministère, rien dans ce navigateur.";
     sentence: "this saves a draft in your ministry. No other state sees it.", "ceci enregistre un projet dans votre ministère. Aucun autre État ne le voit.";
-    sentence_shared: "this saves a new version. Partners who were shown the old one lose it at once; show them the new one afterwards.", "ceci enregistre une nouvelle version. Les partenaires à qui l’ancienne était montrée la perdent immédiatement ; montrez-leur ensuite la nouvelle.";
+    sentence_shared: "this saves a new version. Partners who have the old one lose it immediately; share the new one with them afterwards.", "ceci enregistre une nouvelle version. Les partenaires qui ont l’ancienne la perdent immédiatement ; partagez ensuite la nouvelle avec eux.";
     save: "Save the draft", "Enregistrer le projet";
     saved: "Saved: {}. No other state sees it yet.", "Enregistré : {}. Aucun autre État ne le voit encore.";
-    withdrawn: "Saved: {}. These no longer have it, until you show them the new version: {}.", "Enregistré : {}. Ceux-ci ne l’ont plus, jusqu’à ce que vous leur montriez la nouvelle version : {}.";
-    changed: "Somebody else changed this proposal while you were writing. If you save now, your text takes the place of theirs. First look at", "Quelqu’un d’autre a modifié cette proposition pendant que vous écriviez. Si vous enregistrez maintenant, votre texte remplace le sien. Consultez d’abord";
+    withdrawn: "Saved: {}. These no longer have it, until you share the new version with them: {}.", "Enregistré : {}. Ceux-ci ne l’ont plus, jusqu’à ce que vous partagiez la nouvelle version avec eux : {}.";
+    changed: "Somebody else changed this proposal while you were writing. If you save now, your text replaces theirs. First look at", "Quelqu’un d’autre a modifié cette proposition pendant que vous écriviez. Si vous enregistrez maintenant, votre texte remplace le sien. Consultez d’abord";
     their_text: "the text as it is now", "le texte actuel";
 } }
 
@@ -61,7 +62,7 @@ struct Beginning {
 /// Reads the beginning from the address or the hidden fields: empty, the text of an entry, or the data of official lists.
 async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
     let words = Words::of(visit.language);
-    let [entry, record] = ["entry", "record"].map(|name| began_with(visit, name));
+    let record = began_with(visit, "record");
     let marking = Marking::originator_only(Tier::Restricted);
     if !record.is_empty() {
         let designations = official::designations(visit, record).await?;
@@ -85,10 +86,10 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
         assessment: None,
         sources: Vec::new(),
     };
-    if entry.is_empty() {
+    let Some(entry) = amended_entry(visit)? else {
         return Ok(Beginning { proposal, title: words.new.to_owned(), intro: words.intro.to_owned() });
-    }
-    let part = Entry::get(visit.node(), entry).await?.text().map_err(|_| Problem::Missing)?;
+    };
+    let part = Entry::get(visit.node(), &entry).await?.text().map_err(|_| Problem::Missing)?;
     let proposal = Proposal {
         subject: part.subject,
         statement_of_case: part.statement_of_case,
@@ -99,6 +100,11 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
     };
     let title = fill(words.amend, &[proposal.subject.primary_name()]);
     Ok(Beginning { proposal, title, intro: words.amend_intro.to_owned() })
+}
+
+fn amended_entry(visit: &Visit) -> Result<Option<EntryId>, Problem> {
+    let entry = Some(began_with(visit, "entry")).filter(|entry| !entry.is_empty());
+    entry.map(str::parse).transpose().map_err(|_| Problem::Missing)
 }
 
 fn began_with<'a>(visit: &'a Visit, name: &str) -> &'a str {
@@ -127,15 +133,8 @@ pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
 
 pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
     let proposal = read::read(visit, beginning(visit).await?.proposal)?;
-    let request = v1::CreateRecordRequest {
-        document: comity_core::canonical::to_vec(&proposal),
-        request_id: visit.request_id(),
-        kind: v1::RecordKind::Proposal.into(),
-        // So that the proposal is later offered as a change of this entry.
-        amends: began_with(visit, "entry").to_owned(),
-    };
-    let created = visit.node().records().create_record(request).await?.into_inner();
-    saved(visit, &created.into(), &[])
+    let document = Document::Proposal(Box::new(proposal));
+    saved(visit, &Record::create(visit.node(), &document, amended_entry(visit)?.as_ref()).await?, &[])
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -143,12 +142,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let is_shared = !record.all_shares.is_empty();
     let seen = visit.typed("etag");
-    let is_changed = !seen.is_empty() && seen != record.etag;
+    let is_changed = !seen.is_empty() && seen != record.etag.to_string();
     let page = Edit {
         intro: words.intro.to_owned(),
         words,
         form: visit.form(),
-        etag: record.etag.clone(),
+        etag: record.etag.to_string(),
         entry: String::new(),
         record: String::new(),
         theirs: is_changed.then(|| Cell::link(words.their_text, format!("/proposals/{}", record.id))),
@@ -167,23 +166,15 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let proposal = read::read(visit, proposal)?;
-    let request = v1::UpdateRecordRequest {
-        id: record.id,
-        etag: visit.typed("etag").to_owned(),
-        document: comity_core::canonical::to_vec(&proposal),
-        request_id: visit.request_id(),
-    };
-    let updated = visit.node().records().update_record(request).await?.into_inner();
-    saved(visit, &updated.into(), &record.shared_with)
+    let updated =
+        Record::update(visit.node(), record.id, form_etag(visit)?, &Document::Proposal(Box::new(proposal))).await?;
+    saved(visit, &updated, &record.shared_with)
 }
 
 /// `lost_by`: the partners that had the version before.
-fn saved(visit: &Visit, record: &Record, lost_by: &[String]) -> Result<Done, Problem> {
+fn saved(visit: &Visit, record: &Record, lost_by: &[MemberId]) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
-    let partners: Vec<&str> = lost_by.iter().map(|party| visit.language.member(party)).collect();
-    let said = match partners.as_slice() {
-        [] => fill(words.saved, &[&record.title]),
-        partners => fill(words.withdrawn, &[&record.title, &partners.join(", ")]),
-    };
-    Ok(Done::new(format!("/proposals/{}", record.id), said).marked(&record.banner))
+    let text = if lost_by.is_empty() { words.saved } else { words.withdrawn };
+    let message = fill(text, &[&visit.language.record_title(record), &names(visit.language, lost_by)]);
+    Ok(Done::new(format!("/proposals/{}", record.id), message).marked(&record.banner))
 }

@@ -1,11 +1,11 @@
 //! Creates a reference to evidence. The file is hashed on the person's own machine and is sent nowhere.
 
 use askama::Template;
+use comity_client::answer::Record;
+use comity_core::RecordId;
 use comity_core::canonical::{Hex32, SafeInt};
-use comity_core::document::{Evidence, LinkTarget};
+use comity_core::document::{Document, Evidence, LinkTarget};
 use comity_core::proposal::Proposal;
-use comity_core::{RecordId, canonical};
-use comity_proto::v1;
 
 use super::record::own_proposal;
 use super::{form, read};
@@ -34,9 +34,9 @@ texts! { struct Words {
     locator_hint: "Never leaves your ministry.", "Ne quitte jamais votre ministère.";
     marking: "Who may have this reference at all", "Qui peut avoir cette référence";
     marking_hint: "It can be stricter than the proposal’s.", "Ce peut être plus strict que pour la proposition.";
-    sentence: "this registers the reference in your ministry. No other state sees it before you show it to them.", "ceci enregistre la référence dans votre ministère. Aucun autre État ne la voit avant que vous la lui montriez.";
+    sentence: "this registers the reference in your ministry. No other state sees it before you share it.", "ceci enregistre la référence dans votre ministère. Aucun autre État ne la voit avant que vous la partagiez.";
     send: "Register it", "L’enregistrer";
-    done: "Registered: {}. Its file was not sent and not kept. You can show the reference to partners here.", "Enregistré : {}. Son fichier n’a été ni envoyé ni conservé. Vous pouvez montrer la référence à des partenaires ici.";
+    done: "Registered: {}. Its file was not sent and not kept. You can share the reference with partners here.", "Enregistré : {}. Son fichier n’a été ni envoyé ni conservé. Vous pouvez partager la référence avec des partenaires ici.";
     choose: "Choose a file.", "Choisissez un fichier.";
     choose_one: "Choose one of these.", "Choisissez l’une de ces réponses.";
 } }
@@ -95,22 +95,15 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let (record, proposal) = own_proposal(visit).await?;
     let file = hashed_files::of(&visit.typed, FILE).ok_or_else(|| Problem::field(FILE, words.choose))?;
-    let evidence = evidence(visit, &record.id, &proposal, &file)?;
-    let request = v1::CreateRecordRequest {
-        document: canonical::to_vec(&evidence),
-        request_id: visit.request_id(),
-        kind: v1::RecordKind::Evidence.into(),
-        ..Default::default()
-    };
-    let created = visit.node().records().create_record(request).await?.into_inner();
-    let said = fill(words.done, &[&created.title]);
-    Ok(Done::new(format!("/evidence/{}", created.id), said).marked(&created.banner))
+    let evidence = evidence(visit, record.id, &proposal, &file)?;
+    let created = Record::create(visit.node(), &Document::Evidence(Box::new(evidence)), None).await?;
+    let message = fill(words.done, &[&visit.language.record_title(&created)]);
+    Ok(Done::new(format!("/evidence/{}", created.id), message).marked(&created.banner))
 }
 
-fn evidence(visit: &Visit, record: &str, proposal: &Proposal, file: &HashedFile) -> Result<Evidence, Problem> {
+fn evidence(visit: &Visit, record: RecordId, proposal: &Proposal, file: &HashedFile) -> Result<Evidence, Problem> {
     let words = Words::of(visit.language);
     let text = |name: &str| Some(visit.typed(name).to_owned()).filter(|text| !text.is_empty());
-    let record: RecordId = record.parse().map_err(|_| Problem::Missing)?;
     let name: String = file.name.chars().take(Proposal::TITLE_MAX_CHARS).collect();
     let sha256: Hex32 = file.sha256.parse().map_err(|_| Problem::field(FILE, words.choose))?;
     Ok(Evidence {

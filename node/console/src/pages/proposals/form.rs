@@ -16,7 +16,7 @@ texts! { struct Words {
     who: "Who it is about", "De qui il s’agit";
     who_hint: "All of this is published once the states have adopted it.", "Tout ceci est publié une fois que les États l’ont adopté.";
     kind: "What is it?", "De quoi s’agit-il ?";
-    name: "Name under which it would be listed", "Nom sous lequel l’inscription serait faite";
+    name: "Name under which it would be designated", "Nom sous lequel la désignation serait faite";
     names: "Other names", "Autres noms";
     names_hint: "One a line, in any script.", "Un par ligne, dans n’importe quelle écriture.";
     born: "Born, founded or built", "Naissance, création ou construction";
@@ -31,12 +31,12 @@ texts! { struct Words {
     addresses: "Addresses", "Adresses";
     addresses_hint: "One a line: street, city, country.", "Une par ligne : rue, ville, pays.";
     why: "Why", "Pourquoi";
-    involvement: "What does it have to do with chemical weapons?", "Quel est son rôle en matière d’armes chimiques ?";
-    statement: "The reasons, written for publication", "Les motifs, rédigés pour publication";
+    involvement: "What is its involvement with chemical weapons?", "Quelle est son implication en matière d’armes chimiques ?";
+    statement: "Statement of case, written for publication", "Exposé des motifs, rédigé pour publication";
     statement_hint: "You can leave this empty and finish it later. The states cannot decide before it is written.", "Vous pouvez laisser ceci vide et le terminer plus tard. Les États ne peuvent pas décider avant que ce soit rédigé.";
     measures: "What do you ask the states to impose?", "Que demandez-vous aux États d’imposer ?";
-    attack: "Attack {}", "Attaque {}";
-    attack_hint: "Leave this empty if there is none. After saving there is room for one more.", "Laissez vide s’il n’y en a pas. Après l’enregistrement, il y a de la place pour une autre.";
+    incident: "Incident {}", "Incident {}";
+    incident_hint: "Leave this empty if there is none. After saving there is room for one more.", "Laissez vide s’il n’y en a pas. Après l’enregistrement, il y a de la place pour un autre.";
     when: "When", "Date";
     place: "Where", "Lieu";
     country: "Country", "Pays";
@@ -44,21 +44,21 @@ texts! { struct Words {
     finding: "Who found what: a report and its paragraph", "Qui a constaté quoi : un rapport et son paragraphe";
     secret: "What is never published", "Ce qui n’est jamais publié";
     assessment: "Your assessment", "Votre évaluation";
-    assessment_hint: "For partners whom your policies let read it.", "Pour les partenaires autorisés par vos règles.";
+    assessment_hint: "For partners whom your policies let read it.", "Pour les partenaires autorisés par vos politiques de partage.";
     source: "Source {}", "Source {}";
     source_hint: "Only for those whom you let see sources.", "Seulement pour ceux que vous autorisez à voir les sources.";
     description: "What it is", "Ce que c’est";
     reliability: "How reliable is the source?", "Quelle est la fiabilité de la source ?";
     credibility: "How credible is what it says?", "Quelle est la crédibilité de ce qu’elle dit ?";
-    not_said: "not said", "non précisé";
+    not_specified: "not specified", "non précisé";
     locator: "Where you keep it", "Où vous la conservez";
     marking: "Who may have this proposal at all", "Qui peut avoir cette proposition";
     marking_hint: "This covers everything on this page until it is published.", "Cela couvre tout ce qui figure sur cette page jusqu’à sa publication.";
     tier: "How much harm would it do in the wrong hands?", "Quel tort causerait-elle en de mauvaises mains ?";
     releasable: "To whom may it go?", "À qui peut-elle aller ?";
-    releasable_hint: "Choose nobody to keep it in your own ministry. Nothing is sent by choosing: you show it to partners later.", "Ne choisissez personne pour la garder dans votre ministère. Rien n’est envoyé par ce choix : vous la montrez à des partenaires plus tard.";
-    caveats: "Onward release", "Transmission à d’autres";
-    orcon: "Nobody may pass it on without our consent", "Personne ne peut la transmettre sans notre accord";
+    releasable_hint: "Choose nobody to keep it in your own ministry. Nothing is sent by choosing: you share it with partners later.", "Ne choisissez personne pour la garder dans votre ministère. Rien n’est envoyé par ce choix : vous la partagez avec des partenaires plus tard.";
+    caveats: "Onward release", "Transmission à un tiers";
+    orcon: "No onward release without our consent", "Aucune transmission à un tiers sans notre accord";
     handling: "May it be used in court?", "Peut-elle être utilisée en justice ?";
     free: "Yes", "Oui";
     with_consent: "Only with our consent", "Seulement avec notre accord";
@@ -75,8 +75,8 @@ pub(super) async fn sections(visit: &Visit, proposal: &Proposal) -> Result<Vec<S
     sections.push(further::section(visit, &proposal.subject));
     sections.push(Section::new(words.why, "", why(visit, proposal)));
     for at in 0..=proposal.incidents.len() {
-        let title = fill(words.attack, &[&(at + 1).to_string()]);
-        sections.push(Section::new(title, words.attack_hint, attack(visit, at, proposal.incidents.get(at))));
+        let title = fill(words.incident, &[&(at + 1).to_string()]);
+        sections.push(Section::new(title, words.incident_hint, incident(visit, at, proposal.incidents.get(at))));
     }
     let assessment = text(visit, "assessment", words.assessment, proposal.assessment.clone().unwrap_or_default());
     let assessment = vec![Item::Field(assessment.hint(words.assessment_hint).rows(6))];
@@ -154,7 +154,7 @@ fn why(visit: &Visit, proposal: &Proposal) -> Vec<Item> {
     ]
 }
 
-fn attack(visit: &Visit, at: usize, incident: Option<&IncidentMention>) -> Vec<Item> {
+fn incident(visit: &Visit, at: usize, incident: Option<&IncidentMention>) -> Vec<Item> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let country = incident.and_then(|it| it.country).map(|country| language.member(country.as_str()).to_owned());
     let fields = [
@@ -175,10 +175,11 @@ fn source(visit: &Visit, at: usize, source: Option<&Source>) -> Vec<Item> {
     let name = |field: &str| format!("sources[{at}].{field}");
     let value = |value: Option<&String>| value.cloned().unwrap_or_default();
     let graded = |field: &str, label: &str, grades: &[&str], chosen: String| {
-        let grades = std::iter::once(choice("", words.not_said, chosen.is_empty())).chain(grades.iter().map(|grade| {
-            let label = format!("{grade} – {}", visit.language.term(field, grade));
-            choice(grade, label, *grade == chosen)
-        }));
+        let grades =
+            std::iter::once(choice("", words.not_specified, chosen.is_empty())).chain(grades.iter().map(|grade| {
+                let label = format!("{grade} – {}", visit.language.term(field, grade));
+                choice(grade, label, *grade == chosen)
+            }));
         Item::Select(visit.choices(&name(field), label, grades.collect()))
     };
     let reliability = source.and_then(|source| source.reliability).map(|grade| format!("{grade:?}"));
@@ -202,13 +203,11 @@ pub(super) async fn marking(visit: &Visit, marking: &Marking) -> Result<Vec<Item
     });
     let mut parties = roster::others(visit).await?;
     // States that left the coalition stay in the marking until a person removes them.
-    let former = marking.releasable_to.iter().map(ToString::to_string).filter(|party| !parties.contains(party));
-    let former: Vec<String> = former.collect();
+    let former: Vec<_> = marking.releasable_to.iter().copied().filter(|party| !parties.contains(party)).collect();
     parties.extend(former);
-    let parties = parties.iter().map(|party| {
-        let is_chosen = marking.releasable_to.iter().any(|chosen| chosen.as_str() == party);
-        choice(party, language.member(party), is_chosen)
-    });
+    let parties = parties
+        .iter()
+        .map(|party| choice(party.as_str(), language.member(party.as_str()), marking.releasable_to.contains(party)));
     let orcon = vec![choice("orcon", words.orcon, marking.caveats.contains(&Caveat::Orcon))];
     let handling =
         [(Handling::Free, words.free), (Handling::WithConsent, words.with_consent), (Handling::Never, words.never)];

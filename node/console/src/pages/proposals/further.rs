@@ -10,7 +10,7 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Further details", "Autres précisions";
-    hint: "These are published, too. For a ship or an aircraft there are more fields once the draft is saved.", "Elles sont publiées aussi. Pour un navire ou un aéronef, il y a d’autres champs une fois le projet enregistré.";
+    hint: "These are published, too. For a vessel or an aircraft there are more fields once the draft is saved.", "Elles sont publiées aussi. Pour un navire ou un aéronef, il y a d’autres champs une fois le projet enregistré.";
     contacts_hint: "One a line: Telephone, E-mail or Website, such as Website: example.org.", "Un par ligne : Téléphone, Courriel ou Site web, par exemple Site web : example.org.";
     links_hint: "One a line: Linked to, Owned by or Acts for, such as Acts for: Meridan Center.", "Un par ligne : Lié à, Appartient à ou Agit pour, par exemple Agit pour : Meridan Center.";
     note: "Remark {}", "Remarque {}";

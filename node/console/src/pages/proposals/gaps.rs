@@ -3,11 +3,10 @@
 use std::time::Duration;
 
 use askama::Template;
-use comity_client::answer::{self, Gap, GapDraft};
-use comity_core::gaps::GapKind;
+use comity_client::answer::{self, Drafted, Gap, GapDrafts, GapFilter, NewDraft};
+use comity_core::Role;
+use comity_core::gaps::{GapKind, MissingDetail};
 use comity_core::marking::{Marking, Tier};
-use comity_core::{Role, canonical};
-use comity_proto::v1;
 use tokio::time::timeout;
 
 use super::official;
@@ -21,32 +20,38 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "What the agreed list lacks", "Ce qui manque à la liste commune";
-    intro: "Official lists that your ministry has read in say this, and the agreed list does not.", "Les listes officielles que votre ministère a importées disent ceci, et la liste commune non.";
+    title: "Gaps in the agreed list", "Lacunes de la liste commune";
+    intro: "A gap is something that official lists imported by your ministry contain, and the agreed list lacks.", "Une lacune est un élément qui figure dans les listes officielles importées par votre ministère et qui manque à la liste commune.";
     search: "Find somebody", "Trouver quelqu’un";
     search_hint: "One of the names or a part of it, in any script and spelling.", "L’un des noms ou une partie, dans n’importe quelle écriture et orthographe.";
     gaps: "Gaps", "Lacunes";
     who: "Who", "Qui";
     what: "What is missing", "Ce qui manque";
-    state: "State", "État";
+    status: "Status", "Statut";
     open: "open", "à traiter";
-    drafted: "a proposal is being written", "une proposition est en cours de rédaction";
+    drafted: "there is a proposal", "une proposition existe";
     missing_entry: "an entry", "une inscription";
     by: "sanctioned by {}", "sanctionné par : {}";
     by_lists: "is on official lists", "figure sur des listes officielles";
     missing_detail: "something in its entry", "un élément de son inscription";
-    one: "{}: what the agreed list lacks", "{} : ce qui manque à la liste commune";
+    name: "name: {}", "nom : {}";
+    birth_date: "birth date: {}", "date de naissance : {}";
+    nationality: "nationality: {}", "nationalité : {}";
+    identifier: "identifier: {}", "identifiant : {}";
+    address: "address: {}", "adresse : {}";
+    missing_reasons: "reasons: {}", "motifs : {}";
+    one: "{}: gap in the agreed list", "{} : lacune de la liste commune";
     lists: "What official lists say", "Ce que disent les listes officielles";
     since: "since {}", "depuis : {}";
     reasons: "Reasons", "Motifs";
-    see_draft: "Go on with the proposal that was begun", "Poursuivre la proposition commencée";
+    see_draft: "See the proposal", "Voir la proposition";
     tier: "How much harm would the draft do in the wrong hands?", "Quel tort le projet causerait-il en de mauvaises mains ?";
     sentence: "this writes a draft in your ministry with all that the lists say. No other state sees it. You complete it on the next page.", "ceci rédige un projet dans votre ministère avec tout ce que disent les listes. Aucun autre État ne le voit. Vous le complétez à la page suivante.";
-    begin: "Begin a proposal", "Commencer une proposition";
-    begun: "Begun: {}. Check what the lists say, and write what it has to do with chemical weapons.", "Commencé : {}. Vérifiez ce que disent les listes, et écrivez quel est le lien avec les armes chimiques.";
+    begin: "Start a proposal", "Commencer une proposition";
+    begun: "Draft created: {}. Check what the lists say, and describe the involvement in chemical weapons.", "Projet créé : {}. Vérifiez ce que disent les listes, et décrivez l’implication dans les armes chimiques.";
     choose: "Choose one of these.", "Choisissez l’une de ces réponses.";
-    task: "See whom official lists have and the agreed list lacks: {}", "Voir qui figure sur des listes officielles et manque à la liste commune : {}";
-    later: "See whom official lists have and the agreed list lacks: they are being compared", "Voir qui figure sur des listes officielles et manque à la liste commune : comparaison en cours";
+    task: "Review gaps in the agreed list: {}", "Examiner les lacunes de la liste commune : {}";
+    later: "Review gaps in the agreed list: the lists are being compared", "Examiner les lacunes de la liste commune : comparaison en cours";
     more_than: "more than {}", "plus de {}";
     and_others: "{} and others", "{} et d’autres";
 } }
@@ -54,10 +59,11 @@ texts! { struct Words {
 /// The kinds of gaps for which a proposal helps.
 const KINDS: [GapKind; 2] = [GapKind::MissingEntry, GapKind::MissingDetail];
 /// How many gaps the start page counts.
-const COUNTED_MAX: i32 = 1_000;
+const COUNTED_MAX: u16 = 1_000;
+const PAGE_SIZE: u16 = 50;
 const NAMED_MAX: usize = 3;
 /// How long the start page waits for the gaps.
-const PATIENCE: Duration = Duration::from_secs(1);
+const WAIT_MAX: Duration = Duration::from_secs(1);
 
 #[derive(Template)]
 #[template(path = "proposals/gaps.html")]
@@ -80,8 +86,8 @@ struct One {
 }
 
 /// Gaps, and the token of the next page.
-async fn read(visit: &Visit, request: v1::ListGapsRequest) -> Result<(Vec<Gap>, String), Problem> {
-    let found = answer::Gaps::get(visit.node(), request).await?.ok_or(Problem::NotMade)?;
+async fn read(visit: &Visit, filter: &GapFilter, size: u16, token: &str) -> Result<(Vec<Gap>, String), Problem> {
+    let found = answer::Gaps::page(visit.node(), filter, size, token).await?.ok_or(Problem::NotMade)?;
     Ok((found.gaps, found.next_page_token))
 }
 
@@ -92,10 +98,9 @@ pub(super) async fn waiting(visit: &Visit) -> Result<Option<Task>, Problem> {
         return Ok(None);
     }
     let words = Words::of(visit.language);
-    let filter = v1::GapFilter { kinds: vec![GapKind::MissingEntry.to_string()], ..Default::default() };
-    let request = v1::ListGapsRequest { filter: Some(filter), page_size: COUNTED_MAX, ..Default::default() };
+    let filter = GapFilter { kinds: vec![GapKind::MissingEntry], ..Default::default() };
     // After a list has changed, the first comparison takes long. The node finishes it, and the next page shows the result.
-    let Ok(read) = timeout(PATIENCE, read(visit, request)).await else {
+    let Ok(read) = timeout(WAIT_MAX, read(visit, &filter, COUNTED_MAX, "")).await else {
         return Ok(Some(Task {
             text: words.later.to_owned(),
             to: "/proposals/gaps".to_owned(),
@@ -124,24 +129,41 @@ pub(super) async fn waiting(visit: &Visit) -> Result<Option<Task>, Problem> {
 fn missing(language: Language, gap: &Gap) -> Cell {
     let words = Words::of(language);
     if gap.kind != Some(GapKind::MissingEntry) {
-        return Cell::from(words.missing_detail).note(&gap.what);
+        return Cell::from(words.missing_detail).note(detail(language, gap));
     }
-    let members = gap.members.iter().map(|member| language.member(member)).collect::<Vec<_>>().join(", ");
+    let members = gap.members.iter().map(|member| language.member(member.as_str())).collect::<Vec<_>>().join(", ");
     let by = if members.is_empty() { words.by_lists.to_owned() } else { fill(words.by, &[&members]) };
     Cell::from(words.missing_entry).note(by)
 }
 
+fn detail(language: Language, gap: &Gap) -> String {
+    let words = Words::of(language);
+    let (label, text) = match &gap.what.code {
+        Some(MissingDetail::Name { text }) => (words.name, text.as_str()),
+        Some(MissingDetail::BirthDate { text }) => (words.birth_date, text.as_str()),
+        Some(MissingDetail::Nationality { text }) => (words.nationality, language.member(text)),
+        Some(MissingDetail::Identifier { text }) => (words.identifier, text.as_str()),
+        Some(MissingDetail::Address { text }) => (words.address, text.as_str()),
+        Some(MissingDetail::Reasons { text }) => (words.missing_reasons, text.as_str()),
+        None => return language.in_english(&gap.what.english),
+    };
+    fill(label, &[text])
+}
+
+/// The page of what was drafted for a gap.
+fn address_of(drafted: &Drafted) -> String {
+    match drafted {
+        Drafted::Proposal(id) => format!("/proposals/{id}"),
+        Drafted::Approval(id) => format!("/approvals/{id}"),
+    }
+}
+
 pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let filter = v1::GapFilter {
-        kinds: KINDS.iter().map(ToString::to_string).collect(),
-        name: visit.asked(Search::NAME).to_owned(),
-        ..Default::default()
-    };
-    let page_token = visit.asked(NextPage::TOKEN).to_owned();
-    let (gaps, token) = read(visit, v1::ListGapsRequest { filter: Some(filter), page_size: 50, page_token }).await?;
+    let filter = GapFilter { kinds: KINDS.into(), name: visit.asked(Search::NAME).to_owned(), ..Default::default() };
+    let (gaps, token) = read(visit, &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
     let rows = gaps.iter().map(|gap| {
-        let state = if gap.drafted.is_none() {
+        let status = if gap.drafted.is_none() {
             Cell::tag(words.open, Tone::Waiting)
         } else {
             Cell::tag(words.drafted, Tone::Calm)
@@ -150,12 +172,12 @@ pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
             Role::Operator => Cell::link(&gap.subject, format!("/proposals/gaps/{}", gap.id)),
             _ => Cell::from(&gap.subject),
         };
-        vec![who, missing(language, gap), state]
+        vec![who, missing(language, gap), status]
     });
     let page = Gaps {
         words,
         search: visit.search(words.search, words.search_hint),
-        gaps: Table::new(language, words.gaps, &[words.who, words.what, words.state], rows.collect()),
+        gaps: Table::new(language, words.gaps, &[words.who, words.what, words.status], rows.collect()),
         pages: visit.next_page(&token),
     };
     PageContent::new(words.title, HighestMarking::default(), &page)
@@ -166,8 +188,8 @@ async fn gap_of(visit: &Visit) -> Result<Gap, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let filter = v1::GapFilter { ids: vec![visit.id("gap").to_owned()], ..Default::default() };
-    let (gaps, _) = read(visit, v1::ListGapsRequest { filter: Some(filter), ..Default::default() }).await?;
+    let filter = GapFilter { ids: vec![visit.parsed_id("gap")?], ..Default::default() };
+    let (gaps, _) = read(visit, &filter, PAGE_SIZE, "").await?;
     gaps.into_iter().find(|gap| gap.kind.is_some_and(|kind| KINDS.contains(&kind))).ok_or(Problem::Missing)
 }
 
@@ -190,7 +212,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         let choice = Choice::new(tier.as_str(), language.term("tier", tier.as_str()));
         if tier == Tier::Restricted { choice.chosen() } else { choice }
     });
-    let entry = (!gap.entry.is_empty()).then(|| Cell::link(&gap.entry, format!("/list/{}", gap.entry)));
+    let entry = gap.entry.as_ref().map(|entry| Cell::link(entry.to_string(), format!("/list/{entry}")));
     let about = [
         Fact::several(words.what, [missing(language, &gap)]),
         Fact::several(super::words::Words::of(language).entry, entry),
@@ -198,7 +220,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let page = One {
         words,
         about: about.into_iter().flatten().collect(),
-        drafted: gap.drafted.is_some().then(|| Cell::link(words.see_draft, format!("/proposals/{}", gap.drafted_id()))),
+        drafted: gap.drafted.as_ref().map(|drafted| Cell::link(words.see_draft, address_of(drafted))),
         lists: lists.collect(),
         ask: CompleteForm::new(
             visit.form(),
@@ -212,21 +234,17 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 pub(super) async fn draft(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let tier: Tier = visit.typed("marking.tier").parse().map_err(|_| Problem::field("marking.tier", words.choose))?;
-    let id = visit.id("gap").to_owned();
-    let request = v1::DraftGapsRequest {
-        filter: Some(v1::GapFilter { ids: vec![id], ..Default::default() }),
-        marking: canonical::to_vec(&Marking::originator_only(tier)),
-        request_id: visit.request_id(),
-    };
-    let made = visit.node().gaps().draft_gaps(request).await?.into_inner();
-    match made.drafts.into_iter().map(GapDraft::from).find(|draft| !draft.proposal.is_empty()) {
-        Some(draft) => {
-            Ok(Done::new(format!("/proposals/{}/edit", draft.proposal), fill(words.begun, &[&draft.subject])))
-        }
-        // Somebody else has created the draft already.
-        None => {
-            let gap = gap_of(visit).await?;
-            Ok(Done::new(format!("/proposals/{}", gap.drafted_id()), words.drafted))
+    let filter = GapFilter { ids: vec![visit.parsed_id("gap")?], ..Default::default() };
+    let created = GapDrafts::create(visit.node(), &filter, &Marking::originator_only(tier)).await?;
+    for draft in created.drafts {
+        match draft.what {
+            NewDraft::Proposal(id) => {
+                return Ok(Done::new(format!("/proposals/{id}/edit"), fill(words.begun, &[&draft.subject])));
+            }
+            NewDraft::Measure(_) => {}
         }
     }
+    // Somebody else has created the draft already.
+    let drafted = gap_of(visit).await?.drafted.ok_or(Problem::Missing)?;
+    Ok(Done::new(address_of(&drafted), words.drafted))
 }

@@ -4,7 +4,7 @@ use askama::Template;
 use comity_client::answer::{ImportedRecord, MatchedSubject};
 use comity_core::Role;
 use comity_core::designation::Designation;
-use comity_proto::v1;
+use comity_core::subject::SourceRecord;
 use futures::future::try_join_all;
 
 use crate::fields::address;
@@ -17,7 +17,7 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Find somebody on official lists", "Trouver quelqu’un sur les listes officielles";
-    intro: "These are the lists of states and bodies that your ministry has read in. A proposal can begin with what they say.", "Ce sont les listes d’États et d’organismes que votre ministère a importées. Une proposition peut commencer par ce qu’elles disent.";
+    intro: "These are the lists of states and bodies that your ministry has imported. A proposal can start with what they say.", "Ce sont les listes d’États et d’organismes que votre ministère a importées. Une proposition peut commencer par ce qu’elles disent.";
     search: "Name", "Nom";
     search_hint: "One of the names or a part of it, in any script and spelling.", "L’un des noms ou une partie, dans n’importe quelle écriture et orthographe.";
     found: "Found", "Résultats";
@@ -30,6 +30,7 @@ texts! { struct Words {
 
 /// How many records of one subject are read.
 const RECORDS_MAX: usize = 20;
+const PAGE_SIZE: u16 = 50;
 
 #[derive(Template)]
 #[template(path = "proposals/official.html")]
@@ -43,20 +44,15 @@ struct Official {
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let name = visit.asked(Search::NAME).to_owned();
-    let answer = match name.as_str() {
-        "" => None,
-        _ => {
-            let page_token = visit.asked(NextPage::TOKEN).to_owned();
-            let request = v1::ListSubjectsRequest { name, page_size: 50, page_token };
-            Some(visit.node().matches().list_subjects(request).await?.into_inner())
+    let (found, token) = match visit.asked(Search::NAME) {
+        "" => (None, String::new()),
+        name => {
+            let (subjects, token) =
+                MatchedSubject::find_page(visit.node(), name, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
+            let rows = subjects.iter().map(|subject| row(visit, subject)).collect();
+            (Some(Table::new(language, words.found, &[words.name, words.lists, words.next], rows)), token)
         }
     };
-    let token = answer.as_ref().map(|answer| answer.next_page_token.clone()).unwrap_or_default();
-    let found = answer.map(|answer| {
-        let rows = answer.subjects.into_iter().map(|subject| row(visit, &subject.into())).collect();
-        Table::new(language, words.found, &[words.name, words.lists, words.next], rows)
-    });
     let search = visit.search(words.search, words.search_hint);
     let page = Official { words, search, found, pages: visit.next_page(&token) };
     PageContent::new(words.title, HighestMarking::default(), &page)
@@ -64,14 +60,14 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 
 fn row(visit: &Visit, subject: &MatchedSubject) -> Vec<Cell> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let list = |record: &str| Some(language.term("official_list", record.split_once(':')?.0));
-    let mut lists: Vec<String> = subject.official_records().filter_map(list).collect();
+    let list = |record: &SourceRecord| language.term("official_list", record.list.as_str());
+    let mut lists: Vec<String> = subject.official_records().map(list).collect();
     lists.sort_unstable();
     lists.dedup();
     let next = match (subject.entry(), subject.official_records().next()) {
         (Some(entry), _) => Cell::link(fill(words.entry, &[&subject.name]), format!("/list/{entry}")),
         (None, Some(record)) if visit.person.role == Role::Operator => {
-            let to = address("/proposals/new", [("record", record)]);
+            let to = address("/proposals/new", [("record", record.to_string().as_str())]);
             Cell::link(fill(words.write, &[&subject.name]), to)
         }
         _ => Cell::default(),
@@ -81,13 +77,13 @@ fn row(visit: &Visit, subject: &MatchedSubject) -> Vec<Cell> {
 
 /// The data of all official lists about the subject of a record.
 pub(super) async fn designations(visit: &Visit, record: &str) -> Result<Vec<Designation>, Problem> {
-    let subject = MatchedSubject::get(visit.node(), record).await?;
-    read(visit, subject.official_records().map(str::to_owned).collect()).await
+    let subject = MatchedSubject::get(visit.node(), &record.parse().map_err(|_| Problem::Missing)?).await?;
+    read(visit, subject.official_records().cloned().collect()).await
 }
 
 /// The records themselves.
-pub(super) async fn read(visit: &Visit, records: Vec<String>) -> Result<Vec<Designation>, Problem> {
-    let one = |record: String| async move {
+pub(super) async fn read(visit: &Visit, records: Vec<SourceRecord>) -> Result<Vec<Designation>, Problem> {
+    let one = |record: SourceRecord| async move {
         ImportedRecord::get(visit.node(), &record).await?.checked().map_err(|_| Problem::Missing)
     };
     try_join_all(records.into_iter().take(RECORDS_MAX).map(one)).await

@@ -1,10 +1,10 @@
 //! Shows who will read which parts of a proposal before it is shared: the public and each partner.
 
 use askama::Template;
-use comity_client::answer::{Reached, Record};
+use comity_client::answer::{AccessLevel, Reached, Record, ShareRequest};
+use comity_core::MemberId;
 use comity_core::document::{Document, SourcesBody};
 use comity_core::proposal::Proposal;
-use comity_proto::v1;
 
 use super::common_words::{common_words, in_public};
 use super::record::own_proposal;
@@ -25,20 +25,21 @@ texts! { struct Words {
     sees: "What they would see", "Ce qu’il verrait";
     when: "When", "Quand";
     public: "Everybody", "Tout le monde";
-    public_sees: "the part for publication", "la partie destinée à la publication";
-    public_when: "once the states have adopted it; all states as soon as you lay it before them", "une fois que les États l’ont adoptée ; tous les États dès que vous la leur soumettez";
-    partner_when: "once you show it to them, and a second person has approved that", "une fois que vous la lui montrez et qu’une seconde personne l’a approuvé";
-    shown_now: "now: it is shown to them", "maintenant : elle lui est montrée";
-    never: "never, as it stands", "jamais, en l’état";
+    public_sees: "the public part", "la partie publique";
+    public_when: "once the states have adopted it; all states as soon as you table it", "une fois que les États l’ont adoptée ; tous les États dès que vous la déposez";
+    partner_when: "once you share it with them, and a second person has approved that", "une fois que vous la partagez avec lui et qu’une seconde personne l’a approuvé";
+    shared_now: "now: it is shared with them", "maintenant : elle est partagée avec lui";
+    never: "not in its current state", "pas en l’état";
+    after_upgrade: "once it is shared and their node is upgraded", "une fois la proposition partagée et son nœud mis à niveau";
+    unknown: "a part that this console does not know", "une partie que cette console ne connaît pas";
     discover: "that it exists, and its marking", "son existence et son marquage";
     read: "the text with your assessment, without your sources", "le texte avec votre évaluation, sans vos sources";
     read_sources: "the text with your assessment and your sources", "le texte avec votre évaluation et vos sources";
     nothing: "nothing", "rien";
     by_marking: "The proposal’s marking does not name them.", "Le marquage de la proposition ne le nomme pas.";
-    by_rules: "Your ministry’s rules for them do not allow it.", "Les règles de votre ministère à son égard ne le permettent pas.";
     nobody: "Nobody else sees anything of it, nor that it exists.", "Personne d’autre n’en voit quoi que ce soit, ni qu’elle existe.";
     exactly: "Exactly this is what {} would see", "Voici exactement ce que verrait : {}";
-    common: "Words that also stand in your assessment or your sources are marked.", "Les mots qui figurent aussi dans votre évaluation ou vos sources sont surlignés.";
+    common: "Words that also appear in your assessment or your sources are marked.", "Les mots qui figurent aussi dans votre évaluation ou vos sources sont surlignés.";
 } }
 
 /// The value for the public in the address. Partners have their codes.
@@ -60,44 +61,50 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (record, proposal) = own_proposal(visit).await?;
     let others = roster::others(visit).await?;
-    let named = |party: &String| proposal.marking.releasable_to.iter().any(|it| it.as_str() == party);
-    let reached = reached(visit, &record, others.iter().filter(|party| named(party)).cloned().collect()).await?;
+    let named = others.iter().copied().filter(|party| proposal.marking.releasable_to.contains(party));
+    let reached = reached(visit, &record, named.collect()).await?;
     let here = |reader: &str| format!("{}?as={reader}", visit.path);
     let public = Cell::link(words.public, here(PUBLIC));
     let mut rows = vec![vec![public, words.public_sees.into(), words.public_when.into()]];
     rows.extend(others.iter().map(|party| {
-        let name = language.member(party);
-        let sees = reached.iter().find(|it| it.party == *party).map(|it| it.sees.as_str());
-        let is_shown = record.shared_with.contains(party);
-        let when = if is_shown { words.shown_now } else { words.partner_when };
-        match sees {
-            None => vec![name.into(), Cell::tag(words.nothing, Tone::Calm).note(words.by_marking), words.never.into()],
-            Some("") => {
-                vec![name.into(), Cell::tag(words.nothing, Tone::Calm).note(words.by_rules), words.never.into()]
+        let name = language.member(party.as_str());
+        let nothing =
+            |why: String, when: &str| vec![name.into(), Cell::tag(words.nothing, Tone::Calm).note(why), when.into()];
+        let Some(reached) = reached.iter().find(|it| it.party == *party) else {
+            return nothing(words.by_marking.to_owned(), words.never);
+        };
+        let sees = match reached.sees {
+            AccessLevel::Nothing => {
+                let why = reached.obstacle.as_ref().map(|obstacle| language.obstacle(obstacle)).unwrap_or_default();
+                return nothing(why, if reached.is_held_back() { words.after_upgrade } else { words.never });
             }
-            Some("discover") => vec![Cell::link(name, here(party)), words.discover.into(), when.into()],
-            Some("read") => vec![Cell::link(name, here(party)), words.read.into(), when.into()],
-            Some(_) => vec![Cell::link(name, here(party)), words.read_sources.into(), when.into()],
-        }
+            AccessLevel::Discover => words.discover,
+            AccessLevel::Read => words.read,
+            AccessLevel::ReadSources => words.read_sources,
+            AccessLevel::Unknown => words.unknown,
+        };
+        let when = if record.shared_with.contains(party) { words.shared_now } else { words.partner_when };
+        vec![Cell::link(name, here(party.as_str())), sees.into(), when.into()]
     }));
     let reader = visit.asked("as");
-    let sees = reached.iter().find(|it| it.party == reader).map(|it| it.sees.as_str()).unwrap_or_default();
+    let sees = reached.iter().find(|it| it.party.as_str() == reader).map_or(AccessLevel::Nothing, |it| it.sees);
     let common = common_words(&proposal);
-    let case = match (reader, sees) {
-        (PUBLIC, _) => Some(Case::new(language, &proposal.public_part())),
-        (_, "read") => Some(Case::released(language, proposal.read_body())),
-        (_, "read_sources") => Some(with_sources(visit, &proposal)),
-        _ => None,
+    let case = match sees {
+        AccessLevel::Read => Some(Case::released(language, proposal.read_body())),
+        AccessLevel::ReadSources => Some(with_sources(visit, &proposal)),
+        AccessLevel::Nothing | AccessLevel::Discover | AccessLevel::Unknown => {
+            (reader == PUBLIC).then(|| Case::new(language, &proposal.public_part()))
+        }
     };
     let name = if reader == PUBLIC { words.public } else { language.member(reader) };
-    let sees_something = reader == PUBLIC || !sees.is_empty();
+    let sees_something = case.is_some() || sees == AccessLevel::Discover;
     let page = Preview {
         words,
         readers: Table::new(language, words.readers, &[words.who, words.sees, words.when], rows),
         exactly: if sees_something { fill(words.exactly, &[name]) } else { String::new() },
         has_common: case.is_some() && !in_public(&proposal, &common).is_empty(),
         case: case.map(|case| case.mark(&common)),
-        marking: if sees == "discover" { record.banner.clone() } else { String::new() },
+        marking: if sees == AccessLevel::Discover { record.banner.clone() } else { String::new() },
     };
     let title = fill(words.title, &[proposal.subject.primary_name()]);
     PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &page)
@@ -113,11 +120,9 @@ fn with_sources(visit: &Visit, proposal: &Proposal) -> Case {
 }
 
 /// What partners would see according to the policies. The node only gives this for partners in the marking.
-async fn reached(visit: &Visit, record: &Record, parties: Vec<String>) -> Result<Vec<Reached>, Problem> {
+async fn reached(visit: &Visit, record: &Record, parties: Vec<MemberId>) -> Result<Vec<Reached>, Problem> {
     if parties.is_empty() {
         return Ok(Vec::new());
     }
-    let records = vec![v1::RecordVersion { id: record.id.clone(), etag: record.etag.clone() }];
-    let request = v1::ShareRecordsRequest { records, parties, ..Default::default() };
-    Ok(Reached::preview(visit.node(), request).await?)
+    Ok(ShareRequest::one(record.id, Some(record.etag), parties).preview(visit.node()).await?)
 }

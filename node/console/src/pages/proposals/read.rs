@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::FieldViolation;
 use comity_core::marking::{Caveat, Marking, Tier};
 use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, Reliability, Source};
 use comity_core::subject::{NameKind, SubjectKind};
@@ -10,22 +9,22 @@ use comity_core::subject::{NameKind, SubjectKind};
 use super::lines::{self, Line};
 use super::{form, further};
 use crate::marking::HighestMarking;
-use crate::problem::Problem;
+use crate::problem::{FormError, Problem, invalid_field};
 use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    name: "Write the name under which it would be listed.", "Écrivez le nom sous lequel l’inscription serait faite.";
+    name: "Write the name under which it would be designated.", "Écrivez le nom sous lequel la désignation serait faite.";
     place: "Say where it happened.", "Dites où cela s’est passé.";
     description: "Say what the source is.", "Dites ce qu’est la source.";
     choose: "Choose one of these.", "Choisissez l’une de ces réponses.";
-    to_write: "the reasons, written for publication.", "les motifs, rédigés pour publication.";
+    to_write: "the statement of case.", "l’exposé des motifs.";
 } }
 
 /// Reads fields one after another, and collects the errors.
 struct Reader<'a> {
     visit: &'a Visit,
-    wrong: Vec<FieldViolation>,
+    wrong: Vec<FormError>,
 }
 
 pub(super) fn read(visit: &Visit, mut proposal: Proposal) -> Result<Proposal, Problem> {
@@ -72,7 +71,7 @@ fn optional(text: &str) -> Option<String> {
 
 impl Reader<'_> {
     fn wrong(&mut self, field: impl Into<String>, description: impl Into<String>) {
-        self.wrong.push(FieldViolation { field: field.into(), description: description.into() });
+        self.wrong.push(invalid_field(field, description));
     }
 
     /// Reads one item on each line. After an error the old items stay, and nothing is stored.

@@ -1,16 +1,16 @@
-//! One reference to evidence: its content, the partners that have it, and the form for showing it to partners.
+//! One reference to evidence: its content, the partners that have it, and the form for sharing it.
 
 use askama::Template;
 use comity_client::answer::Record;
 use comity_core::document::{Document, LinkTarget, ReadBody, SourcesBody};
 use comity_core::{RecordKind, Role};
 
-use super::record::{record_of, terms};
+use super::record::{record_of, shares, terms};
 use super::share;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::parts::{Cell, CompleteForm, Fact, Item, Tone};
+use crate::parts::{Cell, CompleteForm, Fact, Item};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
@@ -25,12 +25,11 @@ texts! { struct Words {
     size: "{} bytes", "{} octets";
     bears_on: "Relates to", "Concerne";
     marking: "Marking", "Marquage";
-    shared: "Shown to", "Montrée à";
+    shared: "Shared with", "Partagée avec";
     nobody: "nobody else", "personne d’autre";
-    sees_nothing: "sees nothing: your ministry’s rules do not allow it", "ne voit rien : les règles de votre ministère ne l’autorisent pas";
     received: "This is what {} released to you of its reference. The material itself stays there.", "Voici ce que cet État vous a communiqué de sa référence : {}. Le matériel lui-même y reste.";
-    own: "This reference says that the material exists. The material itself stays where it is, whoever is shown this.", "Cette référence dit que le matériel existe. Le matériel lui-même reste où il est, quelle que soit la personne à qui elle est montrée.";
-    show: "Show this reference to partners", "Montrer cette référence à des partenaires";
+    own: "This reference says that the material exists. The material itself stays where it is, even if you share the reference.", "Cette référence dit que le matériel existe. Le matériel lui-même reste où il est, même si vous partagez la référence.";
+    show: "Share this reference with partners", "Partager cette référence avec des partenaires";
     for_nobody: "Its marking lets no other state have it.", "Son marquage ne permet à aucun autre État de l’avoir.";
     no_title: "A reference that you may only know to exist", "Une référence dont vous ne pouvez connaître que l’existence";
 } }
@@ -41,8 +40,8 @@ struct One {
     words: &'static Words,
     intro: String,
     about: Vec<Fact>,
-    /// Whether this person may show it to partners.
-    can_show: bool,
+    /// Whether this person may share it.
+    can_share: bool,
     /// `None` if the marking names no partner.
     share: Option<CompleteForm>,
 }
@@ -50,11 +49,12 @@ struct One {
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = record_of(visit).await?;
-    if record.kind != "evidence" {
+    if record.kind != RecordKind::Evidence {
         return Err(Problem::Missing);
     }
-    let own = record.own_document(RecordKind::Evidence).ok();
-    let share = match own.as_ref().filter(|_| visit.person.role == Role::Operator && !record.is_taken_back()) {
+    let own = record.own_document().ok();
+    let share = match own.as_ref().filter(|_| visit.person.role == Role::Operator && !record.is_withdrawn_or_recalled())
+    {
         Some(own) => Some(share::offer(visit, &record, own.marking()).await?),
         None => None,
     };
@@ -62,13 +62,14 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         words,
         intro: match own {
             Some(_) => words.own.to_owned(),
-            None => fill(words.received, &[language.member(&record.originator)]),
+            None => fill(words.received, &[language.member(record.originator.as_str())]),
         },
         about: about(language, &record, own.as_ref()),
-        can_show: share.is_some(),
+        can_share: share.is_some(),
         share: share.flatten(),
     };
-    let title = if record.title.is_empty() { words.no_title } else { &record.title };
+    let title = language.record_title(&record);
+    let title = if title.is_empty() { words.no_title } else { &title };
     PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &page)
 }
 
@@ -105,10 +106,7 @@ fn about(language: Language, record: &Record, own: Option<&Document>) -> Vec<Fac
     facts.push(Fact::new(words.marking, record.banner.as_str()));
     facts.extend(terms(language, record));
     if own.is_some() {
-        let shared = record.all_shares.iter().map(|share| {
-            let name = language.member(&share.party);
-            if share.sees_nothing { Cell::tag(name, Tone::Alarm).note(words.sees_nothing) } else { Cell::from(name) }
-        });
+        let shared = shares(language, record);
         facts.push(Fact::several(words.shared, shared).unwrap_or_else(|| Fact::new(words.shared, words.nobody)));
     }
     facts

@@ -1,12 +1,11 @@
-//! The form for showing a proposal to partners, with what each of them would see.
+//! The form for sharing a proposal with partners, with what each of them would see.
 
 use askama::Template;
-use comity_client::answer::{Reached, Record};
-use comity_core::Marking;
-use comity_proto::v1;
+use comity_client::answer::{AccessLevel, Record, ShareRequest};
+use comity_core::{Marking, MemberId, RecordKind};
 
 use super::common_words::{common_words, in_public};
-use super::record::own_proposal;
+use super::record::{form_etag, own_proposal};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
@@ -16,9 +15,9 @@ use crate::visit::Visit;
 use crate::{roster, signatures};
 
 texts! { struct Words {
-    title: "Show the proposal on {} to partners", "Montrer la proposition concernant {} à des partenaires";
+    title: "Share the proposal on {} with partners", "Partager la proposition concernant {} avec des partenaires";
     parties: "Who shall see it?", "Qui doit la voir ?";
-    hint: "Below each name stands what they would see by your ministry’s rules.", "Sous chaque nom figure ce que ce partenaire verrait selon les règles de votre ministère.";
+    hint: "Below each name is what they would see under your ministry’s policy.", "Sous chaque nom figure ce que ce partenaire verrait selon la politique de partage de votre ministère.";
     discover: "Would see that it exists, and its marking.", "Verrait son existence et son marquage.";
     read: "Would see the text, without its sources.", "Verrait le texte, sans ses sources.";
     read_sources: "Would see the text with its sources.", "Verrait le texte avec ses sources.";
@@ -26,13 +25,14 @@ texts! { struct Words {
     read_all: "Would see the text with your assessment and your sources.", "Verrait le texte avec votre évaluation et vos sources.";
     read_evidence: "Would see what it is and what it shows, not who keeps it.", "Verrait ce que c’est et ce qu’il montre, pas qui le conserve.";
     read_evidence_sources: "Would see what it is, what it shows, who keeps it, and its fingerprint.", "Verrait ce que c’est, ce qu’il montre, qui le conserve et son empreinte.";
-    nothing: "Would see nothing: your ministry’s rules do not allow it. Your policy officer can change them.", "Ne verrait rien : les règles de votre ministère ne le permettent pas. Votre responsable des règles peut les modifier.";
+    nothing: "Would see nothing. {}", "Ne verrait rien. {}";
+    unknown: "Would see a part of it that this console does not know.", "En verrait une partie que cette console ne connaît pas.";
     preview: "See exactly what each of them would read", "Voir exactement ce que chacun lirait";
-    common: "Some words for publication also stand in your assessment or your sources. The preview marks them:", "Certains mots destinés à la publication figurent aussi dans votre évaluation ou vos sources. L’aperçu les surligne :";
-    sentence: "nothing is sent before a second person of your ministry has approved it. After that it can be called back, not unsent.", "rien n’est envoyé avant qu’une seconde personne de votre ministère l’ait approuvé. Ensuite, ceci peut être rappelé, mais l’envoi ne peut être annulé.";
-    send: "Ask for approval", "Demander l’approbation";
+    common: "Some words for publication also appear in your assessment or your sources. The preview marks them:", "Certains mots destinés à la publication figurent aussi dans votre évaluation ou vos sources. L’aperçu les surligne :";
+    sentence: "nothing is sent before a second person of your ministry has approved it. After that it can be recalled, but not unsent.", "rien n’est envoyé avant qu’une seconde personne de votre ministère l’ait approuvé. Ensuite, ceci peut être rappelé, mais l’envoi ne peut être annulé.";
+    send: "Request approval", "Demander l’approbation";
     nobody: "Its marking lets no other state have it. Change that first, at the end of its form:", "Son marquage ne permet à aucun autre État de l’avoir. Modifiez-le d’abord, à la fin de son formulaire :";
-    edit: "Change the proposal", "Modifier la proposition";
+    edit: "Edit the proposal", "Modifier la proposition";
     choose: "Choose at least one partner.", "Choisissez au moins un partenaire.";
 } }
 
@@ -66,54 +66,51 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 pub(super) async fn offer(visit: &Visit, record: &Record, marking: &Marking) -> Result<Option<CompleteForm>, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     // The node gives no preview for partners that are not in the marking.
-    let may_have = |party: &String| marking.releasable_to.iter().any(|named| named.as_str() == party);
-    let parties: Vec<String> = roster::others(visit).await?.into_iter().filter(may_have).collect();
+    let may_have = |party: &MemberId| marking.releasable_to.contains(party);
+    let parties: Vec<MemberId> = roster::others(visit).await?.into_iter().filter(may_have).collect();
     if parties.is_empty() {
         return Ok(None);
     }
-    let request = v1::ShareRecordsRequest {
-        records: vec![v1::RecordVersion { id: record.id.clone(), etag: record.etag.clone() }],
-        parties,
-        ..Default::default()
-    };
-    let reached = Reached::preview(visit.node(), request).await?;
-    let is_evidence = record.kind == "evidence";
+    let reached = ShareRequest::one(record.id, Some(record.etag), parties).preview(visit.node()).await?;
+    let is_evidence = record.kind == RecordKind::Evidence;
     let has_assessment = record.own_proposal().is_ok_and(|proposal| proposal.assessment.is_some());
     let parties = reached.iter().map(|reached| {
-        let sees = match reached.sees.as_str() {
-            "" => words.nothing,
-            "discover" => words.discover,
-            "read" if is_evidence => words.read_evidence,
-            "read" if has_assessment => words.read_assessment,
-            "read" => words.read,
-            _ if has_assessment => words.read_all,
-            _ if is_evidence => words.read_evidence_sources,
-            _ => words.read_sources,
-        };
-        Choice::new(&reached.party, language.member(&reached.party)).note(sees)
+        let choice = Choice::new(reached.party.as_str(), language.member(reached.party.as_str()));
+        choice.note(match reached.sees {
+            AccessLevel::Nothing => {
+                let why = reached.obstacle.as_ref().map(|obstacle| language.obstacle(obstacle));
+                fill(words.nothing, &[&why.unwrap_or_default()])
+            }
+            AccessLevel::Discover => words.discover.to_owned(),
+            AccessLevel::Read if is_evidence => words.read_evidence.to_owned(),
+            AccessLevel::Read if has_assessment => words.read_assessment.to_owned(),
+            AccessLevel::Read => words.read.to_owned(),
+            AccessLevel::ReadSources if is_evidence => words.read_evidence_sources.to_owned(),
+            AccessLevel::ReadSources if has_assessment => words.read_all.to_owned(),
+            AccessLevel::ReadSources => words.read_sources.to_owned(),
+            AccessLevel::Unknown => words.unknown.to_owned(),
+        })
     });
     let parties = visit.choices("parties", words.parties, parties.collect()).hint(words.hint).many();
     let confirm = Confirm::new(language, words.sentence, words.send);
-    Ok(Some(CompleteForm::new(visit.form(), vec![parties.into()], confirm).hidden("etag", &record.etag)))
+    Ok(Some(CompleteForm::new(visit.form(), vec![parties.into()], confirm).hidden("etag", record.etag.to_string())))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     ask(visit, format!("/proposals/{}", visit.id("id"))).await
 }
 
-/// Requests that the record in the address be shown to the chosen partners, then opens another page.
+/// Requests that the record in the address be shared with the chosen partners, then opens another page.
 pub(super) async fn ask(visit: &Visit, to: String) -> Result<Done, Problem> {
-    let parties: Vec<String> = visit.typed.all("parties").map(str::to_owned).collect();
-    if parties.is_empty() {
-        return Err(Problem::field("parties", Words::of(visit.language).choose));
-    }
-    let request = v1::ShareRecordsRequest {
-        records: vec![v1::RecordVersion { id: visit.id("id").to_owned(), etag: visit.typed("etag").to_owned() }],
-        parties,
-        request_id: visit.request_id(),
-        ..Default::default()
-    };
-    let approval = visit.node().records().share_records(request).await?.into_inner();
+    let parties = chosen_parties(visit, Words::of(visit.language).choose)?;
+    let approval =
+        ShareRequest::one(visit.parsed_id("id")?, Some(form_etag(visit)?), parties).send(visit.node()).await?;
     // There is no signed command for sharing.
     signatures::deferred(visit, to, approval, |_| false).await
+}
+
+/// The parties that were chosen in the form. If there is none, or one is invalid, the error is `choose`.
+pub(super) fn chosen_parties(visit: &Visit, choose: &str) -> Result<Vec<MemberId>, Problem> {
+    let parties: Option<Vec<MemberId>> = visit.typed.all("parties").map(|party| party.parse().ok()).collect();
+    parties.filter(|parties| !parties.is_empty()).ok_or_else(|| Problem::field("parties", choose))
 }

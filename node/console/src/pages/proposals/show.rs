@@ -1,56 +1,60 @@
 //! One proposal: its parts by who may read them, its evidence, and the messages of partners.
 
 use askama::Template;
-use comity_client::answer::Record;
-use comity_core::Role;
+use comity_client::answer::{ProposalStatus, Record, RecordFilter};
 use comity_core::document::{ReadBody, SourcesBody};
+use comity_core::list::EntryId;
 use comity_core::marking::{Caveat, Marking};
-use comity_proto::v1;
+use comity_core::{RecordKind, Role};
 
 use super::common_words::{common_words, in_public};
 use super::conversation::{Conversation, conversation};
-use super::record::{record_of, state, terms};
+use super::record::{names, record_of, shares, terms};
+use super::status::status_cell;
 use crate::case::Case;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::parts::{Cell, Fact, Item, Table, Tone};
+use crate::parts::{Cell, Fact, Item, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
     next: "What you can do now", "Ce que vous pouvez faire maintenant";
-    edit: "Change it", "La modifier";
+    edit: "Edit it", "La modifier";
     preview: "See who will read what", "Voir qui lira quoi";
     evidence: "Add evidence", "Ajouter une preuve";
-    share: "Show it to partners", "La montrer à des partenaires";
-    lay: "Lay it before all states for decision", "La soumettre à la décision de tous les États";
-    everybody: "Everybody reads this part once the states have adopted it. All states read it as soon as you lay it before them.", "Tout le monde lit cette partie une fois que les États l’ont adoptée. Tous les États la lisent dès que vous la leur soumettez.";
-    common: "These words for publication also stand in your assessment or your sources, and are marked in both places. Write them in another way, if they give something away:", "Ces mots destinés à la publication figurent aussi dans votre évaluation ou vos sources, et sont surlignés aux deux endroits. Formulez-les autrement s’ils révèlent quelque chose :";
+    share: "Share it with partners", "La partager avec des partenaires";
+    table: "Table it for decision by all states", "La déposer pour décision de tous les États";
+    table_again: "Table it again", "La déposer de nouveau";
+    everybody: "Everybody reads this part once the states have adopted it. All states read it as soon as you table it.", "Tout le monde lit cette partie une fois que les États l’ont adoptée. Tous les États la lisent dès que vous la déposez.";
+    was_tabled: "This part was tabled, so all states have received it. It is published only if they adopt it.", "Cette partie a été déposée : tous les États l’ont reçue. Elle n’est publiée que s’ils l’adoptent.";
+    was_adopted: "The states have adopted this part, so it is public.", "Les États ont adopté cette partie : elle est publique.";
+    common: "These words for publication also appear in your assessment or your sources, and are marked in both places. Write them in another way, if they give something away:", "Ces mots destinés à la publication figurent aussi dans votre évaluation ou vos sources, et sont surlignés aux deux endroits. Formulez-les autrement s’ils révèlent quelque chose :";
     evidence_title: "Evidence", "Preuves";
     material: "What it is", "Ce que c’est";
     existence: "{} lets you know that this proposal exists, and its marking. Its text was not released to you.", "{} vous fait savoir que cette proposition existe, et son marquage. Son texte ne vous a pas été communiqué.";
     received: "What {} released to you", "Ce que {} vous a communiqué";
     about: "About this proposal", "À propos de cette proposition";
     number: "Number", "Numéro";
-    state: "State", "État";
+    status: "Status", "Statut";
     marking: "Marking", "Marquage";
     may_go_to: "May go to", "Peut aller à";
-    nobody: "your own ministry alone", "votre seul ministère";
+    nobody: "only your own ministry", "votre seul ministère";
     orcon: "no onward release without your consent", "aucune transmission sans votre accord";
-    shared: "Shown to", "Montrée à";
+    shared: "Shared with", "Partagée avec";
     nobody_else: "nobody else", "personne d’autre";
-    amends: "To be the new text of", "Destinée à devenir le nouveau texte de";
-    sees_nothing: "sees nothing: your ministry’s rules do not allow it", "ne voit rien : les règles de votre ministère ne l’autorisent pas";
+    amends: "Drafted to amend", "Destinée à modifier";
     author: "Written by", "Rédigée par";
     changed: "Changed", "Modifiée";
     ballot: "Ballot", "Scrutin";
-    see_ballot: "See how the states decide", "Voir comment les États en décident";
+    entry: "Entry", "Inscription";
+    see_ballot: "See the ballot", "Voir le scrutin";
 } }
 
 /// How many references are shown with a proposal.
-const EVIDENCE_MAX: i32 = 100;
+const EVIDENCE_MAX: usize = 100;
 
 #[derive(Template)]
 #[template(path = "proposals/show.html")]
@@ -69,7 +73,10 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let record = record_of(visit).await?;
     let proposal = record.own_proposal().ok();
-    let (evidence, conversation) = (evidence(visit, &record.id).await?, conversation(visit, &record).await?);
+    let filter = RecordFilter { about: Some(record.id), ..RecordFilter::of_kind(RecordKind::Evidence) };
+    let (evidence, _) = Record::list(visit.node(), &filter, EVIDENCE_MAX).await?;
+    let conversation = conversation(visit, &record).await?;
+    let status = ProposalStatus::of(visit.node(), &record).await?;
     let mut banners: Vec<&str> = vec![&record.banner];
     banners.extend(evidence.iter().map(|record| record.banner.as_str()));
     banners.extend(conversation.banners.iter().map(String::as_str));
@@ -78,23 +85,23 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Some(proposal) => {
             let common = common_words(proposal);
             let case = Case::whole(language, proposal).mark(&common);
-            (in_public(proposal, &common), Some(case), words.everybody.to_owned())
+            (in_public(proposal, &common), Some(case), readers(words, &status).to_owned())
         }
         None => {
             let case = released(language, &record);
             let text = if case.is_some() { words.received } else { words.existence };
-            (Vec::new(), case, fill(text, &[language.member(&record.originator)]))
+            (Vec::new(), case, fill(text, &[language.member(record.originator.as_str())]))
         }
     };
     let rows = evidence.iter().map(|record| {
-        let shared = record.shared_with.iter().map(|party| language.member(party)).collect::<Vec<_>>().join(", ");
-        let title = if record.title.is_empty() { &record.id } else { &record.title };
+        let (shared, title) = (names(language, &record.shared_with), language.record_title(record));
+        let title = if title.is_empty() { record.id.to_string() } else { title };
         let shared = if shared.is_empty() { words.nobody_else.to_owned() } else { shared };
         vec![Cell::link(title, format!("/evidence/{}", record.id)), Cell::from(&record.banner), Cell::from(shared)]
     });
     let page = One {
         words,
-        next: next(visit, &record),
+        next: next(visit, &record, &status),
         common,
         note,
         case,
@@ -102,22 +109,24 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             Table::new(language, words.evidence_title, &[words.material, words.marking, words.shared], rows.collect())
         }),
         conversation,
-        about: about(visit, &record, proposal.as_ref().map(|proposal| &proposal.marking)),
+        about: about(visit, &record, &status, proposal.as_ref().map(|proposal| &proposal.marking)),
     };
-    let title =
-        if record.title.is_empty() { super::words::Words::of(language).no_title.to_owned() } else { record.title };
+    let title = language.record_title(&record);
+    let title = if title.is_empty() { super::words::Words::of(language).no_title } else { &title };
     PageContent::new(title, marking, &page)?.with_undecided(visit, &record.id).await
 }
 
-/// The references to evidence for it that this person may see.
-async fn evidence(visit: &Visit, proposal: &str) -> Result<Vec<Record>, Problem> {
-    let request = v1::ListRecordsRequest {
-        page_size: EVIDENCE_MAX,
-        kind: v1::RecordKind::Evidence.into(),
-        about: proposal.to_owned(),
-        ..Default::default()
-    };
-    Ok(Record::page(visit.node(), request).await?.0)
+/// Who reads the public part of an own proposal.
+fn readers(words: &Words, status: &ProposalStatus) -> &'static str {
+    match status {
+        ProposalStatus::Draft | ProposalStatus::Shared => words.everybody,
+        ProposalStatus::Tabled { .. }
+        | ProposalStatus::Rejected { .. }
+        | ProposalStatus::BallotWithdrawn { .. }
+        | ProposalStatus::NotAdopted => words.was_tabled,
+        ProposalStatus::Adopted { .. } => words.was_adopted,
+        ProposalStatus::Received | ProposalStatus::Withdrawn | ProposalStatus::Recalled | ProposalStatus::Unknown => "",
+    }
 }
 
 /// The released parts of a partner's proposal. `None` if only its existence was released.
@@ -131,22 +140,33 @@ pub(super) fn released(language: Language, record: &Record) -> Option<Case> {
 }
 
 /// Links to what this person can do with it.
-fn next(visit: &Visit, record: &Record) -> Vec<Cell> {
+fn next(visit: &Visit, record: &Record, status: &ProposalStatus) -> Vec<Cell> {
     let words = Words::of(visit.language);
-    let is_own = visit.person.role == Role::Operator && matches!(record.state.as_str(), "draft" | "shared" | "tabled");
-    let can_change = is_own && record.state != "tabled";
+    if visit.person.role != Role::Operator || record.originator != visit.person.member {
+        return Vec::new();
+    }
+    let (can_edit, table) = match status {
+        ProposalStatus::Draft | ProposalStatus::Shared => (true, Some(words.table)),
+        ProposalStatus::Rejected { .. } | ProposalStatus::BallotWithdrawn { .. } | ProposalStatus::NotAdopted => {
+            (false, Some(words.table_again))
+        }
+        ProposalStatus::Tabled { .. } | ProposalStatus::Adopted { .. } => (false, None),
+        ProposalStatus::Received | ProposalStatus::Withdrawn | ProposalStatus::Recalled | ProposalStatus::Unknown => {
+            return Vec::new();
+        }
+    };
     let pages = [
-        (words.edit, "edit", can_change),
-        (words.evidence, "evidence", is_own && visit.shared.is_on_this_machine()),
-        (words.preview, "preview", can_change),
-        (words.share, "share", can_change),
-        (words.lay, "lay", can_change && visit.node().row().voting),
+        (words.edit, "edit", can_edit),
+        (words.evidence, "evidence", visit.shared.is_on_this_machine()),
+        (words.preview, "preview", table.is_some()),
+        (words.share, "share", table.is_some()),
+        (table.unwrap_or_default(), "lay", table.is_some() && visit.node().row().voting),
     ];
     let pages = pages.into_iter().filter(|(.., can)| *can);
     pages.map(|(text, page, _)| Cell::link(text, format!("/proposals/{}/{page}", record.id))).collect()
 }
 
-fn about(visit: &Visit, record: &Record, marking: Option<&Marking>) -> Vec<Fact> {
+fn about(visit: &Visit, record: &Record, status: &ProposalStatus, marking: Option<&Marking>) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let parties = marking.into_iter().flat_map(|marking| &marking.releasable_to);
     let parties: Vec<&str> = parties.map(|party| language.member(party.as_str())).collect();
@@ -154,21 +174,19 @@ fn about(visit: &Visit, record: &Record, marking: Option<&Marking>) -> Vec<Fact>
         let line = if parties.is_empty() { words.nobody.to_owned() } else { parties.join(", ") };
         Cell::from(line).note(if marking.caveats.contains(&Caveat::Orcon) { words.orcon } else { "" })
     });
-    let shared = record.all_shares.iter().map(|share| {
-        let name = language.member(&share.party);
-        if share.sees_nothing { Cell::tag(name, Tone::Alarm).note(words.sees_nothing) } else { Cell::from(name) }
-    });
-    let amends = Some(&record.amends).filter(|entry| !entry.is_empty());
-    let amends = amends.map(|entry| Cell::link(entry, format!("/list/{entry}")));
+    let entry_link = |entry: &EntryId| Cell::link(entry.to_string(), format!("/list/{entry}"));
+    let entry = if let ProposalStatus::Adopted { entry, .. } = status { Some(entry_link(entry)) } else { None };
+    let amends = record.amends.as_ref().filter(|_| entry.is_none()).map(entry_link);
     let ballot =
-        (!record.ballot.is_empty()).then(|| Cell::link(words.see_ballot, format!("/ballots/{}", record.ballot)));
+        status.ballot().or(record.ballot).map(|ballot| Cell::link(words.see_ballot, format!("/ballots/{ballot}")));
     let facts = [
-        Fact::several(words.number, [record.id.as_str()]),
-        Fact::several(words.state, [state(language, record)]),
+        Fact::several(words.number, [record.id.to_string()]),
+        Fact::several(words.status, [status_cell(language, record, status)]),
+        Fact::several(words.entry, entry),
         Fact::several(words.amends, amends),
         Fact::several(words.marking, [record.banner.as_str()]),
         Fact::several(words.may_go_to, may_go_to),
-        Fact::several(words.shared, shared),
+        Fact::several(words.shared, shares(language, record)),
         Fact::several(words.ballot, ballot),
         Fact::several(words.author, Some(language.person(&record.author)).filter(|author| !author.is_empty())),
         record.update_time.map(|_| Fact::new(words.changed, language.time(record.update_time))),

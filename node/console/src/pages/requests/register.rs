@@ -1,8 +1,7 @@
 //! Registers a request that this ministry received.
 
-use comity_client::answer::{DelistingAnswer, Entry};
+use comity_client::answer::{DelistingRequest, Entry, NewDelistingRequest};
 use comity_core::Role;
-use comity_proto::v1;
 
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
@@ -13,9 +12,9 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Register a request to take {} off the list", "Enregistrer une demande de radiation de {}";
-    intro: "Somebody wrote to your ministry that this entry should leave the list. {} proposed the entry and has to answer.", "Quelqu’un a écrit à votre ministère pour que cette inscription quitte la liste. L’État qui l’a proposée doit répondre : {}.";
-    intro_own: "Somebody wrote to your ministry that this entry should leave the list. Your state proposed the entry and has to answer.", "Quelqu’un a écrit à votre ministère pour que cette inscription quitte la liste. Votre État l’a proposée et doit répondre.";
+    title: "Register a request to delist {}", "Enregistrer une demande de radiation de {}";
+    intro: "Somebody asked your ministry to have this entry delisted. {} proposed the entry and has to answer.", "Quelqu’un a demandé à votre ministère la radiation de cette inscription. L’État qui l’a proposée doit répondre : {}.";
+    intro_own: "Somebody asked your ministry to have this entry delisted. Your state proposed the entry and has to answer.", "Quelqu’un a demandé à votre ministère la radiation de cette inscription. Votre État l’a proposée et doit répondre.";
     received: "When did the request reach you?", "Quand la demande vous est-elle parvenue ?";
     day_hint: "Such as 3 February 2026.", "Par exemple 3 février 2026.";
     due: "By which day is an answer due?", "Pour quel jour une réponse est-elle attendue ?";
@@ -34,11 +33,11 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let entry = Entry::get(visit.node(), visit.id("id")).await?;
-    let (intro, sentence) = if entry.proposer == visit.person.member.as_str() {
+    let entry = Entry::get(visit.node(), &visit.parsed_id("id")?).await?;
+    let (intro, sentence) = if entry.proposer == visit.person.member {
         (words.intro_own.to_owned(), words.sentence_own)
     } else {
-        (fill(words.intro, &[language.member(&entry.proposer)]), words.sentence)
+        (fill(words.intro, &[language.member(entry.proposer.as_str())]), words.sentence)
     };
     let items = vec![
         visit.field("received", words.received).hint(words.day_hint).into(),
@@ -48,29 +47,24 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     ];
     let page =
         FormPage { intro, ask: CompleteForm::new(visit.form(), items, Confirm::new(language, sentence, words.send)) };
-    let name = if entry.subject.is_empty() { &entry.id } else { &entry.subject };
-    PageContent::new(fill(words.title, &[name]), HighestMarking::default(), &page)
+    let name = if entry.subject.is_empty() { entry.id.to_string() } else { entry.subject.clone() };
+    PageContent::new(fill(words.title, &[&name]), HighestMarking::default(), &page)
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
-    let day = |name: &str| {
-        let read = visit.language.read_day(visit.typed(name)).map(|date| date.to_string());
-        read.map_err(|why| Problem::field(name, why))
-    };
-    let request = v1::RegisterDelistingRequestRequest {
-        entry: visit.id("id").to_owned(),
+    let day = |name: &str| visit.language.read_day(visit.typed(name)).map_err(|why| Problem::field(name, why));
+    let new = NewDelistingRequest {
+        entry: visit.parsed_id("id")?,
         received: day("received")?,
         due: day("due")?,
         from: visit.typed("from").to_owned(),
         note: visit.typed("note").to_owned(),
-        request_id: visit.request_id(),
     };
-    let answer = visit.node().delistings().register_delisting_request(request).await?;
-    let answer = DelistingAnswer::from(answer.into_inner());
+    let answer = DelistingRequest::register(visit.node(), new).await?;
     let to = format!("/requests/{}", answer.id);
-    match answer.approval {
+    match answer.pending {
         // There is no signed command for this.
-        Some(approval) => signatures::deferred(visit, to, approval, |_| false).await,
+        Some(pending) => signatures::deferred(visit, to, pending.approval, |_| false).await,
         None => Ok(Done::new(to, Words::of(visit.language).registered)),
     }
 }

@@ -77,7 +77,7 @@ pub enum InvalidBundle {
         found: u64,
     },
     /// A leaf does not have the hash beside it.
-    #[error("EDIT: leaf {leaf} was changed: it gives hash {found}, beside it stands {expected}")]
+    #[error("EDIT: leaf {leaf} was changed: its hash is {found}, but the recorded hash is {expected}")]
     Edited {
         leaf: u64,
         /// The hash of the leaf.

@@ -12,7 +12,7 @@ use crate::violation::Violations;
 fn refuse_first(violations: &Violations) -> Result<(), Refusal> {
     match violations.as_slice().first() {
         None => Ok(()),
-        Some(first) => Err(Refusal::Field { field: first.field.clone(), problem: first.description.clone() }),
+        Some(first) => Err(first.clone().into()),
     }
 }
 

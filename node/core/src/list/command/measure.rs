@@ -8,7 +8,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::edtf::{DateRange, PartialDate};
 use crate::subject::{Slug, Subject, check_text};
 use crate::timestamp::Timestamp;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// The id of a measure, chosen by its member. The member never uses it again.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -195,9 +195,9 @@ impl Measure {
     pub fn check_new(&self, field: &str, v: &mut Violations) {
         self.check(field, v);
         for (i, imposed) in self.imposes.iter().enumerate().filter(|(_, imposed)| !Self::is_kind(imposed)) {
-            let known = "expected asset_freeze, travel_ban or another that `comity measure attach --help` names";
+            let known = "expected one such as asset_freeze or travel_ban";
             let problem = format!("`{imposed}` is no known kind of measure: {known}");
-            v.push(format!("{field}.imposes[{i}]"), problem);
+            v.push(format!("{field}.imposes[{i}]"), FieldProblem::Invalid.explained(problem));
         }
         self.check_until(field, v);
     }
@@ -206,14 +206,21 @@ impl Measure {
     /// uses only [`Measure::check`].
     pub(crate) fn check_can_be_in_force(&self, field: &str, v: &mut Violations) {
         if !self.imposes.iter().any(Self::is_kind) {
-            v.push(format!("{field}.imposes"), "names nothing that a measure can impose, such as asset_freeze");
+            v.push(
+                format!("{field}.imposes"),
+                FieldProblem::Invalid.explained("names nothing that a measure can impose, such as asset_freeze"),
+            );
         }
         self.check_until(field, v);
     }
 
     fn check_until(&self, field: &str, v: &mut Violations) {
         if let Some(until) = self.until.filter(|until| is_earlier(*until, self.from)) {
-            v.push(format!("{field}.until"), format!("{until} is before {}, when it begins", self.from));
+            v.push(
+                format!("{field}.until"),
+                FieldProblem::date_before(until, self.from)
+                    .explained(format!("{until} is before {}, when it begins", self.from)),
+            );
         }
     }
 
@@ -221,7 +228,11 @@ impl Measure {
     /// its first.
     pub fn check_end(&self, field: &str, ended: PartialDate, at: Timestamp, v: &mut Violations) {
         if is_earlier(ended, self.from) && !self.from.is_after(at) {
-            v.push(field, format!("{ended} is before {}, when the measure begins", self.from));
+            v.push(
+                field,
+                FieldProblem::date_before(ended, self.from)
+                    .explained(format!("{ended} is before {}, when the measure begins", self.from)),
+            );
         }
     }
 
@@ -233,7 +244,11 @@ impl Measure {
             check_text(v, &format!("{field}.reference"), reference, Subject::TEXT_MAX_CHARS);
         }
         if !(1..=Self::MAX_IMPOSED).contains(&self.imposes.len()) {
-            v.push(format!("{field}.imposes"), format!("expected 1 to {}, such as asset_freeze", Self::MAX_IMPOSED));
+            v.push(
+                format!("{field}.imposes"),
+                FieldProblem::none_or_too_many(self.imposes.len(), Self::MAX_IMPOSED)
+                    .explained(format!("expected 1 to {}, such as asset_freeze", Self::MAX_IMPOSED)),
+            );
         }
     }
 }

@@ -7,7 +7,7 @@ use sha2::{Digest as _, Sha256};
 use crate::canonical::{self, Hex32};
 use crate::proposal::{Proposal, PublicPart};
 use crate::subject::check_prose;
-use crate::violation::Violations;
+use crate::violation::{FieldProblem, Violations};
 
 /// The digest by which a command names its text: `SHA-256("comity-public-part/1" 0x00 salt bytes)`. The salt is 32 random bytes, so that
 /// nobody can guess an erased text from its digest.
@@ -50,7 +50,10 @@ impl Statement {
     pub fn from_json(bytes: &[u8]) -> Result<Self, Violations> {
         if bytes.len() > PublicPart::MAX_BYTES {
             let problem = format!("{} bytes: at most {}", bytes.len(), PublicPart::MAX_BYTES);
-            return Err(Violations::one("statement", problem));
+            return Err(Violations::one(
+                "statement",
+                FieldProblem::TooLarge { bytes: bytes.len(), max: PublicPart::MAX_BYTES }.explained(problem),
+            ));
         }
         let statement: Self = canonical::from_slice(bytes)?;
         let mut violations = Violations::default();

@@ -269,6 +269,37 @@ fn fields_have_bounds() {
 }
 
 #[test]
+fn a_declared_text_version_is_checked_on_arrival_and_needs_newer_rules() {
+    let mut history = four();
+    let text = public_text(1);
+    let mut command = history.federation.table_command(proposal_id(fr(), 1), &text, 1);
+    assert!(!String::from_utf8(command.to_payload()).unwrap().contains("text_version"));
+    for (version, rules) in [(1, 3), (2, 3), (4, 4), (u32::MAX, u32::MAX)] {
+        let Command::Table(table) = &mut command else { panic!() };
+        table.text_version = crate::document::DocumentVersion::new(version);
+        let submission = history.federation.sign(&command, Some(text.clone()));
+        let refusal = history.refuse(&submission);
+        assert!(matches!(&refusal, Refusal::PublicPart(problem) if problem.contains("text_version")), "{refusal:?}");
+        // A replay has no text. Only the rules version counts there.
+        let replayed = crate::list::check_accepted(command.federation(), &submission.envelope).unwrap();
+        let refusal = history.state.apply_checked(&replayed).unwrap_err();
+        assert!(matches!(refusal, Refusal::RulesTooOld { needed, .. } if needed == rules), "{refusal:?}");
+    }
+}
+
+#[test]
+fn a_text_version_of_null_is_refused() {
+    let mut history = four();
+    let text = public_text(1);
+    let command = history.federation.table_command(proposal_id(fr(), 1), &text, 1);
+    let with_null = resigned(&history, &command, |payload| payload.replacen('{', r#"{"text_version":null,"#, 1));
+    let refusal = history.refuse(&Submission { public_text: Some(text.clone()), ..with_null });
+    assert!(matches!(&refusal, Refusal::Payload(problem) if problem.contains("text_version")), "{refusal:?}");
+    let without = history.federation.sign(&command, Some(text));
+    history.accept(&without);
+}
+
+#[test]
 fn only_the_originator_tables() {
     let mut history = four();
     let text = public_text(1);

@@ -101,6 +101,7 @@ fn oracle(rules: &[Rule], own: MemberId, question: &Question, action: Action) ->
     let lawful = header.originator == own
         && party.status == PartyStatus::Active
         && header.tier <= party.ceiling
+        && header.document_version.get() <= party.document_version.get()
         && (share.granted || header.marking.releasable_to.contains(&party.member))
         && share.until.is_none_or(|until| until > second(*at))
         && header.about.is_none_or(|about| [own, party.member].contains(&about.originator()));
@@ -123,7 +124,11 @@ fn next_end(rules: &[Rule], question: &Question) -> Option<Timestamp> {
 }
 
 fn kind() -> impl Strategy<Value = RecordKind> {
-    proptest::sample::select(RecordKind::ALL.to_vec())
+    proptest::sample::select(RecordKind::BASE.to_vec())
+}
+
+fn version() -> impl Strategy<Value = DocumentVersion> {
+    proptest::sample::select(vec![DocumentVersion::FIRST, DocumentVersion::SECOND])
 }
 
 fn rule() -> impl Strategy<Value = Rule> {
@@ -166,9 +171,9 @@ fn header() -> impl Strategy<Value = RecordHeader> {
     let handling = proptest::sample::select(vec![Handling::Free, Handling::WithConsent, Handling::Never]);
     let tier = proptest::sample::select(Tier::ALL.to_vec());
     let about = proptest::option::weighted(0.2, proptest::sample::select(vec!["FR", "DE", "DE", "CA"]));
-    let id = (proptest::bool::weighted(0.9), kind(), 7..10_u8);
+    let id = (proptest::bool::weighted(0.9), kind(), 7..10_u8, version());
     (tier.clone(), tier, any::<bool>(), any::<bool>(), handling, parties(), about, id).prop_map(
-        |(tier, wording, orcon, tiger, handling, releasable_to, about, (own, kind, random))| {
+        |(tier, wording, orcon, tiger, handling, releasable_to, about, (own, kind, random, document_version))| {
             let marking = Marking {
                 tier,
                 caveats: orcon.then_some(Caveat::Orcon).into_iter().collect(),
@@ -179,7 +184,7 @@ fn header() -> impl Strategy<Value = RecordHeader> {
             };
             let id = RecordId::new(member(if own { "FR" } else { "AU" }), kind, [random; 10]);
             let about = about.map(|code| RecordId::new(member(code), RecordKind::Proposal, [1; 10]));
-            RecordHeader { tier: tier.max(wording), about, ..RecordHeader::new(id, marking) }
+            RecordHeader { tier: tier.max(wording), about, document_version, ..RecordHeader::new(id, marking) }
         },
     )
 }
@@ -191,8 +196,15 @@ fn party() -> impl Strategy<Value = Party> {
         1 => Just(PartyStatus::Expelled),
     ];
     let ceiling = proptest::sample::select(vec![Tier::Public, Tier::Confidential, Tier::Secret, Tier::TopSecret]);
-    (proptest::sample::select(vec!["DE", "DE", "DE", "CA"]), status, ceiling, any::<bool>())
-        .prop_map(|(code, status, ceiling, voting)| Party { member: member(code), status, ceiling, voting })
+    (proptest::sample::select(vec!["DE", "DE", "DE", "CA"]), status, ceiling, any::<bool>(), version()).prop_map(
+        |(code, status, ceiling, voting, document_version)| Party {
+            member: member(code),
+            status,
+            ceiling,
+            voting,
+            document_version,
+        },
+    )
 }
 
 fn question() -> impl Strategy<Value = Question> {

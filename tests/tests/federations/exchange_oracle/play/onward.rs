@@ -1,6 +1,7 @@
 //! Requests for onward release, their answers, grants and recalls.
 
 use comity_core::document::Purpose;
+use comity_core::reason::Reason;
 
 use super::*;
 
@@ -107,7 +108,9 @@ impl Play {
             return;
         }
         let asked = match asked {
-            Err(AppError::Precondition { reason: "NOT_RELEASABLE", .. }) if granted && !moments.iter().all(goes) => {
+            Err(AppError::Precondition { reason: Reason::NotReleasable, .. })
+                if granted && !moments.iter().all(goes) =>
+            {
                 return;
             }
             asked => asked.unwrap(),
@@ -154,7 +157,7 @@ impl Play {
             .ask_recall(&test_node.operator, id(&record.id), "A source is at risk.".into())
             .await;
         if record.went_to.is_empty() {
-            assert!(matches!(asked, Err(AppError::Precondition { reason: "NOTHING_TO_RECALL", .. })), "{asked:?}");
+            assert!(matches!(asked, Err(AppError::Precondition { reason: Reason::NothingToRecall, .. })), "{asked:?}");
             return;
         }
         test_node.approve(&asked.unwrap()).await;

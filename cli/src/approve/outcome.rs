@@ -1,0 +1,117 @@
+//! The words for the outcome of an approval, and the next step.
+
+use comity_client::Coded;
+use comity_client::answer::{Approval, ApprovalState};
+use comity_core::approval::ApprovalId;
+use comity_core::outcome::{NodeAfterLoss, Outcome};
+use comity_core::reason::Reason;
+
+const CORRECT_VOTE: &str = "an operator replaces the vote that counts: comity ballot vote ... --correct";
+
+/// Empty while there is no outcome.
+pub(super) fn in_words(approval: &Approval) -> String {
+    match &approval.outcome {
+        None => String::new(),
+        Some(Coded { code: None, english }) => english.clone(),
+        Some(Coded { code: Some(outcome), .. }) => sentence(outcome),
+    }
+}
+
+pub(super) fn next_step(approval: &Approval) -> Option<String> {
+    let id = &approval.id;
+    match (approval.state, &approval.outcome) {
+        (ApprovalState::Pending, None) => {
+            Some(format!("comity approve yes {id}, or  comity approve no {id} --reason TEXT"))
+        }
+        // It may still take effect, so it cannot be refused.
+        (ApprovalState::Pending, Some(_)) => Some(format!("comity approve yes {id}")),
+        (ApprovalState::Done | ApprovalState::Failed, outcome) => after(id, outcome.as_ref()?.code.as_ref()?),
+        (ApprovalState::Running | ApprovalState::Refused | ApprovalState::Expired | ApprovalState::Unknown, _) => None,
+    }
+}
+
+/// The next step after an approval failed for this reason, where it differs from that of other commands.
+pub(super) fn after_failure(id: &ApprovalId, reason: Reason) -> Option<String> {
+    match reason {
+        Reason::AlreadyVoted | Reason::NothingToReplace => Some(CORRECT_VOTE.to_owned()),
+        Reason::SignatureMissing => Some(format!(
+            "its author runs  comity approve sign {id}, then you run  comity approve yes {id}  with your signing key"
+        )),
+        _ => None,
+    }
+}
+
+/// The English text, unless that is kept for released clients only.
+fn sentence(outcome: &Outcome) -> String {
+    match outcome {
+        Outcome::Withdrawn => "withdrawn by its author".to_owned(),
+        Outcome::Expired => "nobody decided before it expired".to_owned(),
+        Outcome::Submitted => "submitted, and not confirmed yet: it may still take effect".to_owned(),
+        Outcome::Interrupted => "the node stopped while carrying it out: it may have taken effect".to_owned(),
+        Outcome::ShareExpired { until, .. } => {
+            format!("not shared: the share expired at {until}, before it was approved")
+        }
+        Outcome::CopyNoLongerRetained { record } => {
+            format!("the copy of {record} is no longer retained: it is destroyed if it is recalled")
+        }
+        Outcome::CannotComply { originator, record } => {
+            format!("{originator} is notified that its recall of {record} cannot be complied with")
+        }
+        outcome => outcome.to_string(),
+    }
+}
+
+fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
+    match outcome {
+        Outcome::Failed { reason, .. } => after_failure(id, (*reason)?),
+        Outcome::VoteNotCounted { .. } => Some(CORRECT_VOTE.to_owned()),
+        Outcome::Recalled { recall, .. } => Some(format!("comity recall status {recall}")),
+        Outcome::LostRecordsRecalled { has_more, .. } => has_more.then(|| "comity recall lost".to_owned()),
+        Outcome::LossDeclared { node: NodeAfterLoss::Serving, .. } => Some("comity recall lost".to_owned()),
+        Outcome::LossDeclared { .. } => Some("comity node status; once the node serves: comity recall lost".to_owned()),
+        Outcome::Refused { .. }
+        | Outcome::Withdrawn
+        | Outcome::Expired
+        | Outcome::Submitted
+        | Outcome::Interrupted
+        | Outcome::Shared { .. }
+        | Outcome::ShareExpired { .. }
+        | Outcome::Released { .. }
+        | Outcome::ReleaseRefused { .. }
+        | Outcome::HandoverAdded { .. }
+        | Outcome::Tabled { .. }
+        | Outcome::Voted { .. }
+        | Outcome::BallotWithdrawn { .. }
+        | Outcome::HoldPlaced { .. }
+        | Outcome::HoldExtensionAgreed { .. }
+        | Outcome::HoldLifted { .. }
+        | Outcome::Objected { .. }
+        | Outcome::MeasureAttached { .. }
+        | Outcome::MeasureEnded { .. }
+        | Outcome::MeasureEndsLater { .. }
+        | Outcome::Reviewed { .. }
+        | Outcome::KeysChanged { .. }
+        | Outcome::CopyRetained { .. }
+        | Outcome::CopyNoLongerRetained { .. }
+        | Outcome::CannotComply { .. }
+        | Outcome::PolicyApplied { .. }
+        | Outcome::ClearancesApplied { .. } => None,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::code::Code as _;
+
+    use super::*;
+
+    #[test]
+    fn every_outcome_has_words_and_the_command_names_the_next_step() {
+        let (id, examples) = ("A-7K3M9QXT".parse().unwrap(), Outcome::examples());
+        assert!(examples.iter().all(|outcome| !sentence(outcome).is_empty()));
+        let next = |code| after(&id, examples.iter().find(|outcome| outcome.code() == code).unwrap()).unwrap();
+        assert_eq!(next("LOSS_DECLARED"), "comity recall lost");
+        assert!(next("VOTE_NOT_COUNTED").ends_with("--correct"));
+        assert!(after_failure(&id, Reason::SignatureMissing).unwrap().contains("comity approve sign A-7K3M9QXT"));
+    }
+}

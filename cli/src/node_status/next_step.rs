@@ -1,0 +1,47 @@
+//! The command that fixes a warning of the node, or shows more about it.
+
+use comity_core::warning::{ClockEvidence, UnreportedCause, Warning};
+
+/// `None` if the text of the warning says all that can be done.
+pub(super) fn of(warning: &Warning) -> Option<&'static str> {
+    Some(match warning {
+        Warning::CertificateExpires { .. } | Warning::ClockWrong { evidence: ClockEvidence::CertificateRefused } => {
+            "comity pki issue --role node"
+        }
+        Warning::DnsCertificateExpires { .. } => "comity pki issue --role node --dns NAME",
+        Warning::AuthorityExpires { .. } => {
+            "comity pki new-authority, then  comity member rotate-keys --root NEW --root OLD"
+        }
+        Warning::ClockWrong { .. } => "timedatectl set-ntp true  on the node's machine",
+        Warning::RosterOfGenesis { .. } | Warning::RosterMayBeOld { .. } => {
+            "at another member:  comity list export --commands -O list.json"
+        }
+        Warning::NotNotified { .. } => "fix the cause, then on the node's machine:  comity-node notify test",
+        Warning::ChangesNotFetched { this_node_is_recipient: true, .. } => {
+            "comity member join INVITE --member CODE --endpoint HOST:PORT --dir FOLDER  with the folder of the node's node.toml"
+        }
+        Warning::ChangesNotConfirmed { partner_is_recipient: true, .. }
+        | Warning::HoldingsUnknown { cause: UnreportedCause::Recipient, .. } => "comity member invite",
+        Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } => "see the partner's row in the table",
+        Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "comity recall lost",
+        Warning::StoreRestored { .. } => "comity policy list",
+        Warning::PartnerCertificateExpires { .. }
+        | Warning::PartnerAuthorityExpires { .. }
+        | Warning::FileRefused { .. }
+        | Warning::PartnerClockWrong { .. }
+        | Warning::PartnerRelayed { .. }
+        | Warning::PartnerTooFar { .. }
+        | Warning::TimingDiffers { .. }
+        | Warning::TimingUnfit { .. }
+        | Warning::NotAgreed { .. }
+        | Warning::ListTimeAhead { .. }
+        | Warning::ListStopped { .. }
+        | Warning::KeysReplaced { .. }
+        | Warning::NodeReplaced { .. }
+        | Warning::DeletedDataRemains
+        | Warning::HoldingsUnknown { .. }
+        | Warning::PartnerPositionUnknown { .. }
+        | Warning::PartnerRestored { .. }
+        | Warning::PartnerLostRecords { .. } => return None,
+    })
+}

@@ -1,0 +1,12 @@
+//! Codes with arguments.
+
+use comity_core::code::{Code, RawCode};
+use comity_proto::v1;
+
+pub(crate) fn code(message: &impl Code) -> v1::Code {
+    raw_code(message.to_raw())
+}
+
+pub(crate) fn raw_code(RawCode { code, arguments }: RawCode) -> v1::Code {
+    v1::Code { code, arguments }
+}

@@ -1,0 +1,82 @@
+//! The calls that read and decide approvals.
+
+use comity_core::approval::ApprovalId;
+use comity_core::dsse::EnvelopeSignature;
+use comity_proto::v1;
+
+use crate::answer::approval::{Approval, ApprovalFilter};
+use crate::connection::Node;
+use crate::pages::{collect, full_page};
+use crate::refusal::CallError;
+use crate::signing::signature_to_proto;
+
+impl Approval {
+    pub async fn get(node: &Node, id: &ApprovalId) -> Result<Self, CallError> {
+        Self::read(node.approvals().get_approval(v1::GetApprovalRequest { id: id.to_string() }).await?)
+    }
+
+    /// The newest approvals, and whether there are more.
+    pub async fn list(node: &Node, filter: &ApprovalFilter, limit: usize) -> Result<(Vec<Self>, bool), CallError> {
+        collect(limit, |size, token| list_once(node, filter, size, token)).await
+    }
+
+    /// One page, newest first, and the token of the next one.
+    pub async fn page(
+        node: &Node,
+        filter: &ApprovalFilter,
+        size: usize,
+        token: &str,
+    ) -> Result<(Vec<Self>, String), CallError> {
+        full_page(size, token, |size, token| list_once(node, filter, size, token)).await
+    }
+
+    /// Approves an action, which the node then carries out. It refuses if `etag` is not that of the current details.
+    pub async fn approve(
+        node: &Node,
+        id: &ApprovalId,
+        etag: &str,
+        signature: Option<&EnvelopeSignature>,
+    ) -> Result<Self, CallError> {
+        let request = v1::DecideApprovalRequest {
+            id: id.to_string(),
+            approve: true,
+            reason: String::new(),
+            signature: signature.map(signature_to_proto),
+            etag: etag.to_owned(),
+            request_id: node.request_id(),
+        };
+        Self::read(node.approvals().decide_approval(request).await?)
+    }
+
+    pub async fn refuse(node: &Node, id: &ApprovalId, reason: &str) -> Result<Self, CallError> {
+        let (id, reason, request_id) = (id.to_string(), reason.to_owned(), node.request_id());
+        let request = v1::DecideApprovalRequest { id, approve: false, reason, request_id, ..Default::default() };
+        Self::read(node.approvals().decide_approval(request).await?)
+    }
+
+    /// Adds the author's own signature.
+    pub async fn sign(node: &Node, id: &ApprovalId, signature: &EnvelopeSignature) -> Result<Self, CallError> {
+        // No request id: signing again changes nothing, and a fixed id belongs to the call that requested the approval.
+        let signature = Some(signature_to_proto(signature));
+        let request = v1::SignApprovalRequest { id: id.to_string(), signature, request_id: String::new() };
+        Self::read(node.approvals().sign_approval(request).await?)
+    }
+
+    /// Withdraws the caller's own request.
+    pub async fn withdraw(node: &Node, id: &ApprovalId) -> Result<Self, CallError> {
+        let request = v1::WithdrawApprovalRequest { id: id.to_string(), request_id: node.request_id() };
+        Self::read(node.approvals().withdraw_approval(request).await?)
+    }
+}
+
+async fn list_once(
+    node: &Node,
+    filter: &ApprovalFilter,
+    page_size: i32,
+    page_token: String,
+) -> Result<(Vec<Approval>, String), CallError> {
+    let about = filter.about.clone().unwrap_or_default();
+    let request = v1::ListApprovalsRequest { page_size, page_token, all: filter.decided, about };
+    let page = node.approvals().list_approvals(request).await?.into_inner();
+    Ok((page.approvals.into_iter().map(Approval::try_from).collect::<Result<_, _>>()?, page.next_page_token))
+}

@@ -1,0 +1,131 @@
+//! The warnings of the node, for people who are not its administrator.
+
+use comity_client::answer::NodeWarning;
+use comity_core::warning::{ClockEvidence, Warning};
+use comity_core::{MemberId, Timestamp};
+
+use crate::language::Language;
+use crate::texts::{fill, texts};
+
+texts! { struct Words {
+    certificate: "The certificate of your ministry’s node {}.", "Le certificat du nœud de votre ministère {}.";
+    dns_certificate: "The certificate for the host name of your ministry’s node {}.", "Le certificat du nom d’hôte du nœud de votre ministère {}.";
+    authority: "Your ministry’s certificate authority {}.", "L’autorité de certification de votre ministère {}.";
+    partner_certificate: "{}: the certificate of its node {}.", "{} : le certificat de son nœud {}.";
+    partner_authority: "{}: its certificate authority {}.", "{} : son autorité de certification {}.";
+    expires: "expires on {}", "expire le {}";
+    expired: "expired on {}", "a expiré le {}";
+    file_refused: "A changed file ({}) was refused. Its previous contents stay in force.", "Un fichier modifié ({}) a été refusé. Son contenu précédent reste en vigueur.";
+    clock: "The clock of your ministry’s node is wrong.", "L’horloge du nœud de votre ministère n’est pas à l’heure.";
+    either_clock: "{}: the clocks of its node and of your ministry’s node differ. One of them is wrong.", "{} : l’horloge de son nœud diffère de celle du nœud de votre ministère. L’une des deux n’est pas à l’heure.";
+    partner_clock: "{}: the clock of its node is wrong.", "{} : l’horloge de son nœud n’est pas à l’heure.";
+    relayed: "{}: its node is reachable only through another state’s ({}).", "{} : son nœud n’est joignable que par celui d’un autre État ({}).";
+    too_far: "{}: its node answers too slowly ({} ms).", "{} : son nœud répond trop lentement ({} ms).";
+    timing_differs: "{}: the timeouts of its node are incompatible with those of your ministry’s node.", "{} : les délais de son nœud sont incompatibles avec ceux du nœud de votre ministère.";
+    timing_unfit: "The timeouts of your ministry’s node are unsuitable for distant partners.", "Les délais du nœud de votre ministère ne conviennent pas à des partenaires éloignés.";
+    not_agreed: "Too few nodes confirm the agreed list: new decisions are not published, except annulments.", "Trop peu de nœuds confirment la liste commune : les nouvelles décisions ne sont pas publiées, sauf les annulations.";
+    not_decided: "Too few nodes are reachable ({} of {}): nothing can be decided.", "Trop peu de nœuds sont joignables ({} sur {}) : rien ne peut être décidé.";
+    list_time_ahead: "The states’ common clock is ahead, so ballots may close too soon.", "L’horloge commune des États est en avance : des scrutins peuvent être clos trop tôt.";
+    list_stopped: "Your ministry’s node does not participate in the list until it is restarted: nothing can be decided here.", "Le nœud de votre ministère ne participe plus à la liste jusqu’à son redémarrage : rien ne peut y être décidé.";
+    old_roster: "These partners have not confirmed the access log: {}. Your ministry’s node may know only their old addresses and keys.", "Ces partenaires n’ont pas confirmé le journal des accès : {}. Le nœud de votre ministère ne connaît peut-être que leurs anciennes adresses et clés.";
+    keys_replaced: "The states have agreed on other keys for your ministry’s node, and refuse what it signs.", "Les États ont convenu d’autres clés pour le nœud de votre ministère, et refusent ce qu’il signe.";
+    node_replaced: "Your ministry’s node has been replaced by another. What is shared here reaches nobody.", "Le nœud de votre ministère a été remplacé par un autre. Ce qui est partagé ici ne parvient à personne.";
+    not_notified: "Notifications of pending tasks could not be sent.", "Les notifications de tâches en attente n’ont pas pu être envoyées.";
+    deleted_data: "Deleted data remains in a file of the node, because another program is reading it. Until it stops, no recall is answered with “destroyed”.", "Des données supprimées subsistent dans un fichier du nœud, car un autre programme le lit. D’ici là, aucun rappel ne reçoit la réponse « détruit ».";
+    not_fetched: "{}: its changes cannot be fetched. What it has withdrawn or recalled meanwhile can still be read here.", "{} : ses modifications ne peuvent pas être récupérées. Ce que ce partenaire a retiré ou rappelé entre-temps reste lisible ici.";
+    not_confirmed: "{}: no change has been confirmed since {}. It may still read what was withdrawn from it.", "{} : aucune modification n’a été confirmée depuis le {}. Ce partenaire peut encore lire ce qui lui a été retiré.";
+    records_lost: "{}: it holds records that your ministry’s node has lost ({}).", "{} : ce partenaire détient des documents que le nœud de votre ministère a perdus ({}).";
+    shares_withheld: "{}: since the node was restored, some records are no longer released to it ({}).", "{} : depuis la restauration du nœud, certains documents ne lui sont plus communiqués ({}).";
+    store_restored: "The store of your ministry’s node was restored from a backup on {}. What was withdrawn after the backup must be withdrawn again.", "Le stockage du nœud de votre ministère a été restauré à partir d’une sauvegarde le {}. Ce qui a été retiré après la sauvegarde doit l’être de nouveau.";
+    holdings_unknown: "{}: it has not yet reported what it holds of what your ministry’s node has lost.", "{} : ce partenaire n’a pas encore indiqué ce qu’il détient de ce que le nœud de votre ministère a perdu.";
+    position_unknown: "{}: its node does not report what it has received.", "{} : son nœud n’indique pas ce qu’il a reçu.";
+    partner_restored: "{}: its node was restored from a backup, or started empty, on {}.", "{} : son nœud a été restauré à partir d’une sauvegarde, ou a redémarré à vide, le {}.";
+    partner_lost: "{}: it has lost records of which your ministry still holds a copy ({}).", "{} : ce partenaire a perdu des documents dont votre ministère détient encore une copie ({}).";
+} }
+
+pub(crate) fn sentence(language: Language, warning: &NodeWarning) -> String {
+    match &warning.message.code {
+        Some(known) => in_words(language, known),
+        None => language.in_english(&warning.message.english),
+    }
+}
+
+fn in_words(language: Language, warning: &Warning) -> String {
+    let words = Words::of(language);
+    let name = |member: &MemberId| language.member(member.as_str()).to_owned();
+    let time = |at: &Timestamp| language.time(Some(at.to_jiff()));
+    let expiry =
+        |at: &Timestamp, left_s: i64| fill(if left_s < 0 { words.expired } else { words.expires }, &[&time(at)]);
+    let (text, values) = match warning {
+        Warning::CertificateExpires { at, left_s } => (words.certificate, vec![expiry(at, *left_s)]),
+        Warning::DnsCertificateExpires { at, left_s } => (words.dns_certificate, vec![expiry(at, *left_s)]),
+        Warning::AuthorityExpires { at, left_s } => (words.authority, vec![expiry(at, *left_s)]),
+        Warning::PartnerCertificateExpires { partner, at, left_s } => {
+            (words.partner_certificate, vec![name(partner), expiry(at, *left_s)])
+        }
+        Warning::PartnerAuthorityExpires { partner, at, left_s } => {
+            (words.partner_authority, vec![name(partner), expiry(at, *left_s)])
+        }
+        Warning::FileRefused { setting, .. } => (words.file_refused, vec![setting.clone()]),
+        Warning::ClockWrong { evidence: ClockEvidence::OnlyPartner { partner, .. } } => {
+            (words.either_clock, vec![name(partner)])
+        }
+        Warning::ClockWrong { .. } => (words.clock, vec![]),
+        Warning::PartnerClockWrong { partner, .. } => (words.partner_clock, vec![name(partner)]),
+        Warning::PartnerRelayed { partner, through, .. } => (words.relayed, vec![name(partner), name(through)]),
+        Warning::PartnerTooFar { partner, round_trip_ms, .. } => {
+            (words.too_far, vec![name(partner), round_trip_ms.to_string()])
+        }
+        Warning::TimingDiffers { partner, .. } => (words.timing_differs, vec![name(partner)]),
+        Warning::TimingUnfit { .. } => (words.timing_unfit, vec![]),
+        Warning::NotAgreed { can_decide: true, .. } => (words.not_agreed, vec![]),
+        Warning::NotAgreed { reachable, nodes, .. } => {
+            (words.not_decided, vec![reachable.to_string(), nodes.to_string()])
+        }
+        Warning::ListTimeAhead { .. } => (words.list_time_ahead, vec![]),
+        Warning::ListStopped { .. } => (words.list_stopped, vec![]),
+        Warning::RosterOfGenesis { members } | Warning::RosterMayBeOld { members } => {
+            (words.old_roster, vec![members.iter().map(name).collect::<Vec<_>>().join(", ")])
+        }
+        Warning::KeysReplaced { .. } => (words.keys_replaced, vec![]),
+        Warning::NodeReplaced { .. } => (words.node_replaced, vec![]),
+        Warning::NotNotified { .. } => (words.not_notified, vec![]),
+        Warning::DeletedDataRemains => (words.deleted_data, vec![]),
+        Warning::ChangesNotFetched { partner, .. } => (words.not_fetched, vec![name(partner)]),
+        Warning::ChangesNotConfirmed { partner, since, .. } => (words.not_confirmed, vec![name(partner), time(since)]),
+        Warning::RecordsLost { partner, count } => (words.records_lost, vec![name(partner), count.to_string()]),
+        Warning::SharesWithheld { partner, count } => (words.shares_withheld, vec![name(partner), count.to_string()]),
+        Warning::StoreRestored { at } => (words.store_restored, vec![time(at)]),
+        Warning::HoldingsUnknown { partner, .. } => (words.holdings_unknown, vec![name(partner)]),
+        Warning::PartnerPositionUnknown { partner } => (words.position_unknown, vec![name(partner)]),
+        Warning::PartnerRestored { partner, at } => (words.partner_restored, vec![name(partner), time(at)]),
+        Warning::PartnerLostRecords { partner, count } => (words.partner_lost, vec![name(partner), count.to_string()]),
+    };
+    fill(text, &values.iter().map(String::as_str).collect::<Vec<_>>())
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_client::Coded;
+
+    use super::*;
+
+    fn in_french(code: Option<Warning>) -> String {
+        let message = Coded { code, english: "the node's own text".to_owned() };
+        sentence(Language::French, &NodeWarning { reason: String::new(), message })
+    }
+
+    #[test]
+    fn a_known_warning_is_french_without_its_english_cause() {
+        let (partner, through) = ("DE".parse().unwrap(), "CA".parse().unwrap());
+        assert_eq!(
+            in_french(Some(Warning::PartnerRelayed { partner, through, cause: "connection refused".to_owned() })),
+            "Allemagne : son nœud n’est joignable que par celui d’un autre État (Canada)."
+        );
+    }
+
+    #[test]
+    fn an_unknown_warning_is_shown_in_english() {
+        assert_eq!(in_french(None), Language::French.in_english("the node's own text"));
+    }
+}

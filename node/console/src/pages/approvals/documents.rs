@@ -1,0 +1,144 @@
+//! The records of an approval that are not shown as a case: opinions, delisting requests, evidence, incidents and others.
+
+use comity_core::approval::RecordDetails;
+use comity_core::document::{Document, Purpose};
+use comity_core::{Marking, MemberId, RecordId, RecordKind};
+
+use crate::language::Language;
+use crate::parts::{Cell, Fact, facts_of};
+use crate::texts::texts;
+
+texts! { struct Words {
+    what: "What it is", "De quoi il s’agit";
+    request: "Somebody asks that this entry be delisted. The state that proposed it must answer. Sending the request is not an opinion of your state.", "Quelqu’un demande la radiation de cette inscription. L’État qui l’a proposée doit répondre. Transmettre la demande n’est pas un avis de votre État.";
+    refusal: "Your state refuses the delisting request: the entry stays on the list.", "Votre État rejette la demande de radiation : l’inscription est maintenue.";
+    answer: "Your state’s answer to partners about its own proposal.", "La réponse de votre État à des partenaires au sujet de sa propre proposition.";
+    text: "Text", "Texte";
+    entry: "Entry", "Inscription";
+    received: "Received on", "Reçue le";
+    due: "Answer due by", "Réponse attendue pour le";
+    note: "Note", "Note";
+    request_id: "Delisting request", "Demande de radiation";
+    reason: "Reason", "Motif";
+    proposal: "Proposal", "Proposition";
+    marking: "Marking", "Marquage";
+} }
+
+/// The title and the facts of a record. `None` for a proposal that is a partner's, or that is shown as a case.
+pub(super) fn section(language: Language, own: MemberId, record: &RecordDetails) -> Option<(String, Vec<Fact>)> {
+    let words = Words::of(language);
+    let document = record.own_document();
+    let kind = document.as_ref().map_or(record.kind, Document::kind);
+    let ending = |about: RecordId, marking: &Marking| {
+        [
+            Fact::new(words.proposal, Cell::link(about.to_string(), format!("/proposals/{about}"))),
+            Fact::new(words.marking, marking.to_string()),
+        ]
+    };
+    let facts = match document {
+        Some(Document::Proposal(_)) => return None,
+        None if kind == RecordKind::Proposal && record.id.originator() != own => return None,
+        Some(Document::DelistingRequest(request)) => {
+            let entry = Cell::link(request.entry.to_string(), format!("/list/{}", request.entry));
+            let facts = [
+                Fact::new(words.what, words.request),
+                Fact::new(words.entry, entry),
+                Fact::new(words.received, language.day(request.received)),
+                Fact::new(words.due, language.day(request.due)),
+            ];
+            let note = (!request.note.is_empty()).then(|| Fact::new(words.note, &request.note));
+            facts.into_iter().chain(note).chain(ending(request.about, &request.marking)).collect()
+        }
+        Some(Document::DelistingRefusal(refusal)) => {
+            let request = Cell::link(refusal.request.to_string(), format!("/requests/{}", refusal.request));
+            let facts = [
+                Fact::new(words.what, words.refusal),
+                Fact::new(words.request_id, request),
+                Fact::new(words.reason, &refusal.reason),
+            ];
+            facts.into_iter().chain(ending(refusal.about, &refusal.marking)).collect()
+        }
+        Some(Document::Opinion(opinion)) if record.is_answer() => {
+            let text = opinion.text.as_ref().map(|text| Fact::new(words.text, text));
+            let what = Fact::new(words.what, words.answer);
+            [what].into_iter().chain(text).chain(ending(opinion.about, &opinion.marking)).collect()
+        }
+        // Every field is shown, so that nothing is shared unseen.
+        _ => facts_of(&record.document).into_iter().map(|fact| in_words(language, fact)).collect(),
+    };
+    Some((format!("{} {}", language.term("record", kind.as_str()), record.id), facts))
+}
+
+/// Replaces the codes in a fact by words.
+fn in_words(language: Language, mut fact: Fact) -> Fact {
+    let names = fact.field_names();
+    let group = names.last().map(String::as_str).unwrap_or_default();
+    for value in &mut fact.values {
+        let text = std::mem::take(&mut value.text);
+        if group == "about" && text.parse::<RecordId>().is_ok_and(|id| id.kind() == RecordKind::Proposal) {
+            value.to = format!("/proposals/{text}");
+        }
+        value.text = match group {
+            // The title of the approval names the use.
+            "purpose" => Purpose::from_text(&text).text,
+            "releasable_to" | "country" | "to" => language.member(&text).to_owned(),
+            "date" | "at" | "until" => match text.parse() {
+                Ok(instant) => language.end(Some(instant)),
+                Err(_) => language.written_date(&text),
+            },
+            _ => language.known_term(group, &text).map_or(text, str::to_owned),
+        };
+    }
+    fact.with_translated_label(language)
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::Tier;
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn french(kind: RecordKind, mut document: Value) -> String {
+        document["marking"] = json!(Marking::originator_only(Tier::Restricted));
+        document.as_object_mut().unwrap().entry("about").or_insert(json!("FR-P-0000000000000000"));
+        let record = RecordDetails { id: "FR-O-0000000000000000".parse().unwrap(), kind, document };
+        let (_, facts) = section(Language::French, record.id.originator(), &record).unwrap();
+        facts
+            .iter()
+            .flat_map(|fact| fact.values.iter().map(|value| format!("{}: {}\n", fact.label, value.text)))
+            .collect()
+    }
+
+    #[test]
+    fn a_refusal_to_delist_reads_the_same_in_both_forms_and_has_no_stance() {
+        let request = "DE-O-0000000000000000";
+        let new = french(RecordKind::DelistingRefusal, json!({ "request": request, "reason": "Toujours actif." }));
+        let text = format!("The request for delisting {request} is refused.\nToujours actif.");
+        assert_eq!(french(RecordKind::Opinion, json!({ "stance": "support", "text": text })), new);
+        assert!(new.contains("rejette la demande de radiation") && new.contains("Motif: Toujours actif."), "{new}");
+    }
+
+    #[test]
+    fn the_answer_of_an_originator_has_no_stance() {
+        let answer = french(RecordKind::Opinion, json!({ "stance": "support", "text": "En 2017." }));
+        assert!(answer.contains("La réponse de votre État") && answer.contains("Texte: En 2017."), "{answer}");
+        let has_stance = |facts: &str| facts.lines().any(|line| line.starts_with("position: "));
+        assert!(!has_stance(&answer), "{answer}");
+        let on_a_partners = json!({ "stance": "support", "about": "DE-P-0000000000000000" });
+        assert!(has_stance(&french(RecordKind::Opinion, on_a_partners)));
+    }
+
+    #[test]
+    fn a_request_for_delisting_has_its_entry_and_its_deadline() {
+        let request =
+            json!({ "entry": "CW-2026-0001", "received": "2026-05-03", "due": "2026-06-03", "note": "Décédé." });
+        let facts = french(RecordKind::DelistingRequest, request);
+        assert!(
+            facts.contains(
+                "Inscription: CW-2026-0001\nReçue le: 3 mai 2026\nRéponse attendue pour le: 3 juin 2026\nNote: Décédé."
+            ),
+            "{facts}"
+        );
+    }
+}

@@ -1,0 +1,33 @@
+//! Acknowledges a ballot. This needs no second person. The person signs it if the ministry requires that.
+
+use comity_client::answer::Ballot;
+use comity_client::signing;
+use comity_core::list::BallotId;
+use comity_core::reason::Reason;
+
+use super::read::read;
+use crate::page::Done;
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { struct Words {
+    done: "Your ministry has acknowledged it. All states see that.", "Votre ministère en a accusé réception. Tous les États le voient.";
+} }
+
+pub(super) async fn acknowledge(visit: &Visit, id: BallotId) -> Result<Done, Problem> {
+    if let Err(error) = Ballot::acknowledge(visit.node(), id).await {
+        // Only the node knows whether the person must sign.
+        if error.reason() != Some(Reason::SignatureMissing) {
+            return Err(error.into());
+        }
+        let (_, tabled) = read(visit).await?;
+        tabled.ensure_text(id)?;
+        let command_id = signing::command_id().map_err(|error| Problem::Key(error.to_string()))?;
+        // The form's request id belongs to the unsigned call. The node accepts a ballot that is acknowledged already.
+        let node = visit.node().with_request_id(command_id.to_string());
+        Ballot::acknowledge_signed(&node, id, command_id, &signatures::key(visit)?).await?;
+    }
+    Ok(Done::new(format!("/ballots/{id}"), Words::of(visit.language).done))
+}

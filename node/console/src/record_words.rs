@@ -1,0 +1,87 @@
+//! Titles of records and texts of opinions, in the language of the page.
+
+use comity_client::Coded;
+use comity_client::answer::Record;
+use comity_core::document::{ReadBody, Stance, Title};
+
+use crate::language::Language;
+use crate::texts::{fill, texts};
+
+texts! { struct Words {
+    question: "a question about {}", "une question sur {}";
+    opinion: "an opinion or an answer on {}", "un avis ou une réponse sur {}";
+    delisting_request: "a request to delist {}", "une demande de radiation de {}";
+    delisting_refusal: "the refusal of the delisting request {}", "le rejet de la demande de radiation {}";
+    release_request: "a request to release {} onward to {}", "une demande de transmettre {} à ce tiers : {}";
+    release_granted: "the consent to release {} onward to {}", "l’accord pour transmettre {} à ce tiers : {}";
+    release_refused: "the refusal to release {} onward to {}", "le refus de transmettre {} à ce tiers : {}";
+    recall: "the recall of {}", "le rappel de {}";
+    request_text: "Somebody requests the delisting of {}. The request was received on {}; an answer is due by {}.", "Quelqu’un demande la radiation de {}. La demande est parvenue le {} ; une réponse est attendue pour le {}.";
+    refusal_text: "The delisting request is refused. Reason: {}", "La demande de radiation est rejetée. Motif : {}";
+} }
+
+impl Language {
+    /// Empty if only the record's existence was released. A title without a code is usually one that a person wrote.
+    pub(crate) fn title(self, title: &Coded<Title>) -> String {
+        title.code.as_ref().map_or_else(|| title.english.clone(), |title| self.title_of(title))
+    }
+
+    pub(crate) fn record_title(self, record: &Record) -> String {
+        self.title(&record.title)
+    }
+
+    pub(crate) fn title_of(self, title: &Title) -> String {
+        let words = Words::of(self);
+        let (text, id, party) = match title {
+            Title::Text { text } => return text.clone(),
+            Title::Opinion { stance: Stance::Question, proposal } => (words.question, proposal.to_string(), None),
+            // The originator's answer to a question has the stance `support`.
+            Title::Opinion { stance: Stance::Support | Stance::CoSponsor | Stance::Concern, proposal } => {
+                (words.opinion, proposal.to_string(), None)
+            }
+            Title::DelistingRequest { entry } => (words.delisting_request, entry.to_string(), None),
+            Title::DelistingRefusal { request } => (words.delisting_refusal, request.to_string(), None),
+            Title::ReleaseRequest { record, to } => (words.release_request, record.to_string(), Some(to)),
+            Title::ReleaseGranted { record, to } => (words.release_granted, record.to_string(), Some(to)),
+            Title::ReleaseRefused { record, to } => (words.release_refused, record.to_string(), Some(to)),
+            Title::Recall { record } => (words.recall, record.to_string(), None),
+        };
+        fill(text, &[&id, party.map(|party| self.member(party.as_str())).unwrap_or_default()])
+    }
+
+    /// The text of an opinion, a delisting request or its refusal. `None` for other kinds.
+    pub(crate) fn document_text(self, body: &ReadBody) -> Option<String> {
+        let words = Words::of(self);
+        match body {
+            ReadBody::Opinion(opinion) => Some(opinion.text.clone().unwrap_or_default()),
+            ReadBody::DelistingRequest(request) => {
+                let (received, due) = (self.day(request.received), self.day(request.due));
+                let sentence = fill(words.request_text, &[&request.entry.to_string(), &received, &due]);
+                Some(format!("{sentence}\n{}", request.note).trim_end().to_owned())
+            }
+            ReadBody::DelistingRefusal(refusal) => Some(fill(words.refusal_text, &[&refusal.reason])),
+            ReadBody::Proposal(_)
+            | ReadBody::Incident(_)
+            | ReadBody::Evidence(_)
+            | ReadBody::Request(_)
+            | ReadBody::Grant(_)
+            | ReadBody::Recall(_) => None,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_generated_title_is_translated_and_a_written_one_is_not() {
+        let proposal = "FR-P-8K3M9QXT2V4N6R7W".parse().unwrap();
+        let question = Title::Opinion { stance: Stance::Question, proposal };
+        assert_eq!(Language::French.title_of(&question), "une question sur FR-P-8K3M9QXT2V4N6R7W");
+        let written = Title::Text { text: question.to_string() };
+        assert_eq!(Language::French.title_of(&written), "question on FR-P-8K3M9QXT2V4N6R7W");
+        let request = Title::DelistingRequest { entry: "CW-2026-0001".parse().unwrap() };
+        assert_eq!(Language::French.title_of(&request), "une demande de radiation de CW-2026-0001");
+    }
+}

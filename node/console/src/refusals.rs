@@ -1,0 +1,108 @@
+//! The sentence for each reason for which a node refuses a call.
+
+use comity_core::reason::Reason;
+
+use crate::language::Language;
+
+impl Language {
+    /// What happened, for the person who made the call.
+    pub(crate) fn reason(self, reason: Reason) -> &'static str {
+        let [english, french] = sentences(reason);
+        match self {
+            Self::English => english,
+            Self::French => french,
+        }
+    }
+}
+
+#[rustfmt::skip]
+const fn sentences(reason: Reason) -> [&'static str; 2] {
+    match reason {
+        Reason::AlreadyVoted => ["Your state has voted on this already. Open the ballot again to change its vote.", "Votre État a déjà voté. Rouvrez le scrutin pour modifier son vote."],
+        Reason::NothingToReplace => ["The vote that you wanted to change is no longer current. Open the ballot again.", "Le vote que vous vouliez modifier ne compte plus. Rouvrez le scrutin."],
+        Reason::AlreadyTabled => ["This is tabled already.", "Ceci est déjà déposé."],
+        Reason::TextReused => ["Exactly this text was tabled before.", "Ce texte exact a déjà été déposé."],
+        Reason::TooManyOpenBallots => ["Your state has the maximum number of open ballots. Wait until some are decided, or withdraw one.", "Votre État a autant de scrutins ouverts que permis. Attendez que certains soient décidés, ou retirez-en un."],
+        Reason::NoSuchBallot => ["There is no such ballot.", "Ce scrutin n’existe pas."],
+        Reason::BallotClosed => ["This ballot is closed.", "Ce scrutin est clos."],
+        Reason::NotInElectorate => ["Your state has no vote on this ballot.", "Votre État n’a pas de voix pour ce scrutin."],
+        Reason::NotAVoter | Reason::NotAMember => ["Your state has no vote.", "Votre État n’a pas de voix."],
+        Reason::NotTheProposer => ["Only the state that tabled this can withdraw it.", "Seul l’État qui a déposé ceci peut le retirer."],
+        Reason::NotTheOriginator => ["Only the state that wrote this proposal can table it.", "Seul l’État qui a rédigé cette proposition peut la déposer."],
+        Reason::MemberSuspended => ["Your state is suspended: it decides nothing until it is readmitted.", "Votre État est suspendu : il ne décide de rien tant que les autres ne l’ont pas réadmis."],
+        Reason::MemberExpelled => ["Your state is no longer a member of the coalition.", "Votre État n’est plus membre de la coalition."],
+        Reason::PersonalSignatures => ["Your ministry needs the signatures of more people for this. Nothing was decided.", "Votre ministère exige davantage de signatures pour ceci. Rien n’a été décidé."],
+        Reason::SignatureMissing => ["Your ministry needs your own signature for this.", "Votre ministère exige votre propre signature pour ceci."],
+        Reason::SignatureInvalid => ["The signature is not that of a person whom your ministry has enrolled.", "La signature n’est pas celle d’une personne enregistrée par votre ministère."],
+        Reason::NoSuchEntry => ["There is no such entry on the list.", "Cette inscription n’existe pas sur la liste."],
+        Reason::EntryOffTheList => ["This entry is no longer listed: nothing about it can change.", "Cette inscription ne figure plus sur la liste : rien ne peut plus y être modifié."],
+        Reason::NoSilence => ["This ballot is decided by votes: vote on it.", "Ce scrutin est décidé par vote : votez."],
+        Reason::AlreadyAcknowledged => ["Your state has acknowledged this already.", "Votre État en a déjà accusé réception."],
+        Reason::NoticeOver => ["The deadline to acknowledge has passed. Your state can still place a hold, object or vote.", "Le délai pour en accuser réception a expiré. Votre État peut encore mettre le scrutin en attente, s’y opposer ou voter."],
+        Reason::HoldSpent => ["Your state has already placed a hold on this ballot. It can still object.", "Votre État a déjà mis ce scrutin en attente une fois. Il peut encore s’y opposer."],
+        Reason::NoHold => ["That state no longer has a hold on this ballot.", "Cet État ne maintient plus ce scrutin en attente."],
+        Reason::Extension => ["This hold cannot be extended, or your state has agreed to that already.", "Cette mise en attente ne peut pas être prolongée, ou votre État l’a déjà accepté."],
+        Reason::NoMeasure => ["No such measure of your state is in force on this entry.", "Aucune mesure de ce type de votre État n’est en vigueur pour cette inscription."],
+        Reason::MeasureIdUsed => ["Your state has used the name of this measure already. Open the page again.", "Votre État a déjà utilisé le nom de cette mesure. Rouvrez la page."],
+        Reason::NoChange => ["Nothing would change: it is so already.", "Rien ne changerait : c’est déjà le cas."],
+        Reason::RulesTooOld => ["This needs a newer version of the coalition’s rules, which the states adopt by ballot.", "Ceci exige une version plus récente des règles de la coalition, que les États adoptent par scrutin."],
+        Reason::RulesTooNew => ["Your ministry’s node is too old for the states’ new rules. Your administrator can install a newer one.", "Le nœud de votre ministère est trop ancien pour les nouvelles règles des États. Votre administrateur peut en installer un plus récent."],
+        Reason::KeyRevoked => ["Your ministry’s key was revoked, so that it decides nothing now. Tell your administrator.", "La clé de votre ministère a été révoquée ; il ne décide de rien pour l’instant. Prévenez votre administrateur."],
+        Reason::KeyNotHere => ["The key with which your ministry decides is not on its node. Tell your administrator.", "La clé avec laquelle votre ministère décide n’est pas sur son nœud. Prévenez votre administrateur."],
+        Reason::VersionChanged => ["Somebody has changed this since you looked at it.", "Quelqu’un a modifié ceci depuis que vous l’avez consulté."],
+        Reason::RecordState => ["This cannot be done: the record is tabled or withdrawn.", "Ceci n’est pas possible : le document est déposé ou retiré."],
+        Reason::RecordRecalled => ["This record was recalled. Write a new one.", "Ce document a été rappelé. Rédigez-en un nouveau."],
+        Reason::RecordWithdrawn => ["This record was withdrawn. Write a new one.", "Ce document a été retiré. Rédigez-en un nouveau."],
+        Reason::NotAppended => ["The chain of custody can only be added to.", "La chaîne de possession ne peut être que complétée."],
+        Reason::ApprovalChanged => ["What this is about has changed since you looked at it. Nothing was approved.", "Ceci a changé depuis que vous l’avez consulté. Rien n’a été approuvé."],
+        Reason::ApprovalDecided => ["Somebody has decided this already.", "Quelqu’un en a déjà décidé."],
+        Reason::ApprovalExpired => ["This request for approval has expired. Have it requested again.", "Cette demande d’approbation a expiré. Faites-la renouveler."],
+        Reason::ApprovalUnderway => ["This is being carried out at this moment.", "Ceci est en cours d’exécution."],
+        Reason::SamePerson => ["You requested this yourself: another person decides it.", "Vous avez demandé cela vous-même : une autre personne en décide."],
+        Reason::NotTheAuthor => ["Only the person who requested this can do that.", "Seule la personne qui l’a demandé peut faire cela."],
+        Reason::NothingToSign => ["Nobody has to sign this.", "Personne n’a à signer ceci."],
+        Reason::TooManyWaiting => ["Too many of your requests wait for approval. Have some of them decided first.", "Trop de vos demandes attendent déjà une approbation. Faites-en d’abord décider quelques-unes."],
+        Reason::TooMany => ["There is no room for more of these. Tell your administrator.", "Il n’y a plus de place pour d’autres. Prévenez votre administrateur."],
+        Reason::TooManyRequests => ["The maximum number of requests is open. Answer some first.", "Le nombre maximal de demandes ouvertes est atteint. Répondez d’abord à quelques-unes."],
+        Reason::AlreadyAnswered => ["This was answered already.", "Une réponse a déjà été donnée."],
+        Reason::HeldBack => ["This was approved already, and reaches the other state once its node is upgraded. To send it now, withdraw the earlier one (in a terminal: comity opinion list, then comity opinion withdraw) and enter it again.", "Ceci a déjà été approuvé et parviendra à l’autre État après la mise à niveau de son nœud. Pour le transmettre dès maintenant, retirez l’envoi antérieur (dans un terminal : comity opinion list, puis comity opinion withdraw) et saisissez-le de nouveau."],
+        Reason::NotListed => ["This entry is no longer listed.", "Cette inscription n’est plus sur la liste."],
+        Reason::ProposerLeft => ["The state that proposed this entry is no longer a member. Table the delisting yourself.", "L’État qui a proposé cette inscription n’est plus membre. Déposez vous-même la radiation."],
+        Reason::NeverInProceedings => ["Its marking says that this record may never be used in court. It can be released as a lead only.", "Son marquage dit que ce document ne peut jamais être utilisé en justice. Il ne peut être transmis que comme piste."],
+        Reason::NotReleasable => ["It would not reach that partner: its marking or your ministry’s policy for that partner does not allow it.", "Le document n’atteindrait pas ce partenaire : son marquage ou la politique de votre ministère à son égard ne le permet pas."],
+        Reason::NothingToRecall => ["Nobody has ever received this, so there is nothing to recall.", "Personne n’a jamais reçu ceci ; il n’y a rien à rappeler."],
+        Reason::TextMissing => ["The text of this ballot is not there: it was erased, or has not reached your node yet.", "Le texte de ce scrutin n’est pas disponible : il a été effacé ou n’est pas encore parvenu à votre nœud."],
+        Reason::RecipientHoldsNoList => ["Your body receives records and has no vote, so that it holds no list.", "Votre organisme reçoit des documents et n’a pas de voix ; il ne détient donc pas de liste."],
+        Reason::RequestUnderWay => ["The same form is being dealt with at this moment.", "Le même formulaire est en cours de traitement."],
+        Reason::RequestIdReused => ["This form was sent before with another text. Open the page again, then send it.", "Ce formulaire a déjà été envoyé avec un autre texte. Rouvrez la page, puis envoyez-le."],
+        Reason::CertificateLapsed => ["Your certificate has expired. Ask your administrator for a new one.", "Votre certificat a expiré. Demandez-en un nouveau à votre administrateur."],
+        Reason::ConsensusPutBack => ["The data of your ministry’s node was rolled back, so it serves nobody. Tell your administrator now.", "Les données du nœud de votre ministère sont revenues à un état antérieur ; il ne répond à personne. Prévenez votre administrateur maintenant."],
+        Reason::RoleNotAllowed => ["This page is for other roles than yours.", "Cette page est destinée à d’autres rôles que le vôtre."],
+        Reason::NotFound => ["There is nothing here, or you may not see it.", "Il n’y a rien ici, ou vous n’êtes pas autorisé à le voir."],
+        Reason::NoQuorum => ["Too few of the member states’ nodes can be reached to be sure of the answer.", "Trop peu de nœuds des États membres sont joignables pour que la réponse soit sûre."],
+        Reason::AccessLogUnavailable | Reason::AccessLogUnconfirmed | Reason::AccessLogBehind => ["Your ministry’s access log cannot be written or is not confirmed, so nothing is shown and nothing is done.", "Le journal des accès de votre ministère ne peut pas être écrit ou n’est pas confirmé : rien n’est affiché et rien n’est fait."],
+        Reason::TooBusy | Reason::TooSlow | Reason::NodeNotReady | Reason::TooManyExports | Reason::TooManyStreams | Reason::TooManyWatchers | Reason::ImportUnderWay => ["Your ministry’s node is too busy at the moment.", "Le nœud de votre ministère est trop occupé pour le moment."],
+        Reason::FieldInvalid => ["Some of this is invalid. Nothing was done yet.", "Une partie de ce texte n’est pas valide. Rien n’a encore été fait."],
+        Reason::AccessLogTampered => ["The access log was changed after it was written. Report this, and have it verified.", "Le journal des accès a été modifié après son écriture. Signalez-le et faites-le vérifier."],
+        Reason::AccessRecordTooLarge => ["This concerns too many records at once. Choose fewer.", "Ceci concerne trop de documents à la fois. Choisissez-en moins."],
+        Reason::LeafArchived | Reason::LeavesArchived => ["This part of the access log is archived. Ask your administrator for the archive.", "Cette partie du journal des accès est archivée. Demandez l’archive à votre administrateur."],
+        Reason::NotCleared => ["You are not cleared for this.", "Vous n’êtes pas habilité pour ceci."],
+        Reason::NothingAgreed => ["The members’ nodes have not confirmed any version of the list yet.", "Les nœuds des membres n’ont encore confirmé aucune version de la liste."],
+        Reason::Contradicts => ["This contradicts earlier decisions on which records are the same subject.", "Ceci contredit des décisions antérieures sur l’identité des personnes ou entités."],
+        Reason::HardlyFollows => ["This file is older than the last import, or differs too much from it.", "Ce fichier est plus ancien que la dernière importation, ou en diffère trop."],
+        Reason::BoundReached => ["The coalition’s rules allow no more of these.", "Les règles de la coalition n’en permettent pas davantage."],
+        Reason::MemberStanding => ["This is not possible with that member’s present status.", "Ceci n’est pas possible avec le statut actuel de ce membre."],
+        Reason::NoElectorate => ["No voting member is left to decide this.", "Il ne reste aucun membre votant pour en décider."],
+        Reason::NoSuchPerson => ["Your ministry has enrolled nobody with this key.", "Votre ministère n’a enregistré personne avec cette clé."],
+        Reason::TooFewPeople => ["Two people of your ministry must stay enrolled to sign.", "Deux personnes de votre ministère doivent rester enregistrées pour signer."],
+        Reason::MethodUnknown | Reason::CommandUnknown => ["Your ministry’s node is too old for this. Your administrator can install a newer one.", "Le nœud de votre ministère est trop ancien pour ceci. Votre administrateur peut en installer un plus récent."],
+        Reason::OtherFederation => ["The node belongs to another coalition. Tell your administrator.", "Le nœud appartient à une autre coalition. Prévenez votre administrateur."],
+        Reason::KeyInUse | Reason::TrustDomainTaken | Reason::Incarnation => ["These keys or this identity cannot be used for that member.", "Ces clés ou cette identité ne peuvent pas être utilisées pour ce membre."],
+        Reason::RulesVersion => ["The rules cannot be raised to this version.", "Les règles ne peuvent pas être portées à cette version."],
+        Reason::NothingLost | Reason::NotWaiting => ["Your ministry’s node works, and needs no recovery.", "Le nœud de votre ministère fonctionne et n’a pas besoin d’être rétabli."],
+        Reason::TooFewHeard => ["Too few members have reported what they saw of the access log.", "Trop peu de membres ont indiqué ce qu’ils ont vu du journal des accès."],
+        Reason::OldKeysRemain => ["Old encryption keys could not be removed yet. Tell your administrator.", "D’anciennes clés de chiffrement n’ont pas encore pu être supprimées. Prévenez votre administrateur."],
+        Reason::EnvelopeInvalid | Reason::PayloadInvalid | Reason::PublicPartInvalid | Reason::CommandIdSpent | Reason::TooSoon => ["The members’ nodes did not accept this decision. Request it again.", "Les nœuds des membres n’ont pas accepté cette décision. Demandez-la de nouveau."],
+        Reason::Internal | Reason::IdTaken => ["Your ministry’s node could not do it. Its log says why.", "Le nœud de votre ministère n’a pas pu le faire. Son journal en indique la cause."],
+    }
+}

@@ -1,0 +1,255 @@
+//! Actions that wait for a second person. Each has all data needed to carry it out later, and repeating it has no
+//! further effect.
+//!
+//! Kinds are grouped by the part of the node that carries them out. A new kind needs a variant in its group, a line in the
+//! group's `about` and `act`, an `ActionName`, an [`ActKind`], and a line in the node's `carry_out`. The compiler reports
+//! what is missing, here and in the console.
+
+mod about;
+mod access_log;
+mod act;
+mod commands;
+mod policies;
+mod recalls;
+mod records;
+
+use serde::{Deserialize, Serialize};
+
+pub use self::about::About;
+pub use self::access_log::LogAction;
+pub use self::act::{Act, ActKind};
+pub use self::commands::{CommandAction, KeySignature};
+pub use self::policies::PolicyAction;
+pub use self::recalls::RecallAction;
+pub use self::records::{RecordAction, SharedVersion};
+use crate::record::RecordId;
+
+/// An action that needs two people. Ids and salts are generated when it is requested, so that repeating it after a
+/// crash gives the same command. The stored JSON does not name the group.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum Action {
+    /// Becomes a command for all members' nodes. The other groups are carried out by this node alone.
+    Command(CommandAction),
+    /// Shares records.
+    Record(RecordAction),
+    /// Recalls records, or answers a recall.
+    Recall(RecallAction),
+    /// Puts policies or clearances into force.
+    Policy(PolicyAction),
+    /// Concerns this node's access log.
+    Log(LogAction),
+}
+
+impl From<CommandAction> for Action {
+    fn from(action: CommandAction) -> Self {
+        Self::Command(action)
+    }
+}
+
+impl From<RecordAction> for Action {
+    fn from(action: RecordAction) -> Self {
+        Self::Record(action)
+    }
+}
+
+impl From<RecallAction> for Action {
+    fn from(action: RecallAction) -> Self {
+        Self::Recall(action)
+    }
+}
+
+impl From<PolicyAction> for Action {
+    fn from(action: PolicyAction) -> Self {
+        Self::Policy(action)
+    }
+}
+
+impl From<LogAction> for Action {
+    fn from(action: LogAction) -> Self {
+        Self::Log(action)
+    }
+}
+
+impl Action {
+    /// The one thing that it is about, or a word for several.
+    pub fn resource(&self) -> String {
+        self.about().resource
+    }
+
+    /// The records that it is about, this member's and partners'.
+    pub fn records(&self) -> Vec<RecordId> {
+        self.about().records
+    }
+
+    pub fn about(&self) -> About {
+        match self {
+            Self::Command(action) => action.about(),
+            Self::Record(action) => action.about(),
+            Self::Recall(action) => action.about(),
+            Self::Policy(action) => action.about(),
+            Self::Log(action) => action.about(),
+        }
+    }
+
+    /// The fields that describe it and need no lookup.
+    pub fn act(&self) -> Act {
+        match self {
+            Self::Command(action) => action.act(),
+            Self::Record(action) => action.act(),
+            Self::Recall(action) => action.act(),
+            Self::Policy(action) => action.act(),
+            Self::Log(action) => action.act(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::action_name::ActionName;
+    use crate::approval_kind::ApprovalKind;
+    use crate::{Marking, Tier};
+
+    /// An action of this name: its kind of approval, its resource, and its stored JSON.
+    fn stored(name: ActionName) -> (ApprovalKind, String, String) {
+        let (id, hex, version) = ("FR-P-0000000000000000", "ab".repeat(32), "cd".repeat(16));
+        let (ballot, entry) = (hex.as_str(), "CW-2026-0001");
+        let marking = String::from_utf8(crate::canonical::to_vec(&Marking::originator_only(Tier::Secret))).unwrap();
+        let grant = format!(r#"{{"marking":{marking},"about":"{id}","to":"DE","decision":"granted","purpose":"p"}}"#);
+        let recall = format!(r#"{{"marking":{marking},"about":"{id}","reason":"r"}}"#);
+        let measure = r#"{"id":"m-1","programme":"p","legal_act":"a","imposes":["asset_freeze"],"from":"2026-11-01"}"#;
+        let (salts, command) = (format!(r#""salts":["{hex}","{hex}"]"#), format!(r#""command_id":"{version}""#));
+        let (kind, resource, text) = match name {
+            ActionName::Share => (
+                ApprovalKind::Share,
+                id,
+                format!(r#"{{"share":{{"records":[{{"record":"{id}","version":"{version}"}}],"parties":["DE"]}}}}"#),
+            ),
+            ActionName::Grant => (
+                ApprovalKind::Grant,
+                id,
+                format!(
+                    r#"{{"grant":{{"grant":{grant},"id":"{id}","version":"{version}","grant_version":"{version}",{salts}}}}}"#
+                ),
+            ),
+            ActionName::Custody => {
+                let event = r#"{"from":"a","to":"b","at":"2026-11-01T12:00:00Z","hash_checked":false}"#;
+                let fields =
+                    format!(r#""record":"{id}","event":{event},"parties":["DE"],"version":"{version}",{salts}"#);
+                (ApprovalKind::Share, id, format!(r#"{{"custody":{{{fields}}}}}"#))
+            }
+            ActionName::Table => (
+                ApprovalKind::Table,
+                id,
+                format!(r#"{{"table":{{"proposal":"{id}","version":"{version}",{command},"salt":"{hex}"}}}}"#),
+            ),
+            ActionName::Motion => (
+                ApprovalKind::Motion,
+                "member/DE",
+                format!(
+                    r#"{{"motion":{{"motion":{{"suspend":{{"target":"DE"}}}},"statement":"s",{command},"salt":"{hex}"}}}}"#
+                ),
+            ),
+            ActionName::Vote => (
+                ApprovalKind::Vote,
+                ballot,
+                format!(r#"{{"vote":{{"ballot":"{ballot}","choice":"yes","reason":null,"replaces":null,{command}}}}}"#),
+            ),
+            ActionName::Withdraw => {
+                (ApprovalKind::Withdraw, ballot, format!(r#"{{"withdraw":{{"ballot":"{ballot}",{command}}}}}"#))
+            }
+            ActionName::Hold => {
+                (ApprovalKind::Hold, ballot, format!(r#"{{"hold":{{"ballot":"{ballot}","reason":"r",{command}}}}}"#))
+            }
+            ActionName::ExtendHold => (
+                ApprovalKind::ExtendHold,
+                ballot,
+                format!(r#"{{"extend_hold":{{"ballot":"{ballot}","holder":"DE",{command}}}}}"#),
+            ),
+            ActionName::LiftHold => {
+                (ApprovalKind::LiftHold, ballot, format!(r#"{{"lift_hold":{{"ballot":"{ballot}",{command}}}}}"#))
+            }
+            ActionName::Object => (
+                ApprovalKind::Object,
+                ballot,
+                format!(r#"{{"object":{{"ballot":"{ballot}","reason":"r",{command}}}}}"#),
+            ),
+            ActionName::AttachMeasure => (
+                ApprovalKind::Measure,
+                entry,
+                format!(r#"{{"attach_measure":{{"entry":"{entry}","measure":{measure},{command}}}}}"#),
+            ),
+            ActionName::EndMeasure => (
+                ApprovalKind::Measure,
+                entry,
+                format!(r#"{{"end_measure":{{"entry":"{entry}","measure":"m-1","ended":"2026-12-01",{command}}}}}"#),
+            ),
+            ActionName::Review => {
+                (ApprovalKind::Review, entry, format!(r#"{{"review":{{"entry":"{entry}",{command}}}}}"#))
+            }
+            ActionName::Keys => (
+                ApprovalKind::Keys,
+                "keys",
+                r#"{"keys":{"payload_type":"t","payload":"p","signatures":[]}}"#.to_owned(),
+            ),
+            ActionName::Recall => (
+                ApprovalKind::Recall,
+                id,
+                format!(r#"{{"recall":{{"recall":{recall},"id":"{id}","version":"{version}",{salts}}}}}"#),
+            ),
+            ActionName::RecallLost => (
+                ApprovalKind::Recall,
+                "lost records",
+                format!(r#"{{"recall_lost":{{"until":"2026-11-01T12:00:00Z","reason":"r","seed":"{hex}"}}}}"#),
+            ),
+            ActionName::HoldCopy => (ApprovalKind::Recall, id, format!(r#"{{"hold_copy":{{"record":"{id}"}}}}"#)),
+            ActionName::CannotComply => {
+                (ApprovalKind::Recall, id, format!(r#"{{"cannot_comply":{{"recall":"{id}","because":"b"}}}}"#))
+            }
+            ActionName::Policy => {
+                (ApprovalKind::Policy, "policy/DE", r#"{"policy":{"party":"DE","text":""}}"#.to_owned())
+            }
+            ActionName::People => (ApprovalKind::Policy, "people", r#"{"people":{"document":"{}"}}"#.to_owned()),
+            ActionName::DeclareLoss => {
+                (ApprovalKind::Restore, "access-log", r#"{"declare_loss":{"lost":[],"reason":"r"}}"#.to_owned())
+            }
+        };
+        (kind, resource.to_owned(), text)
+    }
+
+    /// The stored JSON of each kind has its [`ActionName`], and does not name its group.
+    #[test]
+    fn every_kind_is_stored_under_its_name() {
+        for name in ActionName::ALL {
+            let (kind, resource, text) = stored(*name);
+            let action: Action = crate::canonical::from_slice(text.as_bytes()).unwrap();
+            assert_eq!(String::from_utf8(crate::canonical::to_vec(&action)).unwrap(), text);
+            assert!(text.starts_with(&format!(r#"{{"{}":"#, name.as_str())), "{text}");
+            let act = action.act().kind;
+            assert_eq!((act.name(), ActKind::from_parts(*name, &act.word())), (*name, Some(act)));
+            let about = action.about();
+            assert_eq!((about.kind, about.resource), (kind, resource));
+        }
+        let unknown = r#"{"hold_copy":{"record":"FR-P-0000000000000000","more":1}}"#;
+        assert!(crate::canonical::from_slice::<Action>(unknown.as_bytes()).is_err());
+    }
+
+    #[test]
+    fn actions_stored_under_the_first_rules_can_be_read() {
+        let ballot = "ab".repeat(32);
+        for old in [
+            format!(
+                r#"{{"withdraw":{{"proposal":"FR-P-0000000000000000","ballot":"{ballot}","command_id":"{id}"}}}}"#,
+                id = "cd".repeat(16)
+            ),
+            format!(
+                r#"{{"vote":{{"ballot":"{ballot}","choice":"yes","reason":null,"replaces":null,"command_id":"{id}"}}}}"#,
+                id = "cd".repeat(16)
+            ),
+        ] {
+            let action: Action = crate::canonical::from_slice(old.as_bytes()).unwrap();
+            assert_eq!(crate::canonical::to_vec(&action), old.as_bytes());
+        }
+    }
+}

@@ -1,0 +1,69 @@
+//! Actions that recall records or answer recalls.
+
+use serde::{Deserialize, Serialize};
+
+use crate::action::about::About;
+use crate::action::act::{Act, ActKind};
+use crate::approval_kind::ApprovalKind;
+use crate::canonical::Hex32;
+use crate::document::Recall;
+use crate::{RecordId, Timestamp, VersionId};
+
+/// An action on released or received copies.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum RecallAction {
+    /// Recall a record from everybody who ever received it.
+    Recall {
+        /// What is asked for, and why.
+        recall: Box<Recall>,
+        id: RecordId,
+        version: VersionId,
+        /// The salts of its documents.
+        salts: [Hex32; 2],
+    },
+    /// Recall records that this node's store has lost from everybody who holds them.
+    RecallLost {
+        /// `None` means all records that were known as lost at `until`.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        record: Option<RecordId>,
+        /// When it was asked for.
+        until: Timestamp,
+        /// Why, for this member's own people.
+        reason: String,
+        /// The recalls' ids and salts are derived from this.
+        seed: Hex32,
+    },
+    /// Retain a copy even if it is recalled, or stop retaining it.
+    HoldCopy {
+        record: RecordId,
+        /// The reason to retain it; `None` stops retaining it.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        because: Option<String>,
+    },
+    /// Answer a recall: it cannot be complied with.
+    CannotComply { recall: RecordId, because: String },
+}
+
+impl RecallAction {
+    pub(super) fn about(&self) -> About {
+        match self {
+            Self::Recall { recall, .. } => About::record(ApprovalKind::Recall, recall.about),
+            Self::RecallLost { record: None, .. } => About::new(ApprovalKind::Recall, "lost records"),
+            Self::RecallLost { record: Some(record), .. } | Self::HoldCopy { record, .. } => {
+                About::record(ApprovalKind::Recall, *record)
+            }
+            Self::CannotComply { recall, .. } => About::record(ApprovalKind::Recall, *recall),
+        }
+    }
+
+    pub(super) fn act(&self) -> Act {
+        match self {
+            Self::Recall { .. } => Act::new(ActKind::Recall),
+            Self::RecallLost { .. } => Act::new(ActKind::RecallLost),
+            Self::HoldCopy { because: Some(_), .. } => Act::new(ActKind::RetainCopy),
+            Self::HoldCopy { because: None, .. } => Act::new(ActKind::StopRetainingCopy),
+            Self::CannotComply { .. } => Act::new(ActKind::CannotComply),
+        }
+    }
+}

@@ -1,0 +1,85 @@
+//! Actions that share this member's records.
+
+use serde::{Deserialize, Serialize};
+
+use crate::action::about::About;
+use crate::action::act::{Act, ActKind};
+use crate::approval_kind::ApprovalKind;
+use crate::canonical::Hex32;
+use crate::document::{CustodyEvent, Grant, GrantDecision, Purpose};
+use crate::{MemberId, RecordId, Timestamp, VersionId};
+
+/// A decision on who gets a record.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum RecordAction {
+    /// Share records with parties.
+    Share {
+        /// The versions that the author saw.
+        records: Vec<SharedVersion>,
+        parties: Vec<MemberId>,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        until: Option<Timestamp>,
+    },
+    /// Release a record onward, or refuse to.
+    Grant {
+        grant: Box<Grant>,
+        /// The id of the answer.
+        id: RecordId,
+        /// The version of the record that the author saw.
+        version: VersionId,
+        /// The version of the answer.
+        grant_version: VersionId,
+        /// The salts of the answer's documents.
+        salts: [Hex32; 2],
+    },
+    /// Add a handover to a shared evidence reference, and give the new version to the parties that have the reference.
+    Custody {
+        record: RecordId,
+        event: Box<CustodyEvent>,
+        /// The parties that it was shared with when the author asked.
+        parties: Vec<MemberId>,
+        /// The id of the new version.
+        version: VersionId,
+        /// The salts of its documents.
+        salts: [Hex32; 2],
+    },
+}
+
+/// The version of a record that the author saw and asked to share.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct SharedVersion {
+    pub record: RecordId,
+    pub version: VersionId,
+}
+
+impl RecordAction {
+    pub(super) fn about(&self) -> About {
+        match self {
+            Self::Share { records, .. } => match records.as_slice() {
+                [shared] => About::record(ApprovalKind::Share, shared.record),
+                _ => About {
+                    records: records.iter().map(|shared| shared.record).collect(),
+                    ..About::new(ApprovalKind::Share, "records")
+                },
+            },
+            Self::Grant { grant, .. } => About::record(ApprovalKind::Grant, grant.about),
+            Self::Custody { record, .. } => About::record(ApprovalKind::Share, *record),
+        }
+    }
+
+    pub(super) fn act(&self) -> Act {
+        match self {
+            Self::Share { parties, .. } => Act { parties: parties.clone(), ..Act::new(ActKind::Share) },
+            Self::Grant { grant, .. } => {
+                let intended_use = match grant.decision {
+                    GrantDecision::Granted => Purpose::from_text(&grant.purpose).intended_use,
+                    GrantDecision::Refused => None,
+                };
+                Act { parties: vec![grant.to], intended_use, ..Act::new(ActKind::Grant(grant.decision)) }
+            }
+            Self::Custody { parties, .. } => Act { parties: parties.clone(), ..Act::new(ActKind::Custody) },
+        }
+    }
+}

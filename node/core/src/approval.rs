@@ -1,0 +1,65 @@
+//! What a node and its clients share of an approval: its id, its kind, and what the approver sees.
+
+mod details;
+
+use std::fmt;
+use std::str::FromStr;
+
+use serde::Serialize;
+
+pub use self::details::{Change, Details, RecordDetails};
+pub use crate::approval_kind::ApprovalKind;
+use crate::member::MemberId;
+
+/// Short and random, so that people can say it to each other: `A-7K3M9QXT`.
+#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(transparent)]
+pub struct ApprovalId(String);
+
+impl ApprovalId {
+    pub fn as_str(&self) -> &str {
+        &self.0
+    }
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[error("expected an approval such as A-7K3M9QXT")]
+pub struct InvalidApprovalId;
+
+impl FromStr for ApprovalId {
+    type Err = InvalidApprovalId;
+
+    /// Ignores the letter case.
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let fits = (3..=32).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-');
+        if fits { Ok(Self(text.to_ascii_uppercase())) } else { Err(InvalidApprovalId) }
+    }
+}
+
+impl fmt::Display for ApprovalId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.pad(&self.0)
+    }
+}
+
+/// What does not prevent an action, but may not be intended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum ApprovalWarning {
+    /// It requests or grants the release of a record that may never be used in proceedings, and names no use.
+    UseNotNamed,
+    /// The present shares of these parties would expire earlier than they do now.
+    ShareShortened(Vec<MemberId>),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_id_is_read_in_any_case_and_is_safe_in_a_path() {
+        assert_eq!("a-7k3m9qxt".parse::<ApprovalId>().unwrap().as_str(), "A-7K3M9QXT");
+        for invalid in ["", "A-", "A-7K3M/../x", "A-7K3M 9QXT", &"A".repeat(33)] {
+            assert_eq!(invalid.parse::<ApprovalId>(), Err(InvalidApprovalId), "{invalid}");
+        }
+    }
+}

@@ -1,0 +1,182 @@
+//! The details that an approver sees: the action, the old and the new text, and the partners affected.
+
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::action::Action;
+use crate::canonical::{self, Hex32};
+use crate::digest::sha256;
+use crate::document::{Document, Stance};
+use crate::list::{Choice, Measure, Motion};
+use crate::member::MemberId;
+use crate::proposal::PublicPart;
+use crate::reached::Reached;
+use crate::record::{RecordId, RecordKind};
+
+/// INVARIANT: unknown fields are refused at every level, so that a client that reads these fields has seen everything.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Details {
+    pub action: Action,
+    /// What it is about, in the version that is decided on: one record, or the first of many.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub records: Vec<RecordDetails>,
+    /// What the ballot that it acts on decides.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub motion: Option<Motion>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_part: Option<PublicPart>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub statement: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub change: Option<Change>,
+    /// What each affected partner sees under the policies in force.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reaches: Vec<Reached>,
+    /// How many more records a policy affects than are listed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reaches_more: Option<u64>,
+    /// The parties that get the tabled text or the recall, regardless of policies.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub parties: Vec<MemberId>,
+    /// Records and policies that changed after the request. Their newer version is shown, and the action can no longer
+    /// be approved.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub changed_since: Vec<String>,
+    /// How its ballot ended, in English, if that has closed. The action can then no longer be approved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ballot_closed: Option<String>,
+    /// The choice of another vote of this member that came first. This vote would then not count.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub voted_since: Option<Choice>,
+}
+
+impl Details {
+    pub fn new(action: Action) -> Self {
+        Self {
+            action,
+            records: Vec::new(),
+            motion: None,
+            public_part: None,
+            statement: None,
+            change: None,
+            reaches: Vec::new(),
+            reaches_more: None,
+            parties: Vec::new(),
+            changed_since: Vec::new(),
+            ballot_closed: None,
+            voted_since: None,
+        }
+    }
+
+    /// `None` if they have anything that this version does not know. Nodes of version 0.1.0 send only the action, and so do
+    /// all nodes when they answer a request or a decision.
+    pub fn from_json(json: &[u8]) -> Option<Self> {
+        serde_json::from_slice(json).ok().or_else(|| canonical::from_slice(json).ok().map(Self::new))
+    }
+
+    /// Changes whenever the JSON does.
+    pub fn etag(&self) -> String {
+        Hex32(sha256(&canonical::to_vec(self))).to_string()
+    }
+
+    /// How many records are shown and how many are approved, if only the first ones are shown.
+    pub fn partly_shown(&self) -> Option<(usize, usize)> {
+        let (shown, all) = (self.records.len(), self.action.records().len());
+        (1..all).contains(&shown).then_some((shown, all))
+    }
+
+    /// The text that is tabled, or that of the ballot or entry that is acted on.
+    pub fn new_text(&self) -> Option<PublicPart> {
+        match self.change.as_ref().filter(|change| change.after.is_some()) {
+            Some(change) => change.public_parts().1,
+            None => self.public_part.clone(),
+        }
+    }
+}
+
+/// A record as an approver is shown it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct RecordDetails {
+    pub id: RecordId,
+    pub kind: RecordKind,
+    /// The whole document of an own record, or as much of a partner's as was received.
+    pub document: Value,
+}
+
+impl RecordDetails {
+    /// `None` for a partner's record, and for a document that this version cannot read.
+    pub fn own_document(&self) -> Option<Document> {
+        Document::from_json(self.kind, &canonical::to_vec(&self.document)).ok().map(Document::upgraded)
+    }
+
+    /// Whether it is a member's answer to partners about its own proposal. That is stored as an opinion with the stance `support`.
+    pub fn is_answer(&self) -> bool {
+        matches!(self.own_document(), Some(Document::Opinion(opinion))
+            if opinion.stance == Stance::Support && opinion.about.originator() == self.id.originator())
+    }
+}
+
+/// The current text and the one that would replace it: public parts, measures, policies or clearances.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Change {
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub before: Option<Value>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub after: Option<Value>,
+}
+
+impl Change {
+    /// The old and the new text, where they are public parts.
+    pub fn public_parts(&self) -> (Option<PublicPart>, Option<PublicPart>) {
+        let read = |text: &Option<Value>| serde_json::from_value(text.clone()?).ok();
+        (read(&self.before), read(&self.after))
+    }
+
+    /// The measure that is ended.
+    pub fn measure_before(&self) -> Option<Measure> {
+        serde_json::from_value(self.before.clone()?).ok()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const ACTION: &str = r#"{"hold_copy":{"record":"FR-P-0000000000000000"}}"#;
+
+    fn released() -> String {
+        let record = r#"{"id":"FR-P-0000000000000000","kind":"proposal","document":{"a":1}}"#;
+        let reach =
+            |sees: &str| format!(r#"{{"party":"DE","record":"FR-P-0000000000000000","sees":{sees},"missing":[]}}"#);
+        format!(
+            r#"{{"action":{ACTION},"records":[{record}],"statement":"s","change":{{"after":"t"}},"reaches":[{},{}],"reaches_more":2,"parties":["CA"],"changed_since":["policy/DE"],"ballot_closed":"adopted","voted_since":"no"}}"#,
+            reach("null"),
+            reach(r#""read_sources""#)
+        )
+    }
+
+    #[test]
+    fn the_details_of_released_nodes_keep_their_bytes() {
+        let details = Details::from_json(released().as_bytes()).unwrap();
+        assert_eq!(String::from_utf8(canonical::to_vec(&details)).unwrap(), released());
+        assert_eq!(Details::from_json(ACTION.as_bytes()), Some(Details::new(details.action)));
+    }
+
+    #[test]
+    fn details_with_anything_unknown_are_not_read() {
+        for (known, newer) in [
+            (r#""statement""#, r#""also":1,"statement""#),
+            (r#""hold_copy":{"#, r#""hold_copy":{"also":1,"#),
+            ("hold_copy", "sell_copy"),
+            (r#""kind""#, r#""also":1,"kind""#),
+            (r#""after""#, r#""also":1,"after""#),
+            (r#""sees":null"#, r#""sees":null,"also":1"#),
+            ("read_sources", "write"),
+        ] {
+            assert_eq!(Details::from_json(released().replace(known, newer).as_bytes()), None, "{newer}");
+        }
+    }
+}

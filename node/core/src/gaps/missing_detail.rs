@@ -1,0 +1,35 @@
+//! What a source has about the subject of an entry, and the entry's text lacks.
+
+crate::code::codes! {
+    /// Each `text` is the detail as a person would read it.
+    #[derive(PartialOrd, Ord)]
+    pub enum MissingDetail {
+        Name = "NAME" { text: String },
+        BirthDate = "BIRTH_DATE" { text: String },
+        Nationality = "NATIONALITY" { text: String },
+        Identifier = "IDENTIFIER" { text: String },
+        Address = "ADDRESS" { text: String },
+        Reasons = "REASONS" { text: String },
+    }
+}
+
+impl MissingDetail {
+    /// The English name of its kind, and its text. The name is part of the gap's id, so it never changes.
+    pub(super) fn parts(&self) -> (&'static str, &str) {
+        match self {
+            Self::Name { text } => ("name", text),
+            Self::BirthDate { text } => ("birth date", text),
+            Self::Nationality { text } => ("nationality", text),
+            Self::Identifier { text } => ("identifier", text),
+            Self::Address { text } => ("address", text),
+            Self::Reasons { text } => ("reasons", text),
+        }
+    }
+}
+
+impl std::fmt::Display for MissingDetail {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let (name, text) = self.parts();
+        write!(f, "{name}: {text}")
+    }
+}

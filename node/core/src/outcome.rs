@@ -1,0 +1,129 @@
+//! How a request for approval ended.
+
+mod english;
+
+use serde::{Deserialize, Serialize};
+
+use crate::edtf::PartialDate;
+use crate::list::{BallotId, BallotOutcome, Choice, EntryId, MeasureId};
+use crate::member::MemberId;
+use crate::reason::Reason;
+use crate::record::RecordId;
+use crate::timestamp::Timestamp;
+
+crate::code::codes! {
+    /// What an approved action did, or why nothing was done. `Display` writes the English text that is sent beside the code.
+    pub enum Outcome {
+        /// `reason` is what the approver wrote.
+        Refused = "REFUSED" { reason: String },
+        /// Its author withdrew the request.
+        Withdrawn = "WITHDRAWN",
+        /// Nobody decided in time.
+        Expired = "EXPIRED",
+        /// It was approved, and could not be carried out. `message` is in English.
+        Failed = "FAILED" { reason: Option<Reason>, message: String },
+        /// The command was submitted, and may still take effect.
+        Submitted = "SUBMITTED",
+        /// The node stopped while it carried the action out.
+        Interrupted = "INTERRUPTED",
+
+        Shared = "SHARED" {
+            /// Only if there is exactly one.
+            record: Option<RecordId>,
+            count: usize,
+            /// Those that see something.
+            parties: Vec<MemberId>,
+            partly: Vec<PartlyHidden>,
+            /// Those that no policy lets see anything.
+            denied: Vec<MemberId>,
+            /// Those that get it once their node is upgraded.
+            held_back: Vec<MemberId>,
+        },
+        /// The share expired before it was approved.
+        ShareExpired = "SHARE_EXPIRED" { record: Option<RecordId>, count: usize, until: Timestamp },
+        /// `unseen_by` requested the release, and no policy lets it see the answer.
+        Released = "RELEASED" { record: RecordId, to: MemberId, grant: RecordId, unseen_by: Option<MemberId> },
+        ReleaseRefused = "RELEASE_REFUSED" { record: RecordId, to: MemberId, grant: RecordId, unseen_by: Option<MemberId> },
+        /// `parties` are those that the record is still shared with.
+        HandoverAdded = "HANDOVER_ADDED" { record: RecordId, parties: Vec<MemberId> },
+
+        Tabled = "TABLED" { ballot: BallotId },
+        Voted = "VOTED" { choice: Choice, ballot: BallotAfter },
+        /// Another vote of this member came first.
+        VoteNotCounted = "VOTE_NOT_COUNTED" { choice: Choice, member: MemberId, counted: Choice, ballot: BallotAfter },
+        BallotWithdrawn = "BALLOT_WITHDRAWN" { proposal: Option<RecordId>, ballot: BallotId },
+        HoldPlaced = "HOLD_PLACED" { ballot: BallotAfter },
+        HoldExtensionAgreed = "HOLD_EXTENSION_AGREED" { holder: MemberId, ballot: BallotAfter },
+        HoldLifted = "HOLD_LIFTED" { ballot: BallotAfter },
+        Objected = "OBJECTED" { ballot: BallotAfter },
+        MeasureAttached = "MEASURE_ATTACHED" { measure: MeasureId, entry: EntryId, not_in_force: Option<NotInForce> },
+        MeasureEnded = "MEASURE_ENDED" { measure: MeasureId, entry: EntryId },
+        MeasureEndsLater = "MEASURE_ENDS_LATER" { measure: MeasureId, entry: EntryId, ends: PartialDate },
+        Reviewed = "REVIEWED" { entry: EntryId },
+        /// `leaf` is the command's place in the members' log.
+        KeysChanged = "KEYS_CHANGED" { leaf: u64 },
+
+        Recalled = "RECALLED" { record: RecordId, parties: usize, recall: RecordId },
+        LostRecordsRecalled = "LOST_RECORDS_RECALLED" { count: usize, has_more: bool },
+        CopyRetained = "COPY_RETAINED" { record: RecordId },
+        CopyNoLongerRetained = "COPY_NO_LONGER_RETAINED" { record: RecordId },
+        CannotComply = "CANNOT_COMPLY" { originator: MemberId, record: RecordId },
+
+        /// `is_copy_written` is about the officer's copy in `policy_dir`.
+        PolicyApplied = "POLICY_APPLIED" { party: MemberId, version: u64, is_copy_written: bool },
+        ClearancesApplied = "CLEARANCES_APPLIED" { version: u64 },
+        LossDeclared = "LOSS_DECLARED" { leaf: u64, incarnation: u64, node: NodeAfterLoss },
+    }
+}
+
+/// A ballot after a command on it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BallotAfter {
+    pub id: BallotId,
+    /// `None` while it is open.
+    pub outcome: Option<BallotOutcome>,
+}
+
+/// The records of which a partner sees nothing, although it sees others of the same share.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PartlyHidden {
+    pub party: MemberId,
+    /// The first few.
+    pub records: Vec<RecordId>,
+    pub more: usize,
+}
+
+impl PartlyHidden {
+    const NAMED_MAX: usize = 5;
+
+    /// `None` if nothing is hidden.
+    pub fn new(party: MemberId, hidden: &[RecordId]) -> Option<Self> {
+        let records: Vec<RecordId> = hidden.iter().copied().take(Self::NAMED_MAX).collect();
+        (!hidden.is_empty()).then_some(Self { party, more: hidden.len() - records.len(), records })
+    }
+}
+
+/// Why a measure that was just attached is not in force.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NotInForce {
+    Begins(PartialDate),
+    Ended(PartialDate),
+    ImposesNothing,
+}
+
+/// What a node does after a loss in its access log was declared.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NodeAfterLoss {
+    Serving,
+    WaitingForMembers,
+    /// A member has seen leaves that the declaration does not cover.
+    MoreLost,
+    ConsensusRolledBack,
+}
+
+#[cfg(any(test, feature = "testing"))]
+mod examples;
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,162 @@
+//! The English text of an outcome. Released clients print it, and it is the value of `outcome` in JSON.
+
+use std::fmt;
+
+use crate::count::counted;
+use crate::list::BallotId;
+use crate::member::MemberId;
+use crate::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
+use crate::record::RecordId;
+
+impl fmt::Display for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Refused { reason: text } | Self::Failed { message: text, .. } => f.write_str(text),
+            Self::Withdrawn => f.write_str("taken back by whoever asked for it"),
+            // The state says it.
+            Self::Expired => Ok(()),
+            Self::Submitted => f.write_str("handed in, and not decided yet: it may still be; approve it again to know"),
+            Self::Interrupted => f.write_str("it was under way when this node stopped: approve it again to be sure"),
+            Self::Shared { record, count, parties, partly, denied, held_back } => {
+                write!(f, "{} ", records_are(*record, *count))?;
+                match parties.as_slice() {
+                    [] => f.write_str("shown to nobody yet")?,
+                    parties => write!(f, "shared with {}, as far as the policy for each allows", joined(parties))?,
+                }
+                partly.iter().try_for_each(|hidden| write!(f, "; {hidden}"))?;
+                match denied.as_slice() {
+                    [] => {}
+                    [party] => write!(f, "; {party} sees nothing: no policy for it allows that")?,
+                    parties => write!(f, "; {} see nothing: no policy for them allows that", joined(parties))?,
+                }
+                held_back.iter().try_for_each(|party| write!(f, "; {party} gets it once its node is upgraded"))
+            }
+            Self::ShareExpired { record, count, until } => {
+                let records = records_are(*record, *count);
+                write!(f, "{records} not shared: the time for it ended at {until}, before it was approved")
+            }
+            Self::Released { record, to, grant, unseen_by } => {
+                write!(f, "{record} is released onward to {to} by {grant}{}", answer_unseen(*unseen_by))
+            }
+            Self::ReleaseRefused { record, to, grant, unseen_by } => {
+                write!(f, "{record} is not released to {to}: {grant}{}", answer_unseen(*unseen_by))
+            }
+            Self::HandoverAdded { record, parties } if parties.is_empty() => {
+                write!(f, "the handover is added to {record}, which is no longer shared")
+            }
+            Self::HandoverAdded { record, parties } => write!(
+                f,
+                "the handover is added to {record}, which stays shared with {}, as far as the policy for each allows",
+                joined(parties)
+            ),
+            Self::Tabled { ballot } => write!(f, "tabled as ballot {ballot}"),
+            Self::Voted { choice, ballot } => write!(f, "voted {choice} on {ballot}"),
+            Self::VoteNotCounted { choice, member, counted, ballot } => {
+                write!(
+                    f,
+                    "the vote {choice} does not count: another one of {member} came first, {counted}, on {ballot}"
+                )
+            }
+            Self::BallotWithdrawn { proposal: None, ballot } => write!(f, "withdrew ballot {}", short(ballot)),
+            Self::BallotWithdrawn { proposal: Some(proposal), ballot } => {
+                write!(f, "withdrew {proposal} and ballot {}", short(ballot))
+            }
+            Self::HoldPlaced { ballot } => write!(f, "placed a hold on {ballot}"),
+            Self::HoldExtensionAgreed { holder, ballot } => {
+                write!(f, "consented to the extension of the hold of {holder} on {ballot}")
+            }
+            Self::HoldLifted { ballot } => write!(f, "lifted the hold on {ballot}"),
+            Self::Objected { ballot } => write!(f, "objected to {ballot}"),
+            Self::MeasureAttached { measure, entry, not_in_force } => {
+                write!(f, "attached measure {measure} to {entry}")?;
+                not_in_force.iter().try_for_each(|why| write!(f, ": {why}"))
+            }
+            Self::MeasureEnded { measure, entry } => write!(f, "ended measure {measure} on {entry}"),
+            Self::MeasureEndsLater { measure, entry, ends } => {
+                write!(f, "measure {measure} on {entry} ends on {ends}, and not before")
+            }
+            Self::Reviewed { entry } => write!(f, "recorded the review of {entry}"),
+            Self::KeysChanged { leaf } => write!(f, "command {leaf} of the log changed this member's keys or people"),
+            Self::Recalled { record, parties, recall } => {
+                write!(f, "{record} is recalled from {} by {recall}", counted(parties, "party"))
+            }
+            Self::LostRecordsRecalled { count, has_more } => {
+                let records = if *count == 1 { "record is" } else { "records are" };
+                let more = if *has_more { "; there are more: ask again" } else { "" };
+                write!(f, "{count} lost {records} recalled{more}")
+            }
+            Self::CopyRetained { record } => write!(f, "the copy of {record} is retained"),
+            Self::CopyNoLongerRetained { record } => write!(f, "the copy of {record} is given up on request"),
+            Self::CannotComply { originator, record } => {
+                write!(f, "{originator} is told that its recall of {record} cannot be complied with")
+            }
+            Self::PolicyApplied { party, version, is_copy_written } => {
+                let but = if *is_copy_written {
+                    ""
+                } else {
+                    "; its copy in policy_dir was not written: the node's log says why"
+                };
+                write!(f, "policy for {party}, version {version}, is in force{but}")
+            }
+            Self::ClearancesApplied { version } => write!(f, "clearances, version {version}, are in force"),
+            Self::LossDeclared { leaf, incarnation, node } => write!(
+                f,
+                "leaf {leaf} opened incarnation {incarnation} of the access log; {node}. Partners still hold their copies of \
+                 records that are lost here, and these can be recalled"
+            ),
+        }
+    }
+}
+
+impl fmt::Display for BallotAfter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.outcome {
+            Some(outcome) => write!(f, "ballot {}, which is now {outcome}", short(&self.id)),
+            None => write!(f, "ballot {}, which is now open", short(&self.id)),
+        }
+    }
+}
+
+impl fmt::Display for PartlyHidden {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} sees nothing of {}", self.party, joined(&self.records))?;
+        if self.more == 0 { Ok(()) } else { write!(f, " and {} more", self.more) }
+    }
+}
+
+impl fmt::Display for NotInForce {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Begins(from) => write!(f, "not in force before {}", from.in_words()),
+            Self::Ended(last) => write!(f, "ended {}", last.in_words()),
+            Self::ImposesNothing => f.write_str("names nothing that a measure can impose"),
+        }
+    }
+}
+
+impl fmt::Display for NodeAfterLoss {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Serving => "the node serves",
+            Self::WaitingForMembers => "the node waits for more members",
+            Self::MoreLost => "a member saw more meanwhile: it is to be declared, too",
+            Self::ConsensusRolledBack => "it serves nothing: consensus.db was rolled back",
+        })
+    }
+}
+
+fn records_are(record: Option<RecordId>, count: usize) -> String {
+    record.map_or_else(|| format!("{count} records are"), |record| format!("{record} is"))
+}
+
+fn answer_unseen(by: Option<MemberId>) -> String {
+    by.map(|party| format!(". Of this answer {party} sees nothing: no policy for it allows that")).unwrap_or_default()
+}
+
+fn joined(items: &[impl ToString]) -> String {
+    items.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
+}
+
+fn short(ballot: &BallotId) -> String {
+    ballot.to_string().chars().take(10).collect()
+}

@@ -1,0 +1,37 @@
+//! What a partner would see of a record.
+
+use serde::{Deserialize, Serialize};
+
+use crate::code::{Code as _, RawCode};
+use crate::member::MemberId;
+use crate::obstacle::Obstacle;
+use crate::record::RecordId;
+use crate::release::Action;
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Reached {
+    pub party: MemberId,
+    pub record: RecordId,
+    /// `None` if it sees nothing.
+    pub sees: Option<Action>,
+    /// Why it sees nothing, in English.
+    #[serde(default)]
+    pub missing: Vec<String>,
+    /// The same as codes of [`Obstacle`], in the same order. They are sent beside the JSON, and not by released nodes.
+    #[serde(skip)]
+    pub missing_codes: Vec<RawCode>,
+}
+
+impl Reached {
+    pub fn new(party: MemberId, record: RecordId, sees: Option<Action>, missing: &[Obstacle]) -> Self {
+        let missing_codes = missing.iter().map(Obstacle::to_raw).collect();
+        Self { party, record, sees, missing: missing.iter().map(ToString::to_string).collect(), missing_codes }
+    }
+
+    /// Whether the partner sees nothing only because its node cannot read the record. It gets the record after an upgrade.
+    pub fn is_held_back(&self) -> bool {
+        let [only] = self.missing_codes.as_slice() else { return false };
+        matches!(Obstacle::from_raw(only), Some(Obstacle::DocumentVersion { .. }))
+    }
+}

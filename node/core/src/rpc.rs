@@ -1,0 +1,350 @@
+//! The table of RPCs: who may call each, on which listener, within what time, how it is recorded, and its words for auditors. A node
+//! refuses a call that has no row before any handler sees it.
+
+use std::time::Duration;
+
+use crate::Role;
+
+/// Long, because the client parses the list while it sends it.
+const IMPORT_DEADLINE_MS: u64 = 600_000;
+
+const READERS: &[Role] = &[Role::Operator, Role::Approver];
+const OPERATORS: &[Role] = &[Role::Operator];
+const APPROVERS: &[Role] = &[Role::Approver];
+const ASKERS: &[Role] = &[Role::Operator, Role::Approver, Role::Policy, Role::Admin];
+const SIGNERS: &[Role] = &[Role::Operator, Role::Admin];
+const OFFICERS: &[Role] = &[Role::Policy];
+const EXPLAINERS: &[Role] = &[Role::Operator, Role::Approver, Role::Policy];
+const POLICY_READERS: &[Role] = &[Role::Policy, Role::Approver, Role::Auditor];
+const AUDITORS: &[Role] = &[Role::Auditor];
+const EVERYBODY: &[Role] = &[Role::Operator, Role::Approver, Role::Policy, Role::Auditor, Role::Admin];
+const ADMINS: &[Role] = &[Role::Admin];
+
+/// Every RPC that a node serves.
+#[rustfmt::skip]
+pub const RPCS: &[Rpc] = &[
+    Rpc::for_people("RecordService/CreateRecord", OPERATORS, ["created a draft", "rédaction d’un projet"]).repeatable(),
+    Rpc::for_people("RecordService/UpdateRecord", OPERATORS, ["saved a new version", "enregistrement d’une nouvelle version"]).repeatable(),
+    Rpc::for_people("RecordService/AddCustodyEvent", OPERATORS, ["recorded a handover of its material", "consignation d’une remise de son matériel"]).repeatable(),
+    Rpc::for_people("RecordService/GetRecord", READERS, ["opened it", "ouverture"]),
+    Rpc::for_people("RecordService/ListRecords", READERS, ["saw it in a list", "consultation dans une liste"]),
+    Rpc::for_people("RecordService/PreviewShare", OPERATORS, ["previewed who would see it", "aperçu de qui le verrait"]),
+    Rpc::for_people("RecordService/ShareRecords", OPERATORS, ["requested to share it with partners", "demande de partage avec des partenaires"]).repeatable(),
+    Rpc::for_people("RecordService/GiveOpinion", OPERATORS, ["requested to give an opinion on it", "demande d’avis à son sujet"]).repeatable(),
+    Rpc::for_people("RecordService/TableProposal", OPERATORS, ["requested to table it", "demande de dépôt"]).needs_list().repeatable(),
+    Rpc::for_people("RecordService/WithdrawRecord", OPERATORS, ["withdrew it", "retrait"]).repeatable(),
+
+    Rpc::for_people("ReleaseService/RequestRelease", OPERATORS, ["requested its onward release", "demande de transmission à un tiers"]).repeatable(),
+    Rpc::for_people("ReleaseService/AnswerRelease", OPERATORS, ["answered a request for onward release", "réponse à une demande de transmission à un tiers"]).repeatable(),
+    Rpc::for_people("ReleaseService/ListReleases", READERS, ["viewed requests for onward release", "consultation des demandes de transmission à un tiers"]),
+
+    Rpc::for_people("RecallService/StartRecall", OPERATORS, ["requested to recall it", "demande de rappel"]).repeatable(),
+    Rpc::for_people("RecallService/GetRecall", READERS, ["viewed its recall", "consultation du rappel"]),
+    Rpc::for_people("RecallService/ListRecalls", READERS, ["viewed recalls", "consultation des rappels"]),
+    Rpc::for_people("RecallService/HoldCopy", OPERATORS, ["requested to retain a copy", "demande de conserver une copie"]).repeatable(),
+    Rpc::for_people("RecallService/AnswerCannotComply", OPERATORS, ["requested to answer a recall with “cannot comply”", "demande de refuser un rappel"]).repeatable(),
+    Rpc::for_people("RecallService/ListLostRecords", READERS, ["looked for lost records", "recherche de documents perdus"]),
+    Rpc::for_people("RecallService/RecallLostRecords", OPERATORS, ["requested to recall lost records", "demande de rappel de documents perdus"]).repeatable(),
+
+    Rpc::for_people("ImportService/ImportList", OPERATORS, ["imported an official list", "importation d’une liste officielle"]).repeatable().within_ms(IMPORT_DEADLINE_MS),
+    Rpc::for_people("ImportService/ListSnapshots", READERS, ["viewed official lists", "consultation des listes officielles"]),
+    Rpc::for_people("ImportService/GetDesignation", READERS, ["opened it in an official list", "ouverture dans une liste officielle"]),
+    Rpc::for_people("ImportService/DiffSnapshots", READERS, ["compared official lists", "comparaison de listes officielles"]).stream(),
+
+    Rpc::for_people("MatchService/ListCandidates", READERS, ["viewed possible duplicates", "consultation de possibles doublons"]).needs_list().reads_list(),
+    Rpc::for_people("MatchService/GetSubject", READERS, ["viewed a subject", "consultation d’un sujet"]).needs_list().reads_list(),
+    Rpc::for_people("MatchService/ListSubjects", READERS, ["viewed the subjects of official lists", "consultation des sujets des listes officielles"]).needs_list().reads_list(),
+    Rpc::for_people("MatchService/DecideMatch", OPERATORS, ["decided whether two records are one subject", "décision sur un possible doublon"]).needs_list().repeatable(),
+    Rpc::for_people("MatchService/ListMatchDecisions", READERS, ["viewed decisions on duplicates", "consultation des décisions sur les doublons"]).needs_list(),
+
+    Rpc::for_people("GapService/ListGaps", READERS, ["viewed gaps in the agreed list", "consultation des lacunes de la liste commune"]).needs_list().reads_list().stream(),
+    Rpc::for_people("GapService/DraftGaps", OPERATORS, ["generated drafts for gaps", "rédaction automatique de projets pour les lacunes"]).needs_list().reads_list().repeatable(),
+    Rpc::for_people("GapService/DismissGap", OPERATORS, ["dismissed or reopened a gap", "rejet ou réouverture d’une lacune"]).needs_list().reads_list().repeatable(),
+    Rpc::for_people("GapService/ListDismissedGaps", READERS, ["viewed dismissed gaps", "consultation des lacunes rejetées"]).needs_list(),
+    Rpc::for_people("GapService/GetScope", READERS, ["viewed the scope", "consultation du périmètre"]).needs_list(),
+    Rpc::for_people("GapService/ApplyScope", OPERATORS, ["changed the scope", "modification du périmètre"]).needs_list().repeatable(),
+    Rpc::for_people("GapService/ListScopeVersions", READERS, ["viewed earlier versions of the scope", "consultation des versions antérieures du périmètre"]).needs_list(),
+
+    Rpc::for_people("ApprovalService/ListApprovals", ASKERS, ["saw it in the list of approvals", "consultation dans la liste des approbations"]).before_serving(),
+    Rpc::for_people("ApprovalService/GetApproval", ASKERS, ["opened its approval", "ouverture de l’approbation"]).before_serving(),
+    Rpc::for_people("ApprovalService/DecideApproval", APPROVERS, ["decided on it", "décision"]).before_serving().repeatable(),
+    Rpc::for_people("ApprovalService/SignApproval", SIGNERS, ["signed their own request", "signature de sa propre demande"]).repeatable(),
+    Rpc::for_people("ApprovalService/WithdrawApproval", ASKERS, ["withdrew their own request", "retrait de sa propre demande"]).repeatable(),
+
+    Rpc::for_people("BallotService/ListBallots", READERS, ["saw it in the list of ballots", "consultation dans la liste des scrutins"]).needs_list().reads_list(),
+    Rpc::for_people("BallotService/GetBallot", READERS, ["opened the ballot", "ouverture du scrutin"]).needs_list().reads_list(),
+    Rpc::for_people("BallotService/CastVote", OPERATORS, ["requested a vote", "demande de vote"]).needs_list().repeatable(),
+    Rpc::for_people("BallotService/TableMotion", OPERATORS, ["requested to table a motion", "demande de dépôt d’une motion"]).needs_list().repeatable(),
+    Rpc::for_people("BallotService/AcknowledgeBallot", OPERATORS, ["acknowledged the ballot", "accusé de réception du scrutin"]).needs_list().repeatable(),
+    Rpc::for_people("BallotService/PlaceHold", OPERATORS, ["requested to place a hold", "demande de mise en attente"]).needs_list().repeatable(),
+    Rpc::for_people("BallotService/ExtendHold", OPERATORS, ["requested to extend a hold", "demande de prolongation d’une mise en attente"]).needs_list().repeatable(),
+    Rpc::for_people("BallotService/LiftHold", OPERATORS, ["requested to lift a hold", "demande de levée d’une mise en attente"]).needs_list().repeatable(),
+    Rpc::for_people("BallotService/Object", OPERATORS, ["requested an objection", "demande d’objection"]).needs_list().repeatable(),
+    Rpc::for_people("BallotService/WithdrawBallot", OPERATORS, ["requested to withdraw the ballot", "demande de retrait du scrutin"]).needs_list().repeatable(),
+
+    Rpc::for_people("ListService/GetEntry", EVERYBODY, ["opened the entry", "ouverture de l’inscription"]).needs_list().reads_list(),
+    Rpc::for_people("ListService/ListEntries", EVERYBODY, ["viewed the agreed list", "consultation de la liste commune"]).needs_list().reads_list(),
+    Rpc::for_people("ListService/GetListStatus", EVERYBODY, ["viewed the status of the agreed list", "consultation du statut de la liste commune"]).needs_list().reads_list(),
+    Rpc::for_people("ListService/ExportList", EVERYBODY, ["exported the agreed list", "exportation de la liste commune"]).needs_list().reads_list().stream(),
+    Rpc::for_people("ListService/ListPublications", EVERYBODY, ["viewed the history of the agreed list", "consultation de l’historique de la liste commune"]).needs_list().reads_list(),
+    Rpc::for_people("ListService/WatchList", EVERYBODY, ["followed the agreed list", "suivi de la liste commune"]).needs_list().stream(),
+    Rpc::for_people("ListService/AttachMeasure", OPERATORS, ["requested a measure", "demande de mesure"]).needs_list().repeatable(),
+    Rpc::for_people("ListService/EndMeasure", OPERATORS, ["requested to end a measure", "demande de levée d’une mesure"]).needs_list().repeatable(),
+    Rpc::for_people("ListService/ReviewEntry", OPERATORS, ["requested to record a review", "demande de consignation d’un réexamen"]).needs_list().repeatable(),
+
+    Rpc::for_people("DelistingService/RegisterDelistingRequest", OPERATORS, ["registered a delisting request", "enregistrement d’une demande de radiation"]).needs_list().repeatable(),
+    Rpc::for_people("DelistingService/RefuseDelistingRequest", OPERATORS, ["refused a delisting request", "refus d’une demande de radiation"]).needs_list().repeatable(),
+    Rpc::for_people("DelistingService/ListDelistingRequests", READERS, ["viewed delisting requests", "consultation des demandes de radiation"]).needs_list(),
+
+    Rpc::for_people("MemberService/ListMembers", EVERYBODY, ["viewed the members", "consultation des membres"]).reads_list(),
+    Rpc::for_people("MemberService/Invite", ADMINS, ["created an invitation", "création d’une invitation"]).needs_list().stream(),
+    Rpc::for_people("MemberService/ChangeKeys", ADMINS, ["requested a change of keys", "demande de changement de clés"]).needs_list().repeatable(),
+    Rpc::for_people("MemberService/SubmitSigned", ADMINS, ["submitted a signed command", "soumission d’une commande signée"]).needs_list().repeatable(),
+
+    Rpc::for_people("PolicyService/CheckPolicy", OFFICERS, ["checked a policy", "vérification d’une politique de partage"]),
+    Rpc::for_people("PolicyService/TestPolicy", OFFICERS, ["tested a policy", "test d’une politique de partage"]),
+    Rpc::for_people("PolicyService/ExplainRelease", EXPLAINERS, ["asked why a partner sees it or not", "question sur l’accès d’un partenaire"]),
+    Rpc::for_people("PolicyService/SimulatePolicy", OFFICERS, ["simulated a policy", "simulation d’une politique de partage"]),
+    Rpc::for_people("PolicyService/ApplyPolicy", OFFICERS, ["requested a change of policy", "demande de modification d’une politique de partage"]).repeatable(),
+    Rpc::for_people("PolicyService/GetPolicy", POLICY_READERS, ["viewed the policy", "consultation de la politique de partage"]),
+    Rpc::for_people("PolicyService/ListPolicies", POLICY_READERS, ["viewed all policies", "consultation de toutes les politiques de partage"]),
+    Rpc::for_people("PolicyService/ListPolicyVersions", POLICY_READERS, ["viewed earlier policies", "consultation des politiques de partage antérieures"]),
+    Rpc::for_people("PolicyService/ApplyPeople", OFFICERS, ["requested a change of clearances", "demande de modification des habilitations"]).repeatable(),
+    Rpc::for_people("PolicyService/GetPeople", POLICY_READERS, ["viewed the clearances", "consultation des habilitations"]),
+
+    Rpc::for_people("AuditService/ListAccessRecords", AUDITORS, ["searched the access log", "recherche dans le journal des accès"]),
+    Rpc::for_people("AuditService/WatchAccessRecords", AUDITORS, ["searched the access log", "recherche dans le journal des accès"]).stream(),
+    Rpc::for_people("AuditService/ReadAccessLeaves", AUDITORS, ["read the access log", "lecture du journal des accès"]),
+    Rpc::for_people("AuditService/GetAccessCheckpoint", AUDITORS, ["viewed the checkpoint of the access log", "consultation du point de contrôle du journal des accès"]),
+    Rpc::for_people("AuditService/CheckAccessLog", AUDITORS, ["checked the access log", "vérification du journal des accès"]).stream(),
+    Rpc::for_people("AuditService/ListArchivedSegments", AUDITORS, ["viewed archives of the access log", "consultation des archives du journal des accès"]),
+    Rpc::for_people("AuditService/ListWitnessConflicts", AUDITORS, ["viewed conflicts in partners’ access logs", "consultation des conflits dans les journaux des partenaires"]),
+    Rpc::for_people("AuditService/ExportAccessLog", AUDITORS, ["exported a part of the access log, with its proof", "exportation d’une partie du journal des accès, avec sa preuve"]).stream(),
+
+    Rpc::for_people("NodeService/GetNodeStatus", EVERYBODY, ["viewed the status of the node", "consultation du statut du nœud"]).before_serving(),
+    Rpc::for_people("NodeService/DeclareLoss", ADMINS, ["requested to declare a loss", "demande de déclaration d’une perte"]).before_serving().repeatable(),
+    Rpc::for_people("NodeService/ArchiveLog", ADMINS, ["archived old entries of the access log", "archivage d’anciennes entrées du journal des accès"]).repeatable(),
+    Rpc::for_people("NodeService/StartUnconfirmed", ADMINS, ["started the node without confirmation", "mise en service du nœud sans confirmation"]).before_serving().repeatable(),
+    Rpc::for_people("NodeService/RotateStoreKey", ADMINS, ["rotated the key of the store", "remplacement de la clé du stockage"]).repeatable(),
+
+    Rpc::for_nodes("PeerService/Exchange", ["exchanged records", "échange de documents"]),
+    Rpc::for_nodes("PeerService/FetchRecalls", ["fetched recalls", "récupération des rappels"]).when_suspended(),
+    Rpc::for_nodes("PeerService/AnswerRecall", ["answered a recall", "réponse à un rappel"]).when_suspended(),
+
+    Rpc::for_nodes("LineService/Greet", ["asked whether our node can be reached", "vérification que notre nœud est joignable"]).counted().before_serving(),
+    Rpc::for_nodes("LineService/Relay", ["reached another state through our node", "connexion à un autre État par notre nœud"]).counted().stream(),
+
+    Rpc::for_nodes("CheckpointService/Cosign", ["asked us to cosign the agreed list", "demande de cosignature de la liste commune"]).counted().needs_list(),
+
+    Rpc::for_nodes("WitnessService/AddCheckpoint", ["asked us to cosign its access log", "demande de cosignature de son journal des accès"]).counted().needs_list(),
+    Rpc::for_nodes("WitnessService/CompareCheckpoint", ["compared checkpoints of a partner’s access log", "comparaison des points de contrôle du journal d’un partenaire"]).counted().needs_list().before_serving(),
+    Rpc::for_nodes("WitnessService/GetWitnessed", ["asked how much of its access log we have seen", "question sur ce que nous avons vu de son journal des accès"]).counted().needs_list().when_suspended().before_serving(),
+
+    Rpc::for_nodes("ConsensusService/AppendEntries", ["sent decisions of the states", "envoi de décisions des États"]).counted().needs_list().while_needed(),
+    Rpc::for_nodes("ConsensusService/Vote", ["participated in electing the leader node", "participation à l’élection du nœud directeur"]).counted().needs_list().while_needed(),
+    Rpc::for_nodes("ConsensusService/PreVote", ["participated in electing the leader node", "participation à l’élection du nœud directeur"]).counted().needs_list().while_needed(),
+    Rpc::for_nodes("ConsensusService/TransferLeader", ["transferred the leadership to another node", "transmission de la direction à un autre nœud"]).counted().needs_list().while_needed(),
+    Rpc::for_nodes("ConsensusService/Submit", ["submitted a decision of its state", "soumission d’une décision de son État"]).counted().needs_list().within_ms(30_000),
+    Rpc::for_nodes("ConsensusService/InstallSnapshot", ["sent a snapshot of the agreed list", "envoi d’un instantané de la liste commune"]).counted().needs_list().while_needed().within_ms(60_000),
+    Rpc::for_nodes("ConsensusService/ReadCommands", ["fetched decisions of the states", "récupération de décisions des États"]).counted().needs_list().while_needed().stream().within_ms(30_000),
+    Rpc::for_nodes("ConsensusService/ReadIndex", ["asked for the current position of the agreed list", "question sur la position actuelle de la liste commune"]).counted().needs_list(),
+    Rpc::for_nodes("ConsensusService/Announce", ["announced decisions that are not in the list yet", "annonce de décisions qui ne sont pas encore dans la liste"]).counted().needs_list(),
+];
+
+/// Where an RPC is served.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Listener {
+    /// Nodes of other members.
+    Peer,
+    /// People of this member.
+    Operator,
+}
+
+impl Listener {
+    /// Its name in logs.
+    pub const fn as_str(self) -> &'static str {
+        match self {
+            Self::Peer => "peer",
+            Self::Operator => "operator",
+        }
+    }
+}
+
+/// How an RPC is recorded in the access log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
+pub enum Recording {
+    /// A leaf for each call, durable before anything is answered.
+    EachCall,
+    /// Counted, with a leaf when the connection ends: consensus and cosigning, which carry nothing secret.
+    ByConnection,
+}
+
+/// One RPC.
+#[derive(Debug, Clone, Copy)]
+pub struct Rpc {
+    /// `Service/Method`, without the package.
+    pub name: &'static str,
+    /// Where it is served.
+    pub listener: Listener,
+    /// The roles that may call it.
+    pub roles: &'static [Role],
+    /// How it is recorded.
+    pub recording: Recording,
+    /// Whether it reads the replicated list. It then waits for the read barrier, unless the caller accepts stale data.
+    pub reads_list: bool,
+    /// Whether it reads or changes the list, so that a recipient's node, which holds none, refuses it.
+    pub needs_list: bool,
+    /// Whether a suspended or expelled member may call it while consensus still needs its node.
+    pub allowed_while_needed: bool,
+    /// Whether suspended or expelled members may call it, for example to answer recalls.
+    pub allowed_when_suspended: bool,
+    /// Whether it is also answered while the node does not serve, because its access log is unconfirmed or behind.
+    pub while_held: bool,
+    /// Whether its answer is a stream that ends when the access log cannot be written. An exchange records each page by itself.
+    pub ends_with_log: bool,
+    /// The longest that a call may take until it is answered, or until a stream begins, in milliseconds.
+    pub deadline_ms: u64,
+    /// Whether its request has a `request_id`. Repeated with the same id, the call is executed once and gets the first answer.
+    pub is_repeatable: bool,
+    /// What the caller did, for auditors: "opened it".
+    pub english: &'static str,
+    /// The same in French, as a noun: "ouverture".
+    pub french: &'static str,
+}
+
+impl Rpc {
+    /// The row of `Service/Method`.
+    pub const fn find(name: &str) -> Option<&'static Self> {
+        let mut rest = RPCS;
+        while let [rpc, others @ ..] = rest {
+            if is_same(rpc.name.as_bytes(), name.as_bytes()) {
+                return Some(rpc);
+            }
+            rest = others;
+        }
+        None
+    }
+
+    /// The row of `Service/Method`, for constants.
+    ///
+    /// # Panics
+    /// There is no such row. In a constant that is a compile error.
+    #[allow(clippy::expect_used, reason = "evaluated by the compiler")]
+    pub const fn named(name: &str) -> &'static Self {
+        Self::find(name).expect("no RPC has this name")
+    }
+
+    /// The longest that a call may take.
+    pub fn deadline(&self) -> Duration {
+        Duration::from_millis(self.deadline_ms)
+    }
+}
+
+/// The parts of a row.
+impl Rpc {
+    const fn for_people(name: &'static str, roles: &'static [Role], [english, french]: [&'static str; 2]) -> Self {
+        Self {
+            name,
+            listener: Listener::Operator,
+            roles,
+            recording: Recording::EachCall,
+            reads_list: false,
+            needs_list: false,
+            allowed_while_needed: false,
+            allowed_when_suspended: false,
+            while_held: false,
+            ends_with_log: false,
+            deadline_ms: 30_000,
+            is_repeatable: false,
+            english,
+            french,
+        }
+    }
+
+    const fn for_nodes(name: &'static str, words: [&'static str; 2]) -> Self {
+        Self { listener: Listener::Peer, deadline_ms: 10_000, ..Self::for_people(name, &[Role::Node], words) }
+    }
+
+    const fn repeatable(self) -> Self {
+        Self { is_repeatable: true, ..self }
+    }
+
+    const fn needs_list(self) -> Self {
+        Self { needs_list: true, ..self }
+    }
+
+    const fn reads_list(self) -> Self {
+        Self { reads_list: true, ..self }
+    }
+
+    const fn counted(self) -> Self {
+        Self { recording: Recording::ByConnection, ..self }
+    }
+
+    const fn while_needed(self) -> Self {
+        Self { allowed_while_needed: true, ..self }
+    }
+
+    const fn when_suspended(self) -> Self {
+        Self { allowed_when_suspended: true, ..self }
+    }
+
+    const fn before_serving(self) -> Self {
+        Self { while_held: true, ..self }
+    }
+
+    const fn stream(self) -> Self {
+        Self { ends_with_log: true, ..self }
+    }
+
+    const fn within_ms(self, deadline_ms: u64) -> Self {
+        Self { deadline_ms, ..self }
+    }
+}
+
+/// `==` cannot be used in a `const fn`.
+const fn is_same(mut one: &[u8], mut other: &[u8]) -> bool {
+    while let ([a, rest @ ..], [b, other_rest @ ..]) = (one, other) {
+        if *a != *b {
+            return false;
+        }
+        (one, other) = (rest, other_rest);
+    }
+    one.is_empty() && other.is_empty()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn roles_fit_their_listener_and_auditing_is_a_separate_role() {
+        for rpc in RPCS {
+            assert!(!rpc.roles.is_empty(), "{}", rpc.name);
+            assert_eq!(rpc.listener == Listener::Peer, rpc.roles == [Role::Node], "{}", rpc.name);
+            if rpc.name.starts_with("AuditService") {
+                assert_eq!(rpc.roles, [Role::Auditor], "{}", rpc.name);
+            }
+            if rpc.name.starts_with("RecordService") {
+                assert!(!rpc.roles.contains(&Role::Auditor) && !rpc.roles.contains(&Role::Admin), "{}", rpc.name);
+            }
+        }
+    }
+
+    #[test]
+    fn a_row_is_found_only_by_its_whole_name() {
+        for rpc in RPCS {
+            assert_eq!(Rpc::named(rpc.name).name, rpc.name);
+        }
+        for name in ["", "ConsensusService/Vot", "ConsensusService/Votes", "consensusservice/vote"] {
+            assert!(Rpc::find(name).is_none(), "{name}");
+        }
+    }
+
+    #[test]
+    fn every_row_has_words_in_both_languages() {
+        for rpc in RPCS {
+            assert!(!rpc.english.is_empty() && !rpc.french.is_empty() && rpc.english != rpc.french, "{}", rpc.name);
+        }
+    }
+}

@@ -1,0 +1,120 @@
+//! What can be wrong with a field.
+
+use crate::marking::tier::Tier;
+use crate::member::MemberId;
+
+crate::code::codes! {
+    /// The kind of a problem. Clients choose their words by it.
+    #[derive(thiserror::Error)]
+    pub enum FieldProblem {
+        /// It does not have the form or the value that the field needs, and no other code says more.
+        #[error("is invalid")]
+        Invalid = "INVALID",
+        #[error("is missing")]
+        Required = "REQUIRED",
+        #[error("is empty")]
+        Empty = "EMPTY",
+        /// The field must be left out in this request.
+        #[error("is not allowed here: leave it out")]
+        NotAllowed = "NOT_ALLOWED",
+        #[error("longer than {max} characters")]
+        TooLong = "TOO_LONG" { max: usize },
+        #[error("{bytes} bytes: at most {max}")]
+        TooLarge = "TOO_LARGE" { bytes: usize, max: usize },
+        #[error("too many: at most {max}")]
+        TooMany = "TOO_MANY" { max: usize },
+        #[error("expected {min} to {max}")]
+        OutOfRange = "OUT_OF_RANGE" { min: u64, max: u64 },
+        /// The same value is in another place, too.
+        #[error("is there twice")]
+        Duplicate = "DUPLICATE",
+        #[error("names nothing that exists")]
+        NotFound = "NOT_FOUND",
+        /// The beginning of an id fits several.
+        #[error("is ambiguous")]
+        Ambiguous = "AMBIGUOUS",
+        #[error("contains an invisible character: remove it")]
+        InvisibleCharacter = "INVISIBLE_CHARACTER",
+        #[error("is not one that this list gave you: begin without one")]
+        InvalidPageToken = "INVALID_PAGE_TOKEN",
+        #[error("has an invalid signature")]
+        InvalidSignature = "INVALID_SIGNATURE",
+        /// Dates are written as in documents, and can lack the day or the month.
+        #[error("{date} is before {earliest}")]
+        DateBefore = "DATE_BEFORE" { date: String, earliest: String },
+        #[error("{date} is after {latest}")]
+        DateAfter = "DATE_AFTER" { date: String, latest: String },
+        #[error("is before the event that it follows")]
+        OutOfOrder = "OUT_OF_ORDER",
+        #[error("is in the future")]
+        InFuture = "IN_FUTURE",
+        #[error("is in the past: expected a time in the future")]
+        InPast = "IN_PAST",
+        #[error("mark exactly one name as primary")]
+        OnePrimaryName = "ONE_PRIMARY_NAME",
+        /// A proposal names neither an involvement nor an incident.
+        #[error("no chemical-weapons case")]
+        NoCase = "NO_CASE",
+        /// A drafted text still has its placeholder.
+        #[error("is not finished")]
+        Unfinished = "UNFINISHED",
+        #[error("is beyond your own clearance")]
+        AboveClearance = "ABOVE_CLEARANCE",
+        #[error("is above this node's accreditation, {ceiling}")]
+        AboveAccreditation = "ABOVE_ACCREDITATION" { ceiling: Tier },
+        /// The national marking means a higher tier than the record has.
+        #[error("means {tier}: raise the tier")]
+        TierTooLow = "TIER_TOO_LOW" { tier: Tier },
+        #[error("is less strict than the marking of the record that it answers")]
+        MarkingTooWeak = "MARKING_TOO_WEAK",
+        #[error("the marking does not name {party}")]
+        NotReleasableTo = "NOT_RELEASABLE_TO" { party: MemberId },
+        #[error("{party} is not in this federation's roster")]
+        NotAPartner = "NOT_A_PARTNER" { party: MemberId },
+        #[error("{party} is this member itself")]
+        OwnMember = "OWN_MEMBER" { party: MemberId },
+        /// The record is this member's own, and the request is for a partner's.
+        #[error("is this member's own")]
+        OwnRecord = "OWN_RECORD",
+        #[error("{entry} is not on the agreed list")]
+        NotListed = "NOT_LISTED" { entry: String },
+    }
+}
+
+/// A problem with its English description.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Explained {
+    pub problem: FieldProblem,
+    pub description: String,
+}
+
+impl FieldProblem {
+    /// With a description that says more than the code's own.
+    pub fn explained(self, description: impl Into<String>) -> Explained {
+        Explained { problem: self, description: description.into() }
+    }
+
+    pub fn between(min: u32, max: impl Into<u64>) -> Self {
+        Self::OutOfRange { min: min.into(), max: max.into() }
+    }
+
+    /// For a text that must have 1 to `max` characters, and does not.
+    pub fn empty_or_too_long(text: &str, max: usize) -> Self {
+        if text.trim().is_empty() { Self::Empty } else { Self::TooLong { max } }
+    }
+
+    /// For a list that must have 1 to `max` items, and does not.
+    pub fn none_or_too_many(count: usize, max: usize) -> Self {
+        if count == 0 { Self::Required } else { Self::TooMany { max } }
+    }
+
+    pub fn date_before(date: impl ToString, earliest: impl ToString) -> Self {
+        Self::DateBefore { date: date.to_string(), earliest: earliest.to_string() }
+    }
+}
+
+impl From<FieldProblem> for Explained {
+    fn from(problem: FieldProblem) -> Self {
+        Self { description: problem.to_string(), problem }
+    }
+}

@@ -1,0 +1,73 @@
+use std::collections::BTreeSet;
+
+use super::*;
+use crate::code::Code;
+
+/// At least one warning of each code.
+fn examples() -> Vec<Warning> {
+    let (partner, at, left_s): (MemberId, Timestamp, i64) =
+        ("DE".parse().unwrap(), "2026-12-31T12:00:00Z".parse().unwrap(), 7_200);
+    let key = KeyId::of(&ed25519_dalek::SigningKey::from_bytes(&[1; 32]).verifying_key());
+    let text = || "12".to_owned();
+    vec![
+        Warning::CertificateExpires { at, left_s },
+        Warning::DnsCertificateExpires { at, left_s },
+        Warning::AuthorityExpires { at, left_s: -1 },
+        Warning::PartnerCertificateExpires { partner, at, left_s },
+        Warning::PartnerAuthorityExpires { partner, at, left_s },
+        Warning::FileRefused { setting: text(), cause: text() },
+        Warning::ClockWrong { evidence: ClockEvidence::MostPartners { ahead_s: -90 } },
+        Warning::ClockWrong { evidence: ClockEvidence::OnlyPartner { partner, ahead_s: 90 } },
+        Warning::ClockWrong { evidence: ClockEvidence::BeforeCertificate { valid_from: at, ahead_s: i64::MIN } },
+        Warning::ClockWrong { evidence: ClockEvidence::CertificateRefused },
+        Warning::PartnerClockWrong { partner, ahead_s: Some(90) },
+        Warning::PartnerClockWrong { partner, ahead_s: None },
+        Warning::PartnerRelayed { partner, through: partner, cause: text() },
+        Warning::PartnerTooFar { partner, round_trip_ms: 900, heartbeat_ms: 150, allowed_ms: 100, supported_ms: None },
+        Warning::TimingDiffers { partner, own_ms: [1, 2, 3], partner_ms: [4, 5, 6] },
+        Warning::TimingUnfit { setting: text(), cause: text() },
+        Warning::NotAgreed {
+            since: None,
+            nodes: 3,
+            reachable: 3,
+            needed_to_decide: 2,
+            needed_to_agree: 3,
+            can_decide: true,
+            unreachable: Vec::new(),
+        },
+        Warning::ListTimeAhead { ahead_s: 90 },
+        Warning::ListStopped { cause: text() },
+        Warning::RosterOfGenesis { members: vec![partner] },
+        Warning::RosterMayBeOld { members: vec![partner] },
+        Warning::KeysReplaced { node_key: key, decision_key: key },
+        Warning::NodeReplaced { member: partner, incarnation: 1, replaced_by: 2 },
+        Warning::NotNotified { person: text(), others: 1, cause: text() },
+        Warning::DeletedDataRemains,
+        Warning::ChangesNotFetched { partner, this_node_is_recipient: true },
+        Warning::ChangesNotConfirmed { partner, since: at, partner_is_recipient: true },
+        Warning::RecordsLost { partner, count: 2 },
+        Warning::SharesWithheld { partner, count: 2 },
+        Warning::StoreRestored { at },
+        Warning::HoldingsUnknown { partner, cause: UnreportedCause::Recipient },
+        Warning::PartnerPositionUnknown { partner },
+        Warning::PartnerRestored { partner, at },
+        Warning::PartnerLostRecords { partner, count: 2 },
+    ]
+}
+
+#[test]
+fn every_warning_is_read_as_it_was_sent_and_names_no_command() {
+    let codes: BTreeSet<&str> = examples().iter().map(Warning::code).collect();
+    assert_eq!(codes, Warning::CODES.iter().copied().collect());
+    for warning in examples() {
+        assert_eq!(Warning::from_raw(&warning.to_raw()).as_ref(), Some(&warning));
+        let text = warning.to_string();
+        assert!(!text.contains("comity") && !text.contains("--"), "{text}");
+    }
+}
+
+#[test]
+fn newer_evidence_makes_the_code_unknown() {
+    let raw = crate::code::RawCode::new("CLOCK_WRONG").with("evidence", &"newer");
+    assert_eq!(Warning::from_raw(&raw), None);
+}

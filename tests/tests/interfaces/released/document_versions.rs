@@ -1,0 +1,106 @@
+//! A new node, CA, has a record that the released node of FR cannot read.
+
+use comity_cli::Exit;
+use comity_core::Role::{self, Approver, Operator};
+use comity_proto::v1;
+use comity_tests::staff::Staff;
+use serde_json::{Value, json};
+
+use crate::released::both_versions::{Programs, exchange, restart, todays};
+use crate::released::releases;
+use crate::support::Setup;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_upgrade() {
+    for release in releases() {
+        let folder = tempfile::tempdir().unwrap();
+        let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
+        let mut setup = old.federation(release.rules_version()).await;
+        let entry = setup.listed("FR", &["FR", "CA", "AU"], "QASRELI, Bahur").await;
+        setup.agreed("CA").await;
+        let proposal = exchange(&setup, "FR", "CA").await;
+        let withdrawn = exchange(&setup, "CA", "FR").await;
+        version_is_known(&setup, "CA", "FR", 1).await;
+
+        let held_back = share_unreadable(&setup, &proposal, &entry).await;
+        let as_opinion = register(&setup, &entry).await;
+        setup.ok("CA", Operator, &["proposal", "withdraw", &withdrawn, "--yes"]).await;
+        let later = setup.draft("CA", &["FR"]).await;
+        setup.approved("CA", Operator, &["proposal", "share", &later, "--with", "FR"]).await;
+        received_at_fr(&setup, "proposal", &[&later]).await;
+        received_at_fr(&setup, "opinion", &[&as_opinion]).await;
+        setup.refused(Exit::NotFound, "FR", Operator, &["opinion", "show", &held_back], &[]).await;
+
+        let host = setup.host_of("FR");
+        setup.federation.set_program(host, todays());
+        restart(&mut setup, "FR").await;
+        version_is_known(&setup, "CA", "FR", 2).await;
+        version_is_known(&setup, "FR", "CA", 2).await;
+        let as_request = register(&setup, &entry).await;
+        // The first request is not sent again in the new form.
+        received_at_fr(&setup, "opinion", &[&as_opinion, &held_back, &as_request]).await;
+        for (id, kind) in
+            [(&as_opinion, "opinion"), (&held_back, "delisting_request"), (&as_request, "delisting_request")]
+        {
+            assert_eq!(setup.ok("FR", Operator, &["opinion", "show", id]).await["kind"], kind);
+            assert_eq!(old.run(&setup, "FR", Operator, &["opinion", "show", id])["id"], id.as_str());
+        }
+        assert_eq!(old.run(&setup, "FR", Operator, &["opinion", "list"])["records"].as_array().unwrap().len(), 3);
+
+        if release.read("commands.tsv").contains("comity delisting refuse") {
+            for request in [&as_opinion, &as_request] {
+                let asked =
+                    old.run(&setup, "FR", Operator, &["delisting", "refuse", request, "--because", "It stays."]);
+                old.run(&setup, "FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]);
+            }
+            let are_refused = |listed: &Value| (0..2_usize).all(|n| listed["requests"][n]["state"] == "refused");
+            setup
+                .runner
+                .until("both refusals", &setup.context("CA", Operator), &["delisting", "list"], are_refused)
+                .await;
+        }
+    }
+}
+
+/// Shares a request in the new form with FR. The preview says why FR does not get it.
+async fn share_unreadable(setup: &Setup, proposal: &str, entry: &str) -> String {
+    let copy = setup.ok("CA", Operator, &["proposal", "show", proposal]).await;
+    let mut marking = copy["views"][0]["document"]["marking"].clone();
+    marking["releasable_to"] = json!(["FR"]);
+    let request =
+        json!({ "marking": marking, "about": proposal, "entry": entry, "received": "2026-01-12", "due": "2036-04-12" });
+    let staff = Staff::of(&setup.federation, "CA".parse().unwrap()).unwrap();
+    let id = staff.draft(v1::RecordKind::DelistingRequest, &request.to_string()).await.unwrap().id;
+    let records = vec![v1::RecordVersion { id: id.clone(), etag: String::new() }];
+    let share = v1::ShareRecordsRequest { records, parties: vec!["FR".to_owned()], ..Default::default() };
+    let reached = staff.records().preview_share(share).await.unwrap().into_inner().reached.remove(0);
+    let codes: Vec<&str> = reached.missing_codes.iter().map(|code| code.code.as_str()).collect();
+    assert_eq!((reached.sees.as_str(), codes), ("", vec!["DOCUMENT_VERSION"]));
+    staff.share(&[id.parse().unwrap()], "FR".parse().unwrap()).await.unwrap();
+    assert!(staff.get(id.parse().unwrap()).await.unwrap().shares[0].held_back);
+    id
+}
+
+/// CA registers a request for delisting and sends it to FR.
+async fn register(setup: &Setup, entry: &str) -> String {
+    let register = ["delisting", "register", entry, "--received", "2026-01-12", "--due", "2036-04-12"];
+    setup.approved("CA", Operator, &register).await["resource"].as_str().unwrap().to_owned()
+}
+
+/// Waits until FR has exactly these of CA's records of a kind.
+async fn received_at_fr(setup: &Setup, kind: &str, ids: &[&String]) {
+    let has_exactly = |listed: &Value| {
+        let records = listed["records"].as_array().unwrap().iter().filter(|record| record["originator"] == "CA");
+        let found: Vec<&Value> = records.map(|record| &record["id"]).collect();
+        found.len() == ids.len() && ids.iter().all(|id| found.contains(&&json!(id)))
+    };
+    setup.runner.until("the records at FR", &setup.context("FR", Operator), &[kind, "list"], has_exactly).await;
+}
+
+async fn version_is_known(setup: &Setup, at: &str, partner: &str, version: u32) {
+    let names_it = |status: &Value| {
+        let mut peers = status["peers"].as_array().into_iter().flatten();
+        peers.any(|peer| peer["member"] == partner && peer["document_version"] == version)
+    };
+    setup.runner.until("the partner's version", &setup.context(at, Role::Admin), &["node", "status"], names_it).await;
+}
