@@ -15,12 +15,12 @@ impl fmt::Display for Outcome {
             Self::Withdrawn => f.write_str("taken back by whoever asked for it"),
             // The state says it.
             Self::Expired => Ok(()),
-            Self::Submitted => f.write_str("handed in, and not decided yet: it may still be; approve it again to know"),
+            Self::Submitted => f.write_str("submitted, and not decided yet: approve it again to see the result"),
             Self::Interrupted => f.write_str("it was under way when this node stopped: approve it again to be sure"),
             Self::Shared { record, count, parties, partly, denied, held_back } => {
                 write!(f, "{} ", records_are(*record, *count))?;
                 match parties.as_slice() {
-                    [] => f.write_str("shown to nobody yet")?,
+                    [] => f.write_str("not visible to any partner yet")?,
                     parties => write!(f, "shared with {}, as far as the policy for each allows", joined(parties))?,
                 }
                 partly.iter().try_for_each(|hidden| write!(f, "; {hidden}"))?;
