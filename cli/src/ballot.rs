@@ -14,7 +14,7 @@ use comity_core::reason::Reason;
 use serde::Serialize;
 
 use crate::failure::Failure;
-use crate::member_codes::joined;
+use crate::member_codes::in_cell;
 use crate::output::Format;
 use crate::page::table;
 use crate::refusal::Asked;
@@ -311,6 +311,7 @@ async fn list(session: &mut Session<'_>, filter: &BallotFilter, limit: usize) ->
             let what = if b.subject.is_empty() { b.motion.clone() } else { b.subject.clone() };
             let or_dash = |text: String| if text.is_empty() { "-".to_owned() } else { text };
             vec![
+                what,
                 short_id(b),
                 b.kind.to_string(),
                 b.state.to_string(),
@@ -318,21 +319,11 @@ async fn list(session: &mut Session<'_>, filter: &BallotFilter, limit: usize) ->
                 or_dash(when::minute(b.due_time)),
                 b.proposer.to_string(),
                 or_dash(text_or_empty(b.entry.as_ref())),
-                when::minute(b.table_time),
-                what,
+                when::day_of(&when::minute(b.table_time)),
             ]
         });
-        let headings = [
-            "BALLOT",
-            "KIND",
-            "STATUS",
-            "DETAILS",
-            "DUE (LIST TIME)",
-            "PROPOSER",
-            "ENTRY",
-            "TABLED (LIST TIME)",
-            "WHAT",
-        ];
+        let headings =
+            ["WHAT", "BALLOT", "KIND", "STATUS", "DETAILS", "DUE (LIST TIME)", "PROPOSER", "ENTRY", "TABLED"];
         table(style, &headings, rows.collect())
     })?;
     if more {
@@ -346,7 +337,7 @@ fn details(ballot: &Ballot) -> String {
     match &ballot.silence {
         Some(silence) if silence.active_holds().next().is_some() => "on hold".into(),
         Some(silence) if ballot.state == BallotState::Adopted && !silence.absent.is_empty() => {
-            format!("without {}", joined(&silence.absent, ","))
+            format!("without {}", in_cell(&silence.absent))
         }
         Some(silence) => format!("{}/{} present", silence.acknowledged.len(), silence.presence_needed),
         None if ballot.needed > 0 => format!("{}/{} yes", ballot.count(list::Choice::Yes), ballot.needed),

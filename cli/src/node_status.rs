@@ -12,6 +12,7 @@ use comity_core::counted;
 use serde::Serialize;
 
 use crate::failure::Failure;
+use crate::output::Format;
 use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -110,6 +111,7 @@ pub(crate) async fn run(command: NodeCommand, session: &mut Session<'_>) -> Resu
 async fn rotate_store_key(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("store key", "comity node status");
+    session.output.working("encrypting the keys of records again");
     let view = StoreKeyRotation::run(&node).await.map_err(|e| asked.refused(e))?;
     session
         .output
@@ -207,7 +209,17 @@ fn lost_range(lost: &LostLeaves) -> String {
 async fn show(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let view = status_of(&node).await?;
-    session.output.show(&view, |style| page(style, &view))?;
+    session.output.show(&view, |style| summary_page(style, &view))?;
+    session.output.flush()?;
+    note_problems(session, &view);
+    if session.output.format() == Format::Table {
+        let details = details_page(&session.output.style(), &view);
+        session.output.line(&format!("\n{details}"))?;
+    }
+    Ok(())
+}
+
+fn note_problems(session: &mut Session<'_>, view: &NodeStatus) {
     let reported = format!(
         "{} of {} members have reported how much of the access log they have seen",
         view.witnesses_heard, view.witnesses_asked
@@ -244,7 +256,6 @@ ServingState::Serving => {}
     if view.leader.is_none() && !view.recipient {
         session.output.note("no leader is known: too few members' nodes reach one another to decide anything");
     }
-    Ok(())
 }
 
 /// A warning of the node with its next step.
@@ -253,9 +264,26 @@ pub(crate) fn warning_note(warning: &NodeWarning) -> String {
     format!("warning: {}{}", warning.message.english, next.unwrap_or_default())
 }
 
-fn page(style: &Style, view: &NodeStatus) -> String {
+fn summary_page(style: &Style, view: &NodeStatus) -> String {
     let mut page = Page::new(style);
     page.heading(&format!("Node of {}, version {}", view.member, view.version));
+    let state = match view.state {
+        ServingState::Serving if view.access_log_healthy => "serving",
+        ServingState::Serving | ServingState::Waiting | ServingState::Behind | ServingState::ConsensusRolledBack => {
+            "NOT SERVING"
+        }
+        ServingState::Unknown => "in an unknown state",
+    };
+    let leader = if view.leader.is_none() && !view.recipient { "; NO LEADER" } else { "" };
+    page.field("summary", format!("{state}{leader}; {}", counted(view.warnings.len(), "warning")));
+    page.field("partners", partner::summary(&view.peers));
+    page.fields("PROBLEMS", partner::problems(&view.peers));
+    page.finish()
+}
+
+fn details_page(style: &Style, view: &NodeStatus) -> String {
+    let mut page = Page::new(style);
+    page.heading("Details");
     page.field("federation", view.federation.to_string());
     page.field("you are", view.caller.to_string());
     page.field("up", span(view.uptime_seconds));

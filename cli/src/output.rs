@@ -5,7 +5,9 @@
 
 use std::io::{self, IsTerminal as _, Write};
 use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
 
+use indicatif::{ProgressBar, ProgressStyle};
 use serde::Serialize;
 
 use crate::exit::Exit;
@@ -34,6 +36,16 @@ pub struct Output {
     terminal: Terminal,
     is_closed: bool,
     repeated: RepeatedOptions,
+    working: Option<Working>,
+}
+
+/// A line on the terminal that shows that long work continues. Dropping it clears the line.
+struct Working(ProgressBar);
+
+impl Drop for Working {
+    fn drop(&mut self) {
+        self.0.finish_and_clear();
+    }
 }
 
 #[derive(Debug, Clone, Copy, Default)]
@@ -70,6 +82,7 @@ impl Output {
             terminal,
             is_closed: false,
             repeated: RepeatedOptions::default(),
+            working: None,
         }
     }
 
@@ -106,6 +119,18 @@ impl Output {
         self.terminal.err
     }
 
+    /// Shows on a terminal what the command is doing, and for how long, until anything else is written.
+    pub(crate) fn working(&mut self, what: &'static str) {
+        self.working = None;
+        if self.can_draw_progress() {
+            let style = ProgressStyle::with_template("{spinner} {msg}, {elapsed}");
+            let bar = ProgressBar::new_spinner().with_style(style.unwrap_or_else(|_| ProgressStyle::default_spinner()));
+            bar.set_message(what);
+            bar.enable_steady_tick(Duration::from_millis(200));
+            self.working = Some(Working(bar));
+        }
+    }
+
     /// Whether stdout was closed by its reader, so that long output can stop.
     pub(crate) fn is_closed(&self) -> bool {
         self.is_closed
@@ -137,6 +162,7 @@ impl Output {
 
     /// Writes bytes to stdout exactly as they are.
     pub(crate) fn bytes(&mut self, bytes: &[u8]) -> Result<(), Failure> {
+        self.working = None;
         if self.is_closed {
             return Ok(());
         }
@@ -146,6 +172,7 @@ impl Output {
 
     /// Makes sure that everything written to stdout has left this process.
     pub(crate) fn flush(&mut self) -> Result<(), Failure> {
+        self.working = None;
         if self.is_closed {
             return Ok(());
         }
@@ -166,12 +193,14 @@ impl Output {
 
     /// Writes a note for the user to stderr. Write errors are ignored.
     pub fn note(&mut self, text: &str) {
+        self.working = None;
         let _ = writeln!(self.err, "{}", self.repeated.in_note(text));
         let _ = self.err.flush();
     }
 
     /// Writes to stderr without ending the line: a question.
     pub(crate) fn ask(&mut self, text: &str) {
+        self.working = None;
         let _ = write!(self.err, "{text}");
         let _ = self.err.flush();
     }
@@ -289,6 +318,22 @@ mod tests {
         let mut full =
             Output::new(Box::new(Failing(io::ErrorKind::StorageFull)), Box::new(io::sink()), Terminal::default());
         assert!(full.line("one").is_err());
+    }
+
+    #[test]
+    fn progress_is_shown_only_on_a_terminal_and_ends_before_other_output() {
+        for err in [false, true] {
+            let mut output =
+                Output::new(Box::new(io::sink()), Box::new(io::sink()), Terminal { err, ..Terminal::default() });
+            let writers: [fn(&mut Output); 3] = [|it| it.note("a"), |it| it.ask("b"), |it| it.line("c").unwrap()];
+            for write in writers {
+                output.working("verifying");
+                let bar = output.working.as_ref().map(|working| working.0.clone());
+                assert_eq!(bar.is_some(), err);
+                write(&mut output);
+                assert!(bar.is_none_or(|bar| bar.is_finished()));
+            }
+        }
     }
 
     #[test]

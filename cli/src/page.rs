@@ -19,29 +19,35 @@ impl Style {
     }
 }
 
-/// Rows under headings, without borders.
+/// Rows under headings, without borders. Cells are wrapped to fit the terminal, or else [`TABLE_MAX_CHARS`].
 pub(crate) fn table(style: &Style, headings: &[&str], rows: Vec<Vec<String>>) -> String {
-    fill(Table::new(), style, headings, rows)
+    fill(Table::new(), style, headings, rows, TABLE_MAX_CHARS)
 }
 
+/// Like [`table`], but in a pipe or a file each row stays one line, so that `grep` finds whole rows of a log.
+pub(crate) fn log_table(style: &Style, headings: &[&str], rows: Vec<Vec<String>>) -> String {
+    fill(Table::new(), style, headings, rows, usize::MAX)
+}
+
+/// The width of a table that is not shown on a terminal.
+const TABLE_MAX_CHARS: usize = 120;
 /// The spaces between columns.
 const GAP: u16 = 2;
-/// A word that is longer may be broken.
-const WORD_MAX_CHARS: usize = 40;
+/// A longer word may be broken, unless it can be an id.
+const WORD_MAX_CHARS: usize = 24;
 
-fn fill(mut table: Table, style: &Style, headings: &[&str], rows: Vec<Vec<String>>) -> String {
+fn fill(mut table: Table, style: &Style, headings: &[&str], rows: Vec<Vec<String>>, max_chars: usize) -> String {
     table.load_style(presets::NOTHING);
     table.set_content_arrangement(ContentArrangement::Disabled);
     if !style.is_terminal {
         table.force_no_tty();
     }
     let rows: Vec<Vec<String>> = rows.iter().map(|row| row.iter().map(|text| clean(text)).collect()).collect();
-    let least: Vec<u16> = (0..headings.len())
-        .map(|column| {
-            let cells = rows.iter().filter_map(|row| row.get(column)).map(String::as_str);
-            cells.chain(headings.get(column).copied()).map(|text| column_width(column, text)).max().unwrap_or(0) + GAP
-        })
-        .collect();
+    let least_width = |(column, heading): (usize, &&str)| {
+        let words = rows.iter().filter_map(|row| row.get(column)).flat_map(|text| text.split_whitespace());
+        words.map(unbroken_chars).fold(heading.chars().count(), usize::max)
+    };
+    let least: Vec<usize> = headings.iter().enumerate().map(least_width).collect();
     if style.colour {
         table.enforce_styling();
     }
@@ -51,30 +57,38 @@ fn fill(mut table: Table, style: &Style, headings: &[&str], rows: Vec<Vec<String
     };
     table.set_header(headings.iter().map(heading).collect::<Vec<_>>());
     table.add_rows(rows);
-    for column in table.column_iter_mut() {
-        column.set_padding((0, GAP));
-    }
     // If the longest words do not fit side by side, let the terminal wrap whole rows.
-    if style.is_terminal && table.width().is_some_and(|width| least.iter().sum::<u16>() <= width) {
-        table.set_content_arrangement(ContentArrangement::Dynamic);
-        for (column, least) in table.column_iter_mut().zip(least) {
-            column.set_constraint(ColumnConstraint::LowerBoundary(Width::Fixed(least)));
-        }
-    }
-    // People copy ids from the first column, so it is never wrapped.
-    if let Some(first) = table.column_mut(0) {
-        first.set_constraint(ColumnConstraint::ContentWidth);
+    let terminal = table.width().map(usize::from).filter(|width| style.is_terminal && total_width(&least) <= *width);
+    let whole = table.column_max_content_widths().into_iter().map(usize::from).collect();
+    let widths = narrowed(whole, &least, terminal.unwrap_or(max_chars));
+    for (column, width) in table.column_iter_mut().zip(widths) {
+        column.set_padding((0, GAP));
+        let width = u16::try_from(width).unwrap_or(u16::MAX).saturating_add(GAP);
+        column.set_constraint(ColumnConstraint::Absolute(Width::Fixed(width)));
     }
     table.trim_fmt()
 }
 
-/// The width that a column needs so that no word of a text is broken. Texts in the first column are never wrapped.
-fn column_width(column: usize, text: &str) -> u16 {
-    let chars = match column {
-        0 => text.lines().map(|line| line.chars().count()).max(),
-        _ => text.split_whitespace().map(|word| word.chars().count().min(WORD_MAX_CHARS)).max(),
-    };
-    u16::try_from(chars.unwrap_or(0)).unwrap_or(u16::MAX / 100)
+/// The width that a word needs. People copy ids, addresses and paths, so those are never broken.
+fn unbroken_chars(word: &str) -> usize {
+    let can_be_id = word.is_ascii() && word.contains(|c: char| c.is_ascii_digit() || "-_/:.".contains(c));
+    // Characters of other scripts can be two columns wide.
+    let chars = word.chars().map(|c| if c < '\u{1100}' { 1 } else { 2 }).sum();
+    if can_be_id { chars } else { WORD_MAX_CHARS.min(chars) }
+}
+
+/// Narrows the widest columns until all fit in `room`, but none below its `least` width.
+fn narrowed(mut widths: Vec<usize>, least: &[usize], room: usize) -> Vec<usize> {
+    for _ in room..total_width(&widths) {
+        let can_shrink = widths.iter_mut().zip(least).filter(|(width, least)| **width > **least);
+        let Some((widest, _)) = can_shrink.max_by_key(|(width, _)| **width) else { break };
+        *widest -= 1;
+    }
+    widths
+}
+
+fn total_width(widths: &[usize]) -> usize {
+    widths.iter().sum::<usize>() + widths.len().saturating_sub(1) * usize::from(GAP)
 }
 
 /// A readable document, built line by line.
@@ -297,7 +311,7 @@ mod tests {
             let mut table = Table::new();
             table.set_width(width);
             let style = Style { colour: false, is_terminal: true };
-            fill(table, &style, &["ID", "PUBLISHED", "BECAUSE"], vec![row()])
+            fill(table, &style, &["ID", "PUBLISHED", "BECAUSE"], vec![row()], TABLE_MAX_CHARS)
         };
         let whole = "ID      PUBLISHED   BECAUSE\nFR-P-1  2026-12-18  a long reason in many words";
         assert_eq!(shown(80), whole);
@@ -307,6 +321,21 @@ mod tests {
         for no_room in [0, 20] {
             assert_eq!(shown(no_room), whole);
         }
+    }
+
+    #[test]
+    fn forty_states_and_a_long_name_fit_120_columns_and_ids_stay_whole() {
+        let states: Vec<String> = crate::member_codes::forty().iter().map(ToString::to_string).collect();
+        let id = format!("gb-ofsi:{}", "0123456789".repeat(5));
+        let name = "Higher Institute for Applied Sciences and Technology ".repeat(4);
+        let rows = || vec![vec![name.clone(), id.clone(), states.join(", "), "化学".repeat(60)]];
+        let headings = ["NAME", "ID", "SHARED WITH", "ALIAS"];
+        let text = table(&PLAIN, &headings, rows());
+        let columns = |line: &str| line.chars().map(|c| if c.is_ascii() { 1 } else { 2 }).sum::<usize>();
+        assert!(text.lines().all(|line| columns(line) <= 120), "{text}");
+        assert!(text.contains(&id) && states.iter().all(|state| text.contains(state)), "{text}");
+        assert_eq!(text.matches("Technology").count(), 4, "{text}");
+        assert_eq!(log_table(&PLAIN, &headings, rows()).lines().count(), 2);
     }
 
     #[test]

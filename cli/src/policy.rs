@@ -269,7 +269,7 @@ fn show_all(session: &mut Session<'_>, view: &PoliciesView) -> Result<(), Failur
             let applied = when::local(p.apply_time);
             let sha256 = wire::digits(&p.sha256);
             let (author, approver) = (wire::short_id(&p.author.to_string()), wire::short_id(&p.approver.to_string()));
-            vec![p.party.to_string(), p.version.to_string(), applied, author, approver, sha256, p.policy_ids.join(",")]
+            vec![p.party.to_string(), p.version.to_string(), applied, author, approver, sha256, p.policy_ids.join(", ")]
         });
         table(style, &["PARTY", "VERSION", "APPLIED", "AUTHOR", "APPROVER", "SHA256", "POLICIES"], rows.collect())
     })

@@ -18,13 +18,13 @@ use crate::approve;
 use crate::documents;
 use crate::draft_file::{self, Versioned};
 use crate::failure::Failure;
-use crate::member_codes::joined;
+use crate::member_codes::{banner_in_cell, in_cell, joined};
 use crate::output::Format;
 use crate::page::{Page, clean, table};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when::Until;
-use crate::{when, wire};
+use crate::wire;
 use view::RecordsView;
 pub(crate) use view::title;
 
@@ -215,15 +215,14 @@ async fn list(
     session.output.show(&view, |style| {
         let rows = view.records.iter().zip(&statuses).map(|(record, status)| {
             vec![
+                title(&record.title),
                 record.id.to_string(),
                 view::status_text(record.state, status),
-                record.banner.clone(),
-                joined(&record.shared_with, ","),
-                when::local(record.update_time),
-                title(&record.title),
+                banner_in_cell(&record.banner),
+                in_cell(&record.shared_with),
             ]
         });
-        table(style, &["ID", "STATUS", "MARKING", "SHARED WITH", "CHANGED", "TITLE"], rows.collect())
+        table(style, &["TITLE", "ID", "STATUS", "MARKING", "SHARED WITH"], rows.collect())
     })?;
     if more {
         session.output.note(&format!("there are more than {limit}: ask for more with --limit"));
@@ -244,6 +243,7 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
         [id] => asked(*id),
         ids => Asked::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),
     };
+    session.output.working("checking what each partner would see");
     match request.preview(&node).await {
         Ok(reached) => warn_of_hidden_records(session, &reached),
         // A node of the first release has no preview.

@@ -268,6 +268,11 @@ pub(crate) fn span(seconds: i64) -> String {
     }
 }
 
+/// The day of a time that was written for people.
+pub(crate) fn day_of(time: &str) -> String {
+    time.split(' ').next().unwrap_or_default().to_owned()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

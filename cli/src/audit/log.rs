@@ -11,7 +11,7 @@ use super::filter::Filter;
 use super::walk::{Reach, note_archived, walk};
 use crate::failure::Failure;
 use crate::output::Format;
-use crate::page::{one_line, table};
+use crate::page::{log_table, one_line};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{when, wire};
@@ -52,7 +52,7 @@ pub(crate) async fn run(session: &mut Session<'_>, options: LogOptions) -> Resul
         newest(session, &options.filter, limit).await?
     };
     let view = RecordsView { records };
-    session.output.show(&view, |style| table(style, &HEADINGS, view.records.iter().map(cells).collect()))?;
+    session.output.show(&view, |style| log_table(style, &HEADINGS, view.records.iter().map(cells).collect()))?;
     if view.records.is_empty() {
         session.output.note(&options.filter.why_empty());
     }
@@ -183,7 +183,7 @@ mod tests {
     #[test]
     fn logged_text_is_shown_on_one_line_without_control_characters() {
         let view = hostile();
-        let shown = table(&crate::page::Style { colour: false, is_terminal: false }, &HEADINGS, vec![cells(&view)]);
+        let shown = log_table(&crate::page::Style { colour: false, is_terminal: false }, &HEADINGS, vec![cells(&view)]);
         for text in [line(&cells(&view)), shown.lines().nth(1).unwrap().to_owned()] {
             assert!(!text.chars().any(|c| c.is_control() || c == '\u{202e}'), "{text:?}");
             assert!(text.contains("\\u{a}99") && text.contains("and 5 more"), "{text}");

@@ -1,6 +1,6 @@
 //! Tables under headings, as the reviews of the access log show them.
 
-use crate::page::{Style, one_line, table};
+use crate::page::{Style, log_table, one_line};
 
 /// Builds a report from sections.
 pub(super) struct Sections {
@@ -23,7 +23,7 @@ impl Sections {
         let rows = rows.iter().map(|row| row.iter().map(|cell| one_line(cell)).collect()).collect();
         self.line("");
         self.line(title);
-        for line in table(&self.style, &headings, rows).lines() {
+        for line in log_table(&self.style, &headings, rows).lines() {
             self.text.push_str("  ");
             self.text.push_str(line.trim_end());
             self.text.push('\n');

@@ -23,7 +23,7 @@ pub(super) async fn run(of: Option<Slug>, limit: Limit, session: &mut Session<'_
             let day = s.published.map_or_else(|| "-".to_owned(), |day| day.to_string());
             let kept = if s.programmes.is_empty() { "all".to_owned() } else { s.programmes.join(", ") };
             let by = wire::short_id(&s.author.to_string());
-            [vec![s.list.to_string(), day], counts.to_vec(), vec![kept, when::local(s.time), by]].concat()
+            [vec![s.list.to_string(), day], counts.to_vec(), vec![kept, when::minute(s.time), by]].concat()
         });
         let headings =
             ["LIST", "OF", "SNAPSHOT", "RECORDS", "ADDED", "CHANGED", "REMOVED", "PROGRAMMES", "IMPORTED", "BY"];

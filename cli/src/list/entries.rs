@@ -3,14 +3,14 @@
 use comity_client::Node;
 use comity_client::answer::{Entry, EntryFilter, EntryStatus};
 use comity_client::wire::text_or_empty;
-use comity_core::counted;
 use comity_core::list::EntryId;
 use comity_core::subject::SubjectKind;
+use comity_core::{MemberId, counted};
 use serde::Serialize;
 
 use crate::failure::Failure;
 use crate::measure::lines::measure_lines;
-use crate::member_codes::joined;
+use crate::member_codes::{in_cell, joined};
 use crate::page::{Page, Style, table};
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -45,7 +45,7 @@ fn page(style: &Style, view: &Entry) -> String {
     page.field("status", status(view, &when::by_list(view.end_time)));
     page.field("agreed", if view.agreed { "yes" } else { "not yet" });
     page.field("proposed by", view.proposer.as_str());
-    page.field("consents", consents(view, ", "));
+    page.field("consents", consents(view, |members| joined(members, ", ")));
     page.field("silent", super::publication::silent(&joined(&view.silent, ", ")));
     page.field("absent", joined(&view.absent, ", "));
     page.field("listed", when::by_list(view.list_time));
@@ -78,8 +78,8 @@ fn page(style: &Style, view: &Entry) -> String {
 }
 
 /// The members that voted for it, or "by silence".
-fn consents(view: &Entry, between: &str) -> String {
-    if view.consents.is_empty() { "by silence".into() } else { joined(&view.consents, between) }
+fn consents(view: &Entry, named: fn(&[MemberId]) -> String) -> String {
+    if view.consents.is_empty() { "by silence".into() } else { named(&view.consents) }
 }
 
 /// An entry's status in words.
@@ -140,19 +140,18 @@ pub(super) async fn list(session: &mut Session<'_>, filter: &EntryFilter, limit:
                 EntryStatus::Unknown => UNKNOWN.to_owned(),
             };
             vec![
+                e.subject.clone(),
                 e.id.to_string(),
                 status,
                 agreed,
                 e.subject_kind.map_or("", SubjectKind::as_str).to_owned(),
                 e.proposer.to_string(),
-                consents(e, ","),
+                consents(e, in_cell),
                 e.measures_in_force.to_string(),
-                when::minute(e.list_time),
-                e.subject.clone(),
+                when::day_of(&when::minute(e.list_time)),
             ]
         });
-        let headings =
-            ["ENTRY", "STATUS", "AGREED", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED (LIST TIME)", "SUBJECT"];
+        let headings = ["SUBJECT", "ENTRY", "STATUS", "AGREED", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED"];
         table(style, &headings, rows.collect())
     })?;
     if more {

@@ -34,6 +34,7 @@ pub(crate) async fn run(
     match out {
         None => to_stdout(session, chunks, &asked).await,
         Some(path) => {
+            session.output.working("exporting the list");
             let bytes = to_file(&path, chunks, &asked).await?;
             session.output.note(&format!("{}: {bytes} bytes", path.display()));
             session.output.note(&format!("next:  comity list verify {} --genesis FILE", path.display()));

@@ -18,6 +18,7 @@ use super::proven::{FILE_MAX_BYTES, proven, proven_folder};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::measure::lines::in_one_line;
+use crate::member_codes::codes_in_cell;
 use crate::page::{Page, Style, clean, table};
 use crate::session::Session;
 use crate::{documents, when};
@@ -34,6 +35,7 @@ pub(crate) fn run(
 ) -> Result<(), Failure> {
     let genesis = Arc::new(read_genesis(genesis_path)?);
     let shown = if all { usize::MAX } else { SHOWN_MAX };
+    session.output.working("verifying the list");
     if file.is_dir() {
         let folder = proven_folder(file, &genesis)?;
         editions::check_and_remember(session, file, &folder.index)?;
@@ -118,19 +120,19 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
     let entries = || view.entries.iter().zip(verified.list.entries()).take(shown);
     let rows = entries().map(|(entry, proved)| {
         vec![
+            clean(&entry.subject),
             entry.id.clone(),
             entry.status_in_words(),
             entry.subject_kind.to_owned(),
             entry.proposer.clone(),
             entry.consented(),
             entry.measures.iter().filter(|measure| measure.is_in_force()).count().to_string(),
-            when::local_core(proved.list_time),
-            clean(&entry.subject),
+            when::day_of(&when::local_core(proved.list_time)),
         ]
     });
     let mut text = page.finish();
     text.push('\n');
-    let headings = ["ENTRY", "STATUS", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED (LIST TIME)", "SUBJECT"];
+    let headings = ["SUBJECT", "ENTRY", "STATUS", "KIND", "PROPOSER", "CONSENTS", "MEASURES", "LISTED"];
     text.push_str(&table(style, &headings, rows.collect()));
     if view.entries.len() > shown {
         text.push_str(&format!(
@@ -239,7 +241,8 @@ impl EntryView {
 
     /// The members that voted yes. The silent ones are left out, because they may have abstained.
     fn consented(&self) -> String {
-        if self.consents.is_empty() { "by silence".to_owned() } else { self.consents.join(",") }
+        let codes: Vec<&str> = self.consents.iter().map(String::as_str).collect();
+        if codes.is_empty() { "by silence".to_owned() } else { codes_in_cell(&codes, ",") }
     }
 }
 

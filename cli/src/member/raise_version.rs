@@ -1,9 +1,10 @@
 //! `comity member raise-version`: explains the consequences, and then asks for the motion.
 
 use comity_client::Node;
-use comity_client::answer::{Member, MemberStatus};
-use comity_core::counted;
+use comity_client::answer::{ConnectionState, Member, MemberStatus, NodeStatus};
 use comity_core::list::{ListState, Motion};
+use comity_core::{MemberId, counted};
+use jiff::Timestamp;
 
 use crate::failure::Failure;
 use crate::member::roster;
@@ -29,36 +30,60 @@ async fn prepare(session: &mut Session<'_>, node: &Node, next: u32) -> Result<St
          list verify` says NOT PROVEN, and their nodes stop. Tell whoever verifies your list to install this version first.",
         answer.rules_version
     ));
-    let behind = Behind::among(&answer.members, next);
-    if behind.0.is_empty() {
-        return Ok(look);
-    }
-    let own = node.member();
-    session.output.note(&behind.in_words(next));
-    let Some(other) = behind.0.iter().find(|member| member.member != own) else { return Ok(look) };
-    let suspend = format!("comity member suspend {} --statement TEXT", other.member);
-    session.output.note(&format!(
-        "They must install this version and restart their nodes. A member whose node is unreachable blocks the raise for all others: once it is suspended ({suspend}), the raise can proceed, and it can be readmitted when it is back."
-    ));
-    Ok(suspend)
+    // Without the status, only the times of the attestations show which nodes run.
+    let peers = NodeStatus::get(node).await.map(|status| status.peers).unwrap_or_default();
+    let answering = peers.iter().filter(|peer| peer.connection == Some(ConnectionState::Answered));
+    let reachable: Vec<MemberId> = answering.map(|peer| peer.member).chain([node.member()]).collect();
+    let behind = Behind::among(&answer.members, next, &reachable, Timestamp::now());
+    behind.notes(next).iter().for_each(|note| session.output.note(note));
+    Ok(behind.suspension().unwrap_or(look))
 }
 
-/// The voting members whose nodes do not support a version yet.
-struct Behind<'a>(Vec<&'a Member>);
+/// A node attests every five minutes. So one that was stopped for an upgrade in the last five minutes has attested
+/// within this time.
+const RECENT_SECONDS: i64 = 600;
+
+/// The voting members whose nodes have not attested that they support a version.
+struct Behind<'a> {
+    /// Their nodes run, or ran a moment ago, and may have been upgraded since their last attestation.
+    running: Vec<&'a Member>,
+    unreachable: Vec<&'a Member>,
+}
 
 impl<'a> Behind<'a> {
-    fn among(members: &'a [Member], version: u32) -> Self {
+    fn among(members: &'a [Member], version: u32, reachable: &[MemberId], now: Timestamp) -> Self {
         let voters = members.iter().filter(|member| member.voting && member.status == MemberStatus::Active);
-        Self(voters.filter(|member| member.supports_rules < version).collect())
+        let is_recent = |time: Timestamp| now.as_second() - time.as_second() <= RECENT_SECONDS;
+        let (running, unreachable) = voters
+            .filter(|member| member.supports_rules < version)
+            .partition(|member| reachable.contains(&member.member) || member.attest_time.is_some_and(is_recent));
+        Self { running, unreachable }
     }
 
-    fn in_words(&self, version: u32) -> String {
-        let each = self.0.iter().map(|member| match member.supports_rules {
-            0 => format!("{} (its node has attested nothing yet)", member.member),
-            known => format!("{} (its node supports version {known})", member.member),
-        });
-        let count = counted(self.0.len(), "member");
-        format!("{count} cannot follow version {version} yet: {}.", each.collect::<Vec<_>>().join(", "))
+    fn notes(&self, version: u32) -> Vec<String> {
+        let named = |members: &[&Member]| members.iter().map(|it| it.member.as_str()).collect::<Vec<_>>().join(", ");
+        let mut notes = Vec::new();
+        if !self.running.is_empty() {
+            notes.push(format!(
+                "Support for version {version} is not reported yet by {}: {}. An upgraded node reports it within five minutes: \
+                 repeat this command then. A node that is still named after that needs this version of comity and a restart.",
+                counted(self.running.len(), "member"),
+                named(&self.running)
+            ));
+        }
+        if let Some(suspend) = self.suspension() {
+            notes.push(format!(
+                "Unreachable, and silent for more than ten minutes: {}. A member whose node is unreachable blocks the raise for all \
+                 others: once it is suspended ({suspend}), the raise can proceed, and it can be readmitted when it is back.",
+                named(&self.unreachable)
+            ));
+        }
+        notes
+    }
+
+    /// The command that suspends the first unreachable member.
+    fn suspension(&self) -> Option<String> {
+        self.unreachable.first().map(|first| format!("comity member suspend {} --statement TEXT", first.member))
     }
 }
 
@@ -94,19 +119,28 @@ mod tests {
     }
 
     #[test]
-    fn voters_that_do_not_support_the_version_are_named_with_their_versions() {
-        let members = [
-            member("AU", MemberStatus::Active, true, 0),
-            member("CA", MemberStatus::Suspended, true, 1),
-            member("DE", MemberStatus::Active, true, 1),
-            member("FR", MemberStatus::Active, true, 2),
-            member("OPCW", MemberStatus::Active, false, 0),
-        ];
-        let words = Behind::among(&members, 2).in_words(2);
-        assert_eq!(
-            words,
-            "2 members cannot follow version 2 yet: AU (its node has attested nothing yet), DE (its node supports version 1)."
-        );
-        assert!(Behind::among(&members[3..], 2).0.is_empty());
+    fn of_forty_members_only_those_that_are_long_unreachable_are_to_be_suspended() {
+        let now: Timestamp = "2027-01-04T12:00:00Z".parse().unwrap();
+        let ago = |seconds| Some(Timestamp::from_second(now.as_second() - seconds).unwrap());
+        let codes = crate::member_codes::forty();
+        let mut members: Vec<Member> =
+            codes.iter().map(|code| member(code.as_str(), MemberStatus::Active, true, 2)).collect();
+        members[0] = member("AL", MemberStatus::Suspended, true, 1);
+        members.push(member("OPCW", MemberStatus::Active, false, 0));
+        assert!(Behind::among(&members, 2, &[], now).notes(2).is_empty());
+
+        // AR is restarting, and AT answers although it attests seldom.
+        (members[1].supports_rules, members[1].attest_time) = (1, ago(590));
+        (members[2].supports_rules, members[2].attest_time) = (1, ago(1_500));
+        let behind = Behind::among(&members, 2, &codes[2..3], now);
+        let notes = behind.notes(2).join(" ");
+        assert!(notes.contains("2 members: AR, AT.") && notes.contains("within five minutes"), "{notes}");
+        assert!(!notes.contains("suspend") && behind.suspension().is_none(), "{notes}");
+
+        (members[3].supports_rules, members[3].attest_time) = (1, ago(601));
+        members[4].supports_rules = 0;
+        let behind = Behind::among(&members, 2, &codes[2..3], now);
+        assert!(behind.notes(2)[1].contains("ten minutes: AU, BE."));
+        assert_eq!(behind.suspension().unwrap(), "comity member suspend AU --statement TEXT");
     }
 }

@@ -10,6 +10,7 @@ use super::file::read_policy;
 use crate::draft_file;
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::member_codes::banner_in_cell;
 use crate::page::{Page, Style, clean, table};
 use crate::records::show_command;
 use crate::refusal::Asked;
@@ -41,7 +42,7 @@ pub(super) async fn test(
                 case.party.to_string(),
                 case.expected.to_string(),
                 found.to_owned(),
-                case.because.join(","),
+                case.because.join(", "),
             ]
         });
         table(style, &["RESULT", "CASE", "PARTY", "EXPECTED", "FOUND", "REASON"], rows.collect())
@@ -165,10 +166,10 @@ pub(super) async fn simulate(session: &mut Session<'_>, party: MemberId, file: &
             let rows = view.changes.iter().map(|c| {
                 vec![
                     c.record.to_string(),
-                    c.banner.clone(),
+                    banner_in_cell(&c.banner),
                     c.before.to_string(),
                     c.after.to_string(),
-                    c.because.join(","),
+                    c.because.join(", "),
                 ]
             });
             text.push_str("\n\n");

@@ -58,6 +58,9 @@ pub(super) async fn once(
             Err(cut) => return Err(NotPublished::Temporary(*cut)),
         },
     };
+    if followed.is_none() {
+        session.output.working("verifying and writing the list");
+    }
     let before = list.checked().cloned();
     let proven = proven(&source, genesis, list.prove(bytes))?;
     let pages = match (options.site, options.files_only) {

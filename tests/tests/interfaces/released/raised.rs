@@ -34,12 +34,11 @@ async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue
         decide(&setup, "CA", "Listed under version 1").await;
         let before = setup.export("CA", "before.json", &[]).await;
 
-        // The person who asks is told what it means, which members are not ready, and whom one could suspend.
+        // The person who asks is told what it means, and which members are not ready.
         until_all_have_attested(&setup).await;
         let words = [
             "`comity list verify` says NOT PROVEN",
-            "DE (its node supports version 1), FR (its node supports version 1).",
-            "comity member suspend DE --statement TEXT",
+            "DE, FR. An upgraded node reports it within five minutes",
             "RULES_VERSION",
         ];
         setup.refused(Exit::Conflict, "CA", Operator, &RAISE, &words).await;
