@@ -27,13 +27,16 @@ const RULES_SHOWN: usize = 5;
 
 pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node_for_long().await?;
+    session.output.working("comparing the lists");
     let asked = Asked::about("gaps", "comity import lists");
     let Some(Gaps { gaps, dismissed, idle_rules, .. }) =
         Gaps::all(&node, &filter.to_filter()).await.map_err(|error| asked.refused(error))?
     else {
         return Err(Failure::error("gaps: the connection to the node was lost").next("comity gaps"));
     };
-    let gaps = gaps.into_iter().map(|gap| GapView::of(gap, node.member())).collect();
+    let undecided = matching::Undecided::get(&node).await?;
+    let view_of = |gap: Gap| GapView { undecided: undecided.records_for(&gap), ..GapView::of(gap, node.member()) };
+    let gaps = gaps.into_iter().map(view_of).collect();
     let view = GapsView { gaps, dismissed, idle_rules };
     let shown = if all { usize::MAX } else { GAPS_SHOWN };
     // Only operators can act on gaps.
@@ -60,7 +63,7 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
         ));
     }
     if session.output.format() == Format::Table {
-        warn_if_incomplete(&node, session).await?;
+        warn_if_incomplete(&node, undecided.count(), session).await?;
     }
     if !is_operator && !view.gaps.is_empty() {
         session.output.note("an operator can close or dismiss them");
@@ -71,13 +74,12 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
 }
 
 /// Warns if the report may be incomplete, because there is no scope or matches are undecided.
-async fn warn_if_incomplete(node: &Node, session: &mut Session<'_>) -> Result<(), Failure> {
+async fn warn_if_incomplete(node: &Node, undecided: usize, session: &mut Session<'_>) -> Result<(), Failure> {
     if !scope::is_applied(node).await? {
         session.output.note(
             "nothing is in scope yet, so no subject can be missing: comity gaps scope show --example > scope.toml",
         );
     }
-    let undecided = matching::undecided(node).await?;
     if undecided > 0 {
         session.output.note(&format!(
             "undecided: whether {} may be one subject; until somebody decides, each record counts by itself: comity match review",
@@ -148,6 +150,9 @@ struct GapView {
     what: String,
     records: Vec<String>,
     members: Vec<MemberId>,
+    /// Records of other lists that may be the same subject. Their measures do not count until somebody decides.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    undecided: Vec<String>,
     /// The open proposal or approval that would close it.
     drafted: String,
     /// The command that closes it, or who else can close it.
@@ -173,6 +178,9 @@ impl GapView {
         let mut records: Vec<String> = self.records.iter().take(RECORDS_SHOWN).cloned().collect();
         records.extend((more > 0).then(|| format!("and {more} more")));
         page.field("records", records.join(", "));
+        if !self.undecided.is_empty() {
+            page.field("undecided", format!("may hide other states' measures: {}", self.undecided.join(", ")));
+        }
         if let Some(options) = options {
             page.command("next", &options.in_command(&self.next));
         }
@@ -211,6 +219,7 @@ impl GapView {
             what: what.english,
             records: records.iter().map(ToString::to_string).collect(),
             members,
+            undecided: Vec::new(),
             drafted: drafted_id,
             next,
             can_be_drafted,

@@ -1,13 +1,13 @@
 //! `comity gaps scope`: which subjects concern the coalition, as a file with versions.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Subcommand;
 use comity_client::answer::ScopeVersion;
 use comity_client::wire::text_or_empty;
 use comity_client::{Node, read_bounded};
 use comity_core::counted;
-use comity_core::scope::{Concern, Exclude, Include, Scope};
+use comity_core::scope::{Concern, Exclude, Include, Preview, Scope};
 use comity_core::subject::SourceRecord;
 use comity_import::text;
 use serde::Serialize;
@@ -23,6 +23,9 @@ use crate::{matching, typed, when, wire};
 const EXAMPLE: &str = include_str!("scope.toml");
 /// Begins a comment in TOML.
 const COMMENT: &str = "#";
+/// With these widths a preview fits 120 columns.
+const RULE_MAX_CHARS: usize = 60;
+const EXAMPLE_MAX_CHARS: usize = 34;
 
 /// The verbs of `comity gaps scope`.
 #[derive(Debug, Clone, Subcommand)]
@@ -35,9 +38,15 @@ pub(crate) enum ScopeCommand {
         /// This version [default: the one in force]
         #[arg(long, value_name = "N", default_value_t = 0, hide_default_value = true)]
         number: u64,
-        /// Print an example to start from
+        /// Print a scope for a coalition against chemical weapons, to start from
         #[arg(long, conflicts_with = "number")]
         example: bool,
+    },
+    /// Show how many subjects each rule brings in, without changing anything
+    #[command(after_long_help = "Examples:\n  comity gaps scope preview scope.toml")]
+    Preview {
+        /// The scope, TOML [default: the one in force]
+        file: Option<PathBuf>,
     },
     /// Put a scope into force; a file from `show` is refused if another version has come into force since
     #[command(after_long_help = "Examples:\n  comity gaps scope apply scope.toml")]
@@ -53,28 +62,19 @@ pub(super) async fn run(command: ScopeCommand, session: &mut Session<'_>) -> Res
     match command {
         ScopeCommand::Show { example: true, .. } => session.output.line(EXAMPLE),
         ScopeCommand::Show { number, .. } => show(number, session).await,
+        ScopeCommand::Preview { file } => {
+            let scope = file.as_deref().map(read_file).transpose()?.map(|(scope, _)| scope);
+            let node = session.node_for_long().await?;
+            session.output.working("counting subjects");
+            show_preview(&preview(&node, scope.as_ref()).await?, scope.is_some(), session)
+        }
         ScopeCommand::Apply { file } => {
-            let bytes = read_bounded(&file, Scope::MAX_BYTES as u64)?;
-            let wrong = |problem: String| {
-                Failure::error(format!("{}: not a scope: {problem}", file.display()))
-                    .next("comity gaps scope show --example")
-            };
-            let text = text::decode(&bytes).map_err(|e| wrong(e.to_string()))?;
-            let text = typed::straight_quotes(&typed::plain_characters(&text));
-            let file = without_version_line(&text, COMMENT);
-            if file.document.trim().is_empty() {
-                return Err(wrong(
-                    "the file is empty, and would exclude everybody; `include = []` does that".to_owned(),
-                ));
+            let (scope, version) = read_file(&file)?;
+            let node = session.node_for_long().await?;
+            if scope.include.iter().any(|rule| matches!(rule.concern, Concern::Text(_))) {
+                warn_of_broad_rules(&preview(&node, Some(&scope)).await?, session);
             }
-            let mut scope: Scope = toml::from_str(&text).map_err(|e| wrong(e.to_string()))?;
-            scope.include.iter_mut().for_each(|rule| normalize_concern(&mut rule.concern));
-            scope.exclude.iter_mut().for_each(|rule| normalize_record(&mut rule.record));
-            scope
-                .check()
-                .map_err(|violations| wrong("some of its rules are invalid".to_owned()).fields(&violations))?;
-            let node = session.node().await?;
-            let replaces = match file.version {
+            let replaces = match version {
                 Some(version) => version,
                 None => get(&node, 0).await?.version,
             };
@@ -84,12 +84,78 @@ pub(super) async fn run(command: ScopeCommand, session: &mut Session<'_>) -> Res
     }
 }
 
+/// The scope in a file, and the version that it replaces if the file names one.
+fn read_file(file: &Path) -> Result<(Scope, Option<u64>), Failure> {
+    let bytes = read_bounded(file, Scope::MAX_BYTES as u64)?;
+    let wrong = |problem: String| {
+        Failure::error(format!("{}: not a scope: {problem}", file.display())).next("comity gaps scope show --example")
+    };
+    let text = text::decode(&bytes).map_err(|e| wrong(e.to_string()))?;
+    let text = typed::straight_quotes(&typed::plain_characters(&text));
+    let file = without_version_line(&text, COMMENT);
+    if file.document.trim().is_empty() {
+        return Err(wrong("the file is empty, and would exclude everybody; `include = []` does that".to_owned()));
+    }
+    let mut scope: Scope = toml::from_str(&text).map_err(|e| wrong(e.to_string()))?;
+    scope.include.iter_mut().for_each(|rule| normalize_concern(&mut rule.concern));
+    scope.exclude.iter_mut().for_each(|rule| normalize_record(&mut rule.record));
+    scope.check().map_err(|violations| wrong("some of its rules are invalid".to_owned()).fields(&violations))?;
+    Ok((scope, file.version))
+}
+
+async fn preview(node: &Node, scope: Option<&Scope>) -> Result<Preview, Failure> {
+    ScopeVersion::preview(node, scope).await.map_err(|error| asked().refused(error))?.ok_or_else(|| {
+        Failure::error("this node's version has no preview of a scope and no rules by text: upgrade the node")
+    })
+}
+
+fn show_preview(preview: &Preview, is_of_file: bool, session: &mut Session<'_>) -> Result<(), Failure> {
+    session.output.show(preview, |style| {
+        let rows = preview.rules.iter().map(|rule| {
+            let example = rule.examples.first().map_or("-", String::as_str);
+            vec![
+                shortened(&rule.rule, RULE_MAX_CHARS),
+                rule.subjects.to_string(),
+                rule.only_by_this_rule.to_string(),
+                shortened(example, EXAMPLE_MAX_CHARS),
+            ]
+        });
+        let rules = table(style, &["RULE", "SUBJECTS", "ONLY BY IT", "EXAMPLE"], rows.collect());
+        let Preview { in_scope, excluded, added, removed, .. } = preview;
+        let change =
+            if is_of_file { format!("; applying it would add {added} and remove {removed}") } else { String::new() };
+        format!("{}\n{in_scope} in scope, {excluded} excluded{change}", rules.trim_end())
+    })?;
+    warn_of_broad_rules(preview, session);
+    Ok(())
+}
+
+fn shortened(text: &str, max_chars: usize) -> String {
+    if text.chars().count() <= max_chars {
+        return text.to_owned();
+    }
+    text.chars().take(max_chars - 1).chain(['…']).collect()
+}
+
+fn warn_of_broad_rules(preview: &Preview, session: &mut Session<'_>) {
+    for rule in preview.rules.iter().filter(|rule| rule.is_too_broad) {
+        session.output.note(&format!(
+            "warning: the rule `{}` brings in {} subjects: use a longer phrase, or a programme with `listed`",
+            shortened(&rule.rule, RULE_MAX_CHARS),
+            rule.subjects
+        ));
+    }
+}
+
 /// Normalizes a rule's text like that of imported lists: spaces, apostrophes, and the letter case of ids.
 fn normalize_concern(concern: &mut Concern) {
     match concern {
         Concern::LegalBasis(text) => *text = text::title(text),
-        Concern::Programme(programme) => programme.code = text::title(&programme.code),
-        Concern::LinkedTo(record) | Concern::Record(record) => normalize_record(record),
+        Concern::Text(spellings) => spellings.iter_mut().for_each(|spelling| *spelling = text::title(spelling)),
+        Concern::Programme(programme) | Concern::Listed(programme, _) => programme.code = text::title(&programme.code),
+        Concern::LinkedTo(record) | Concern::LinkedWithin(record, _) | Concern::Record(record) => {
+            normalize_record(record)
+        }
     }
 }
 

@@ -18,7 +18,7 @@ pub(crate) use self::fields::{
     access_record, approval, from_time, limit, page_size, parse, parse_optional, policy, policy_version, segment,
     signature, time,
 };
-pub(crate) use self::gaps::{gap, gap_draft, gap_filter, gap_judgement, scope_version};
+pub(crate) use self::gaps::{gap, gap_draft, gap_filter, gap_judgement, scope_preview, scope_version};
 pub(crate) use self::imports::snapshot;
 pub(crate) use self::items::{held_copy, proven_items, sealed_item};
 pub(crate) use self::lists::{entry, entry_status, from_measure, list_status, publication, quorum};

@@ -11,6 +11,7 @@ mod listed_measure;
 pub(crate) mod matches;
 mod missing_entries;
 mod reused_ids;
+mod scope_preview;
 pub(crate) mod scopes;
 pub(crate) mod search;
 mod subjects;

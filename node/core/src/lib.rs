@@ -38,6 +38,7 @@ pub mod merkle;
 pub mod obstacle;
 pub mod outcome;
 pub mod peer_problem;
+mod phrases;
 pub mod proposal;
 pub mod reached;
 pub mod reason;

@@ -1,16 +1,19 @@
-//! The rules for what concerns the coalition on official lists: programmes, legal bases, links to a subject, and single records that
-//! people have included or excluded, each with the reason.
+//! The rules for what concerns the coalition on official lists: programmes, dates of listing, legal bases, texts, links to a subject, and
+//! single records that people have included or excluded, each with the reason.
 
+mod index;
+mod preview;
 mod rules;
-
-use std::collections::{HashMap, HashSet};
 
 use serde::{Deserialize, Serialize};
 
+use self::index::Index;
+pub use self::preview::{Preview, RulePreview};
 pub use self::rules::{Concern, Exclude, Include};
 use crate::canonical;
-use crate::same_subject::{Group, Groups, Profile};
-use crate::subject::{Programme, SourceRecord, Subject, check_prose, check_text};
+use crate::phrases::Phrase;
+use crate::same_subject::Groups;
+use crate::subject::{Subject, check_prose, check_text};
 use crate::violation::{FieldProblem, Violations};
 
 /// A subject is in scope if one of its records is included and none is excluded.
@@ -48,6 +51,10 @@ impl Scope {
     /// The largest document, as JSON.
     pub const MAX_BYTES: usize = 4 * 1024 * 1024;
     pub const BECAUSE_MAX_CHARS: usize = 2_000;
+    /// The most spellings in all rules by text together. Each is searched in every record.
+    pub const MAX_SPELLINGS: usize = 500;
+    /// The most steps for which links are followed.
+    pub const MAX_STEPS: u8 = 10;
 
     /// Reads and checks a JSON document.
     ///
@@ -77,17 +84,31 @@ impl Scope {
                 );
             }
         }
+        let mut all_spellings = 0;
         for (i, rule) in self.include.iter().take(Self::MAX_RULES).enumerate() {
             let (at, max) = (format!("include[{i}]"), Subject::TEXT_MAX_CHARS);
             check_prose(&mut violations, &format!("{at}.because"), &rule.because, Self::BECAUSE_MAX_CHARS);
             match &rule.concern {
-                Concern::Programme(programme) => {
+                Concern::Programme(programme) | Concern::Listed(programme, _) => {
                     check_text(&mut violations, &format!("{at}.programme.authority"), &programme.authority, max);
                     check_text(&mut violations, &format!("{at}.programme.code"), &programme.code, max);
                 }
                 Concern::LegalBasis(text) => check_text(&mut violations, &format!("{at}.legal_basis"), text, max),
-                Concern::LinkedTo(_) | Concern::Record(_) => {}
+                Concern::Text(spellings) => {
+                    all_spellings += spellings.len();
+                    check_spellings(&mut violations, &format!("{at}.text"), spellings);
+                }
+                Concern::LinkedWithin(_, steps) if !(1..=Self::MAX_STEPS).contains(steps) => {
+                    let problem = format!("{steps}: expected 1 to {}", Self::MAX_STEPS);
+                    violations.push(format!("{at}.steps"), FieldProblem::Invalid.explained(problem));
+                }
+                Concern::LinkedTo(_) | Concern::LinkedWithin(..) | Concern::Record(_) => {}
             }
+        }
+        if all_spellings > Self::MAX_SPELLINGS {
+            let max = Self::MAX_SPELLINGS;
+            let problem = format!("{all_spellings} spellings in rules by text: at most {max}");
+            violations.push("include", FieldProblem::TooMany { max }.explained(problem));
         }
         for (i, rule) in self.exclude.iter().take(Self::MAX_RULES).enumerate() {
             let at = format!("exclude[{i}].because");
@@ -98,135 +119,77 @@ impl Scope {
 
     /// The result for each subject, in the order of [`Groups::all`].
     pub fn apply<'a>(&'a self, groups: &Groups) -> Vec<Standing<'a>> {
-        let rules = Rules::of(self, groups);
-        groups.all().iter().enumerate().map(|(i, group)| rules.standing(groups, i, group)).collect()
+        let index = Index::new(groups, &self.exclude);
+        let mut standings = vec![Standing::Outside; groups.all().len()];
+        // In reverse order, so that the first rule that applies remains.
+        for rule in self.include.iter().rev() {
+            for subject in index.subjects(&rule.concern) {
+                if let Some(standing) = standings.get_mut(subject) {
+                    *standing = Standing::Included(rule);
+                }
+            }
+        }
+        for (subject, rule) in &index.excluded {
+            if let Some((standing, rule)) = standings.get_mut(*subject).zip(self.exclude.get(*rule)) {
+                *standing = Standing::Excluded(rule);
+            }
+        }
+        standings
     }
 
     /// Rules that include nobody. They may be mistyped, or about a list that was not imported.
     pub fn unused_rules(&self, groups: &Groups) -> Vec<&Include> {
-        let profiles = || groups.all().iter().flat_map(Group::profiles);
-        let programmes: HashSet<_> = profiles().flat_map(Profile::programmes).flat_map(keys).collect();
-        let acts: HashSet<String> = profiles().flat_map(Profile::legal_basis).map(|act| act.to_lowercase()).collect();
-        let is_unused = |rule: &&Include| match &rule.concern {
-            Concern::Programme(programme) => !programmes.contains(&lowercase(programme)),
-            Concern::LegalBasis(text) => {
-                let text = text.to_lowercase();
-                !acts.iter().any(|act| act.contains(&text))
-            }
-            Concern::LinkedTo(_) => {
-                let alone = Self { include: vec![(*rule).clone()], exclude: Vec::new() };
-                !alone.apply(groups).iter().any(Standing::is_in_scope)
-            }
-            Concern::Record(record) => groups.position(record).is_none(),
-        };
-        self.include.iter().filter(is_unused).collect()
+        let index = Index::new(groups, &self.exclude);
+        self.include.iter().filter(|rule| index.subjects(&rule.concern).is_empty()).collect()
     }
-}
 
-/// The rules of a scope, prepared for a fast search. A rule is identified by its index, and the first one that applies is shown.
-struct Rules<'a> {
-    scope: &'a Scope,
-    programmes: HashMap<(String, String), usize>,
-    legal_bases: Vec<(String, usize)>,
-    /// For each group, the index of the rule.
-    included: HashMap<usize, usize>,
-    excluded: HashMap<usize, usize>,
-}
-
-impl<'a> Rules<'a> {
-    fn of(scope: &'a Scope, groups: &Groups) -> Self {
-        let mut rules = Self {
-            scope,
-            programmes: HashMap::new(),
-            legal_bases: Vec::new(),
-            included: HashMap::new(),
-            excluded: HashMap::new(),
-        };
-        let mut targets: HashMap<Target<'a>, usize> = HashMap::new();
-        for (i, rule) in scope.include.iter().enumerate() {
-            match &rule.concern {
-                Concern::Programme(programme) => drop(rules.programmes.entry(lowercase(programme)).or_insert(i)),
-                Concern::LegalBasis(text) => rules.legal_bases.push((text.to_lowercase(), i)),
-                Concern::LinkedTo(record) => drop(targets.entry(Target::of(record, groups)).or_insert(i)),
-                Concern::Record(record) => {
-                    groups.position(record).map(|group| rules.included.entry(group).or_insert(i));
+    /// How many subjects each rule brings in, and what would change if this scope replaced the one in force.
+    pub fn preview(&self, groups: &Groups, in_force: &Self) -> Preview {
+        let index = Index::new(groups, &self.exclude);
+        let mut preview = Preview { rules: Vec::new(), in_scope: 0, excluded: 0, added: 0, removed: 0 };
+        // For each subject, how many rules select it, and the last of them.
+        let mut selections = vec![(0_usize, 0_usize); groups.all().len()];
+        for (i, rule) in self.include.iter().enumerate() {
+            let mut subjects = index.subjects(&rule.concern);
+            for subject in &subjects {
+                if let Some(selection) = selections.get_mut(*subject) {
+                    *selection = (selection.0 + 1, i);
                 }
             }
+            subjects.retain(|subject| !index.excluded.contains_key(subject));
+            let examples = subjects.iter().filter_map(|subject| groups.all().get(*subject));
+            preview.rules.push(RulePreview {
+                rule: rule.concern.to_string(),
+                subjects: subjects.len() as u64,
+                only_by_this_rule: 0,
+                examples: examples.take(RulePreview::EXAMPLES_MAX).map(|group| group.name().to_owned()).collect(),
+                is_too_broad: matches!(rule.concern, Concern::Text(_)) && subjects.len() >= RulePreview::BROAD_SUBJECTS,
+            });
         }
-        for (i, rule) in scope.exclude.iter().enumerate() {
-            groups.position(&rule.record).map(|group| rules.excluded.entry(group).or_insert(i));
-        }
-        if !targets.is_empty() {
-            rules.follow_links(&targets, groups);
-        }
-        rules
-    }
-
-    fn follow_links(&mut self, targets: &HashMap<Target<'_>, usize>, groups: &Groups) {
-        let mut include = |group: usize, rule: usize| {
-            let first = self.included.entry(group).or_insert(rule);
-            *first = rule.min(*first);
-        };
-        for (i, group) in groups.all().iter().enumerate() {
-            let links: HashSet<&SourceRecord> = group.profiles().iter().flat_map(Profile::links).collect();
-            for link in links {
-                // Links can be in the records of either subject.
-                let other = Target::of(link, groups);
-                if other == Target::Group(i) {
-                    continue;
-                }
-                if let Some(rule) = targets.get(&other) {
-                    include(i, *rule);
-                }
-                if let (Target::Group(other), Some(rule)) = (other, targets.get(&Target::Group(i))) {
-                    include(other, *rule);
-                }
+        for (subject, ((rules, last), before)) in selections.into_iter().zip(in_force.apply(groups)).enumerate() {
+            let is_in_scope = rules > 0 && !index.excluded.contains_key(&subject);
+            preview.in_scope += u64::from(is_in_scope);
+            preview.excluded += u64::from(rules > 0 && !is_in_scope);
+            preview.added += u64::from(is_in_scope && !before.is_in_scope());
+            preview.removed += u64::from(!is_in_scope && before.is_in_scope());
+            if let Some(rule) = preview.rules.get_mut(last) {
+                rule.only_by_this_rule += u64::from(is_in_scope && rules == 1);
             }
         }
+        preview
     }
+}
 
-    fn standing(&self, groups: &Groups, i: usize, group: &Group) -> Standing<'a> {
-        if cfg!(any(test, feature = "testing")) {
-            assert!(groups.all().get(i).is_some_and(|known| known.records().eq(group.records())));
+fn check_spellings(violations: &mut Violations, at: &str, spellings: &[String]) {
+    if spellings.is_empty() {
+        violations.push(at, FieldProblem::Invalid.explained("expected at least one spelling"));
+    }
+    for (i, spelling) in spellings.iter().take(Scope::MAX_SPELLINGS).enumerate() {
+        let at = format!("{at}[{i}]");
+        match Phrase::new(spelling) {
+            Some(_) => check_text(violations, &at, spelling, Subject::TEXT_MAX_CHARS),
+            None => violations.push(at, FieldProblem::Invalid.explained("expected at least one word")),
         }
-        if let Some(rule) = self.excluded.get(&i).and_then(|rule| self.scope.exclude.get(*rule)) {
-            return Standing::Excluded(rule);
-        }
-        let own = group.profiles().iter().filter_map(|profile| self.first_for(profile));
-        let first = own.chain(self.included.get(&i).copied()).min();
-        first.and_then(|rule| self.scope.include.get(rule)).map_or(Standing::Outside, Standing::Included)
-    }
-
-    fn first_for(&self, profile: &Profile) -> Option<usize> {
-        let programmes =
-            profile.programmes().iter().flat_map(keys).filter_map(|key| self.programmes.get(&key).copied());
-        let acts = self
-            .legal_bases
-            .iter()
-            .filter(|(text, _)| profile.legal_basis().iter().any(|act| act.to_lowercase().contains(text.as_str())));
-        programmes.chain(acts.map(|(_, rule)| *rule)).min()
-    }
-}
-
-fn lowercase(programme: &Programme) -> (String, String) {
-    (programme.authority.to_lowercase(), programme.code.to_lowercase())
-}
-
-/// The programmes in rules that apply to a record's programme: itself, and its code under any authority.
-fn keys(programme: &Programme) -> [(String, String); 2] {
-    [lowercase(programme), ("*".to_owned(), programme.code.to_lowercase())]
-}
-
-/// The target of a link: a known subject, or a record in a list that was not imported.
-#[derive(Clone, Copy, PartialEq, Eq, Hash)]
-enum Target<'a> {
-    Group(usize),
-    Unknown(&'a SourceRecord),
-}
-
-impl<'a> Target<'a> {
-    fn of(record: &'a SourceRecord, groups: &Groups) -> Self {
-        groups.position(record).map_or(Self::Unknown(record), Self::Group)
     }
 }
 

@@ -5684,13 +5684,54 @@ pub struct ListDismissedGapsResponse {
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetScopeRequest {
     /// 0 for the version in force.
     #[prost(uint64, tag = "1")]
     pub version: u64,
+    /// Also count the subjects that a scope brings in. Nothing is changed. Nodes up to 0.2.0 answer without `preview`.
+    #[prost(bool, tag = "2")]
+    pub preview: bool,
+    /// With `preview`: the scope to count, JSON. Empty for the one in force.
+    #[prost(bytes = "vec", tag = "3")]
+    pub candidate: ::prost::alloc::vec::Vec<u8>,
 }
+/// Numbers of subjects.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ScopePreview {
+    /// For each rule that includes, in the order of the scope.
+    #[prost(message, repeated, tag = "1")]
+    pub rules: ::prost::alloc::vec::Vec<ScopeRulePreview>,
+    #[prost(uint64, tag = "2")]
+    pub in_scope: u64,
+    /// Selected by a rule, and excluded.
+    #[prost(uint64, tag = "3")]
+    pub excluded: u64,
+    /// Compared with the scope in force.
+    #[prost(uint64, tag = "4")]
+    pub added: u64,
+    #[prost(uint64, tag = "5")]
+    pub removed: u64,
+}
+/// What one rule brings in, without the excluded subjects.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ScopeRulePreview {
+    /// For example `programme US-OFAC SYRIA`.
+    #[prost(string, tag = "1")]
+    pub rule: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "2")]
+    pub subjects: u64,
+    /// Those that no other rule brings in.
+    #[prost(uint64, tag = "3")]
+    pub only_by_this_rule: u64,
+    /// The names of at most three subjects.
+    #[prost(string, repeated, tag = "4")]
+    pub examples: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// A rule by text that brings in 1000 subjects or more.
+    #[prost(bool, tag = "5")]
+    pub is_too_broad: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ScopeVersion {
     /// 0 if there is none yet.
     #[prost(uint64, tag = "1")]
@@ -5702,6 +5743,9 @@ pub struct ScopeVersion {
     pub author: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "4")]
     pub time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Only if it was requested. `document` is empty then.
+    #[prost(message, optional, tag = "5")]
+    pub preview: ::core::option::Option<ScopePreview>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ApplyScopeRequest {
@@ -8825,6 +8869,11 @@ pub struct Candidate {
     /// How likely it is, from 0 to 100.
     #[prost(uint32, tag = "6")]
     pub score: u32,
+    /// All records of the subject of `a`, and of `b`.
+    #[prost(string, repeated, tag = "7")]
+    pub records_a: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "8")]
+    pub records_b: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetSubjectRequest {
@@ -8900,6 +8949,50 @@ pub struct DecideMatchRequest {
     pub anyway: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DecideMatchesRequest {
+    /// At most 1000.
+    #[prost(message, repeated, tag = "1")]
+    pub pairs: ::prost::alloc::vec::Vec<MatchPair>,
+    /// The reason, which is stored with each decision.
+    #[prost(string, tag = "2")]
+    pub because: ::prost::alloc::string::String,
+    /// Stores nothing, and answers what would happen.
+    #[prost(bool, tag = "3")]
+    pub dry_run: bool,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Two records, and whether they are one subject.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MatchPair {
+    #[prost(string, tag = "1")]
+    pub a: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub b: ::prost::alloc::string::String,
+    #[prost(bool, tag = "3")]
+    pub is_same: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DecideMatchesResponse {
+    /// One for each pair, in the order of the request.
+    #[prost(message, repeated, tag = "1")]
+    pub results: ::prost::alloc::vec::Vec<MatchPairResult>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct MatchPairResult {
+    #[prost(enumeration = "MatchPairOutcome", tag = "1")]
+    pub outcome: i32,
+    /// The name in each record. Empty if no imported list has the record.
+    #[prost(string, tag = "2")]
+    pub name_a: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub name_b: ::prost::alloc::string::String,
+    /// Up to five of the decisions that it contradicts: stored ones, or earlier ones of the request.
+    #[prost(message, repeated, tag = "4")]
+    pub contradicts: ::prost::alloc::vec::Vec<MatchPair>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct MatchDecision {
     #[prost(string, tag = "1")]
     pub a: ::prost::alloc::string::String,
@@ -8934,6 +9027,56 @@ pub struct ListMatchDecisionsResponse {
     /// Empty after the last page.
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum MatchPairOutcome {
+    Unspecified = 0,
+    /// It was stored or, in a dry run, would be.
+    New = 1,
+    /// The same decision is in force.
+    AlreadyDecided = 2,
+    /// The same decision is earlier in the request.
+    Duplicate = 3,
+    /// Both records are the same.
+    OneRecord = 4,
+    /// No imported list has one of the records.
+    NotImported = 5,
+    Contradicts = 6,
+    /// It would join two entries of the agreed list.
+    JoinsEntries = 7,
+}
+impl MatchPairOutcome {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "MATCH_PAIR_OUTCOME_UNSPECIFIED",
+            Self::New => "MATCH_PAIR_OUTCOME_NEW",
+            Self::AlreadyDecided => "MATCH_PAIR_OUTCOME_ALREADY_DECIDED",
+            Self::Duplicate => "MATCH_PAIR_OUTCOME_DUPLICATE",
+            Self::OneRecord => "MATCH_PAIR_OUTCOME_ONE_RECORD",
+            Self::NotImported => "MATCH_PAIR_OUTCOME_NOT_IMPORTED",
+            Self::Contradicts => "MATCH_PAIR_OUTCOME_CONTRADICTS",
+            Self::JoinsEntries => "MATCH_PAIR_OUTCOME_JOINS_ENTRIES",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "MATCH_PAIR_OUTCOME_UNSPECIFIED" => Some(Self::Unspecified),
+            "MATCH_PAIR_OUTCOME_NEW" => Some(Self::New),
+            "MATCH_PAIR_OUTCOME_ALREADY_DECIDED" => Some(Self::AlreadyDecided),
+            "MATCH_PAIR_OUTCOME_DUPLICATE" => Some(Self::Duplicate),
+            "MATCH_PAIR_OUTCOME_ONE_RECORD" => Some(Self::OneRecord),
+            "MATCH_PAIR_OUTCOME_NOT_IMPORTED" => Some(Self::NotImported),
+            "MATCH_PAIR_OUTCOME_CONTRADICTS" => Some(Self::Contradicts),
+            "MATCH_PAIR_OUTCOME_JOINS_ENTRIES" => Some(Self::JoinsEntries),
+            _ => None,
+        }
+    }
 }
 /// Generated client implementations.
 pub mod match_service_client {
@@ -9123,6 +9266,32 @@ pub mod match_service_client {
                 .insert(GrpcMethod::new("comity.v1.MatchService", "DecideMatch"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Stores up to 1000 decisions together, in their order. Replaces and withdraws none: a decision that conflicts with an earlier one is
+        /// left out, and the answer says why.
+        pub async fn decide_matches(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DecideMatchesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DecideMatchesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.MatchService/DecideMatches",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.MatchService", "DecideMatches"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// The decisions of people that count now.
         pub async fn list_match_decisions(
             &mut self,
@@ -9190,6 +9359,15 @@ pub mod match_service_server {
             &self,
             request: tonic::Request<super::DecideMatchRequest>,
         ) -> std::result::Result<tonic::Response<super::MatchDecision>, tonic::Status>;
+        /// Stores up to 1000 decisions together, in their order. Replaces and withdraws none: a decision that conflicts with an earlier one is
+        /// left out, and the answer says why.
+        async fn decide_matches(
+            &self,
+            request: tonic::Request<super::DecideMatchesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DecideMatchesResponse>,
+            tonic::Status,
+        >;
         /// The decisions of people that count now.
         async fn list_match_decisions(
             &self,
@@ -9442,6 +9620,51 @@ pub mod match_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = DecideMatchSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.MatchService/DecideMatches" => {
+                    #[allow(non_camel_case_types)]
+                    struct DecideMatchesSvc<T: MatchService>(pub Arc<T>);
+                    impl<
+                        T: MatchService,
+                    > tonic::server::UnaryService<super::DecideMatchesRequest>
+                    for DecideMatchesSvc<T> {
+                        type Response = super::DecideMatchesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::DecideMatchesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as MatchService>::decide_matches(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = DecideMatchesSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(

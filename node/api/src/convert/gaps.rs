@@ -7,6 +7,7 @@ use std::str::FromStr;
 use comity_app::{Drafted, GapDraft, GapFilter, GapJudged, ScopeVersion};
 use comity_core::gaps::Gap;
 use comity_core::same_subject::NameSearch;
+use comity_core::scope::{Preview, RulePreview};
 use comity_core::{FieldProblem, Timestamp, canonical};
 use comity_proto::v1;
 use tonic::Status;
@@ -92,5 +93,17 @@ pub(crate) fn scope_version(version: &ScopeVersion, whole: bool) -> v1::ScopeVer
         document: if whole { canonical::to_vec(&version.scope) } else { Vec::new() },
         author: version.author.to_string(),
         time: time(version.at),
+        preview: None,
     }
+}
+
+pub(crate) fn scope_preview(Preview { rules, in_scope, excluded, added, removed }: Preview) -> v1::ScopePreview {
+    let rule = |RulePreview { rule, subjects, only_by_this_rule, examples, is_too_broad }| v1::ScopeRulePreview {
+        rule,
+        subjects,
+        only_by_this_rule,
+        examples,
+        is_too_broad,
+    };
+    v1::ScopePreview { rules: rules.into_iter().map(rule).collect(), in_scope, excluded, added, removed }
 }

@@ -118,12 +118,18 @@ impl v1::gap_service_server::GapService for Gaps {
     async fn get_scope(&self, request: Request<v1::GetScopeRequest>) -> Result<Response<v1::ScopeVersion>, Status> {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(SCOPE));
-        let found = match request.into_inner().version {
+        let v1::GetScopeRequest { version, preview, candidate } = request.into_inner();
+        let found = match version {
             0 => self.node.official_lists.scope().await,
             version => self.node.official_lists.scope_version(version).await.map(Some),
         };
         let found = found.map_err(status::of)?;
-        Ok(Response::new(found.map(|version| convert::scope_version(&version, true)).unwrap_or_default()))
+        let mut answer = found.map(|version| convert::scope_version(&version, !preview)).unwrap_or_default();
+        if preview {
+            let counted = self.node.official_lists.preview_scope(&candidate).await.map_err(status::of)?;
+            answer.preview = Some(convert::scope_preview(counted));
+        }
+        Ok(Response::new(answer))
     }
 
     async fn apply_scope(&self, request: Request<v1::ApplyScopeRequest>) -> Result<Response<v1::ScopeVersion>, Status> {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use comity_core::Timestamp;
 use comity_core::same_subject::Profile;
-use comity_core::scope::{Concern, Scope};
+use comity_core::scope::Scope;
 use comity_core::subject::{Slug, SourceRecord};
 
 use crate::error::{AppError, InternalError};
@@ -28,11 +28,7 @@ impl OfficialLists {
         let newest = self.newest_snapshots().await?;
         let (mut scope, at, mut lapsed) = (version.scope, version.at, Vec::new());
         for rule in std::mem::take(&mut scope.include) {
-            let record = match &rule.concern {
-                Concern::Record(record) | Concern::LinkedTo(record) => Some(record),
-                Concern::Programme(_) | Concern::LegalBasis(_) => None,
-            };
-            match record {
+            match rule.concern.record() {
                 Some(record) if self.is_id_reused(record, at, &newest).await? => {
                     lapsed.push(format!("{}, which is somebody else now", rule.concern));
                 }

@@ -5,7 +5,7 @@ use comity_core::canonical::{self, InvalidJson};
 use comity_core::gaps::{GapId, GapKind, MissingDetail};
 use comity_core::list::EntryId;
 use comity_core::marking::Marking;
-use comity_core::scope::Scope;
+use comity_core::scope::{Preview, RulePreview, Scope};
 use comity_core::subject::SourceRecord;
 use comity_core::{MemberId, RecordId, SpiffeId};
 use comity_proto::v1;
@@ -275,7 +275,27 @@ pub struct ScopeVersion {
 impl ScopeVersion {
     /// The version with this number, or the one in force for 0.
     pub async fn get(node: &Node, version: u64) -> Result<Self, CallError> {
-        Self::read(node.gaps().get_scope(v1::GetScopeRequest { version }).await?.into_inner())
+        Self::read(node.gaps().get_scope(v1::GetScopeRequest { version, ..Default::default() }).await?.into_inner())
+    }
+
+    /// Counts what a scope would bring in, or else the one in force. `None` if the node is too old for that.
+    pub async fn preview(node: &Node, scope: Option<&Scope>) -> Result<Option<Preview>, CallError> {
+        let candidate = scope.map(canonical::to_vec).unwrap_or_default();
+        let answer = node.gaps().get_scope(v1::GetScopeRequest { version: 0, preview: true, candidate }).await?;
+        let rule = |v1::ScopeRulePreview { rule, subjects, only_by_this_rule, examples, is_too_broad }| RulePreview {
+            rule,
+            subjects,
+            only_by_this_rule,
+            examples,
+            is_too_broad,
+        };
+        Ok(answer.into_inner().preview.map(|v1::ScopePreview { rules, in_scope, excluded, added, removed }| Preview {
+            rules: rules.into_iter().map(rule).collect(),
+            in_scope,
+            excluded,
+            added,
+            removed,
+        }))
     }
 
     /// Replaces the scope. The node refuses if `replaces` is not the version in force.

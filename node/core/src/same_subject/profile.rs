@@ -3,6 +3,7 @@
 use crate::designation::Designation;
 use crate::edtf::{DateRange, PartialDate};
 use crate::list::EntryId;
+use crate::phrases::{Phrase, SearchableTexts};
 use crate::proposal::PublicPart;
 use crate::same_subject::evidence::{UniqueNumber, is_craft};
 use crate::same_subject::name::ComparedName;
@@ -26,6 +27,8 @@ pub struct Profile {
     links: Vec<SourceRecord>,
     programmes: Vec<Programme>,
     legal_basis: Vec<String>,
+    /// Its names, positions, notes and reasons.
+    texts: SearchableTexts,
     listed_on: Option<PartialDate>,
     delisted_on: Option<PartialDate>,
 }
@@ -34,7 +37,7 @@ impl Profile {
     /// The profile of a record in an official list. If a later snapshot does not have the record any more, give it with `delisted_on`,
     /// the day of that snapshot. Otherwise nobody can know that it was removed.
     pub fn of(designation: &Designation) -> Self {
-        let profile = Self::new(designation.record.clone(), &designation.subject);
+        let profile = Self::new(designation.record.clone(), &designation.subject, &designation.reasons);
         let Designation { listed_on, delisted_on, .. } = *designation;
         Self { legal_basis: designation.legal_basis.clone(), listed_on, delisted_on, ..profile }
     }
@@ -46,10 +49,10 @@ impl Profile {
 
     /// The profile of a public part that is on no list. `record` is a made-up id.
     pub fn of_part(record: SourceRecord, part: &PublicPart) -> Self {
-        Self::new(record, &part.subject)
+        Self::new(record, &part.subject, &[])
     }
 
-    fn new(record: SourceRecord, subject: &Subject) -> Self {
+    fn new(record: SourceRecord, subject: &Subject, reasons: &[String]) -> Self {
         let primary = subject.primary_name();
         let others = subject.names.iter().map(|name| name.full.as_str()).filter(|name| *name != primary);
         let addresses = subject.addresses.iter().filter_map(|address| address.country);
@@ -58,6 +61,7 @@ impl Profile {
         countries.dedup();
         let forged: Vec<UniqueNumber> = subject.identifiers.iter().filter_map(UniqueNumber::forged).collect();
         let numbers = subject.identifiers.iter().filter_map(|identifier| UniqueNumber::of(identifier, subject.kind));
+        let names = subject.names.iter().map(|name| &name.full);
         Self {
             kind: subject.kind,
             names: std::iter::once(primary).chain(others).map(str::to_owned).collect(),
@@ -69,6 +73,7 @@ impl Profile {
             links: subject.links.iter().filter_map(|link| link.record.clone()).collect(),
             programmes: subject.programmes.clone(),
             legal_basis: Vec::new(),
+            texts: SearchableTexts::new(names.chain(&subject.positions).chain(&subject.notes).chain(reasons)),
             listed_on: None,
             delisted_on: None,
             record,
@@ -87,6 +92,11 @@ impl Profile {
     /// Whether one of its names matches a search.
     pub fn matches_search(&self, search: &NameSearch) -> bool {
         self.names.iter().any(|name| search.is_in(name, self.kind == SubjectKind::Person))
+    }
+
+    /// Whether a name, position, note or reason has the phrase.
+    pub(crate) fn mentions(&self, phrase: &Phrase) -> bool {
+        self.texts.contains(phrase)
     }
 
     /// The sanctions programmes that it is listed under.

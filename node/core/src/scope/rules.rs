@@ -4,9 +4,11 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
+use crate::edtf::DateRange;
 use crate::subject::{Programme, SourceRecord};
 
-/// A rule that includes subjects. In its text form it has exactly one of `programme`, `legal_basis`, `linked_to` and `record`.
+/// A rule that includes subjects. In its text form it has exactly one of `programme`, `legal_basis`, `text`, `linked_to` and `record`.
+/// `listed` can go with `programme`, and `steps` with `linked_to`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "Rule", into = "Rule")]
 pub struct Include {
@@ -25,6 +27,22 @@ pub enum Concern {
     LinkedTo(SourceRecord),
     /// One subject.
     Record(SourceRecord),
+    /// All subjects with one of these spellings, as whole words, in a name, position, note or reason.
+    Text(Vec<String>),
+    /// All subjects under a programme whose date of listing is in a period.
+    Listed(Programme, DateRange),
+    /// Like [`Self::LinkedTo`], with links followed for this many steps. They are not followed through an excluded subject.
+    LinkedWithin(SourceRecord, u8),
+}
+
+impl Concern {
+    /// The record that the rule names.
+    pub fn record(&self) -> Option<&SourceRecord> {
+        match self {
+            Self::Record(record) | Self::LinkedTo(record) | Self::LinkedWithin(record, _) => Some(record),
+            Self::Programme(_) | Self::LegalBasis(_) | Self::Text(_) | Self::Listed(..) => None,
+        }
+    }
 }
 
 impl fmt::Display for Concern {
@@ -34,6 +52,11 @@ impl fmt::Display for Concern {
             Self::LegalBasis(text) => write!(f, "legal_basis {text}"),
             Self::LinkedTo(record) => write!(f, "linked_to {record}"),
             Self::Record(record) => write!(f, "record {record}"),
+            Self::Text(spellings) => write!(f, "text {}", spellings.join(" | ")),
+            Self::Listed(programme, period) => {
+                write!(f, "programme {} {} listed {period}", programme.authority, programme.code)
+            }
+            Self::LinkedWithin(record, steps) => write!(f, "linked_to {record} steps {steps}"),
         }
     }
 }
@@ -60,34 +83,65 @@ pub(super) struct Rule {
     linked_to: Option<Text>,
     #[serde(skip_serializing_if = "Option::is_none")]
     record: Option<Text>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    text: Option<Spellings>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    listed: Option<DateRange>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    steps: Option<u8>,
     because: String,
 }
 
-/// A rule has no condition, or more than one.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) struct NotOneConcern(usize);
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(untagged, expecting = "expected a text, or a list of its spellings")]
+enum Spellings {
+    One(String),
+    Several(Vec<String>),
+}
 
-impl fmt::Display for NotOneConcern {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} of programme, legal_basis, linked_to and record: expected exactly one to a rule", self.0)
-    }
+/// The fields of a rule do not go together.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub(super) enum InvalidRule {
+    #[error("{0} of programme, legal_basis, text, linked_to and record: expected exactly one to a rule")]
+    NotOneConcern(usize),
+    #[error("`listed` needs `programme` in the same rule")]
+    ListedWithoutProgramme,
+    #[error("`steps` needs `linked_to` in the same rule")]
+    StepsWithoutLink,
 }
 
 impl TryFrom<Rule> for Include {
-    type Error = NotOneConcern;
+    type Error = InvalidRule;
 
-    fn try_from(written: Rule) -> Result<Self, NotOneConcern> {
+    fn try_from(written: Rule) -> Result<Self, InvalidRule> {
+        let Rule { programme, legal_basis, linked_to, record, text, listed, steps, because } = written;
+        if listed.is_some() && programme.is_none() {
+            return Err(InvalidRule::ListedWithoutProgramme);
+        }
+        if steps.is_some() && linked_to.is_none() {
+            return Err(InvalidRule::StepsWithoutLink);
+        }
         let concerns = [
-            written.programme.map(Concern::Programme),
-            written.legal_basis.map(Concern::LegalBasis),
-            written.linked_to.map(|Text(record)| Concern::LinkedTo(record)),
-            written.record.map(|Text(record)| Concern::Record(record)),
+            programme.map(|programme| match listed {
+                Some(period) => Concern::Listed(programme, period),
+                None => Concern::Programme(programme),
+            }),
+            legal_basis.map(Concern::LegalBasis),
+            text.map(|spellings| match spellings {
+                Spellings::One(spelling) => Concern::Text(vec![spelling]),
+                Spellings::Several(spellings) => Concern::Text(spellings),
+            }),
+            linked_to.map(|Text(record)| match steps {
+                None | Some(1) => Concern::LinkedTo(record),
+                Some(steps) => Concern::LinkedWithin(record, steps),
+            }),
+            record.map(|Text(record)| Concern::Record(record)),
         ];
         let mut concerns: Vec<Concern> = concerns.into_iter().flatten().collect();
         match (concerns.pop(), concerns.len()) {
-            (Some(concern), 0) => Ok(Self { concern, because: written.because }),
-            (None, _) => Err(NotOneConcern(0)),
-            (Some(_), others) => Err(NotOneConcern(others + 1)),
+            (Some(concern), 0) => Ok(Self { concern, because }),
+            (None, _) => Err(InvalidRule::NotOneConcern(0)),
+            (Some(_), others) => Err(InvalidRule::NotOneConcern(others + 1)),
         }
     }
 }
@@ -100,6 +154,11 @@ impl From<Include> for Rule {
             Concern::LegalBasis(text) => Self { legal_basis: Some(text), ..written },
             Concern::LinkedTo(record) => Self { linked_to: Some(Text(record)), ..written },
             Concern::Record(record) => Self { record: Some(Text(record)), ..written },
+            Concern::Text(spellings) => Self { text: Some(Spellings::Several(spellings)), ..written },
+            Concern::Listed(programme, period) => Self { programme: Some(programme), listed: Some(period), ..written },
+            Concern::LinkedWithin(record, steps) => {
+                Self { linked_to: Some(Text(record)), steps: Some(steps), ..written }
+            }
         }
     }
 }

@@ -2,7 +2,7 @@ use proptest::prelude::*;
 
 use super::*;
 use crate::designation::Designation;
-use crate::same_subject::Decision;
+use crate::same_subject::{Decision, Group, Profile};
 
 const SCOPE: &str = r#"{
     "include": [
@@ -101,12 +101,21 @@ fn a_rule_for_one_record_applies_to_its_subject() {
 fn a_rule_has_one_criterion_and_a_reason() {
     let problem = |text: &str| Scope::from_json(text.as_bytes()).unwrap_err().to_string();
     for (text, expected) in [
-        (r#"{"include":[{"because":"x"}]}"#, "0 of programme, legal_basis, linked_to and record: expected exactly one"),
+        (
+            r#"{"include":[{"because":"x"}]}"#,
+            "0 of programme, legal_basis, text, linked_to and record: expected exactly one",
+        ),
         (r#"{"include":[{"record":"us:1","legal_basis":"x","because":"x"}]}"#, "2 of programme"),
         (r#"{"include":[{"record":"us:1"}]}"#, "include[0].because: is empty"),
         (r#"{"include":[{"record":"1","because":"x"}]}"#, "such as us-ofac-sdn:9352"),
         (r#"{"include":[{"recrod":"us:1","because":"x"}]}"#, "unknown field `recrod`"),
         (r#"{"exclude":[{"record":"us:1","because":" "}]}"#, "exclude[0].because: is empty"),
+        (r#"{"include":[{"listed":"2017","because":"x"}]}"#, "`listed` needs `programme`"),
+        (r#"{"include":[{"text":"a","steps":2,"because":"x"}]}"#, "`steps` needs `linked_to`"),
+        (r#"{"include":[{"linked_to":"us:1","steps":0,"because":"x"}]}"#, "include[0].steps: 0: expected 1 to 10"),
+        (r#"{"include":[{"linked_to":"us:1","steps":11,"because":"x"}]}"#, "include[0].steps: 11: expected 1 to 10"),
+        (r#"{"include":[{"text":[],"because":"x"}]}"#, "include[0].text: expected at least one spelling"),
+        (r#"{"include":[{"text":["a","*"],"because":"x"}]}"#, "include[0].text[1]: expected at least one word"),
         (r#"{"exclude":[{"record":"us:1"}]}"#, "missing field `because`"),
     ] {
         assert!(problem(text).contains(expected), "{}", problem(text));
@@ -140,4 +149,85 @@ fn rules_that_include_nobody_are_named() {
     // A rule for linked subjects does not include the subject itself.
     assert_eq!(idle(vec![listed("us:9352", "", r#""Regulation 2018/1542""#)]), [all[0], all[2], all[3]]);
     assert_eq!(idle(vec![listed("us:1", &link("us:9352"), "")]), [all[0], all[1], all[3]]);
+}
+
+/// A scope with these rules. It must be the same after it was written and read.
+fn scope_of(rules: &[&str], excluded: &[&str]) -> Scope {
+    let include: Vec<String> = rules.iter().map(|rule| format!(r#"{{{rule},"because":"x"}}"#)).collect();
+    let exclude: Vec<String> = excluded.iter().map(|id| format!(r#"{{"record":"{id}","because":"x"}}"#)).collect();
+    let text = format!(r#"{{"include":[{}],"exclude":[{}]}}"#, include.join(","), exclude.join(","));
+    let scope = Scope::from_json(text.as_bytes()).unwrap();
+    assert_eq!(Scope::from_json(&canonical::to_vec(&scope)).unwrap(), scope);
+    scope
+}
+
+fn found(scope: &Scope, profiles: &[Profile]) -> Vec<String> {
+    let groups = Groups::new(profiles.to_vec(), &[]);
+    let found = groups.all().iter().zip(scope.apply(&groups)).filter(|(_, standing)| standing.is_in_scope());
+    found.map(|(group, _)| group.name().to_owned()).collect()
+}
+
+/// A person of the programme Syria, with more fields of the designation.
+fn designated(id: &str, more: &str) -> Profile {
+    let own = format!(r#"{{"list":"au","id":"{id}"}}"#);
+    let text = format!(
+        r#"{{"record":{own}{more},"subject":{{"kind":"person","names":[{{"full":"{id}","kind":"primary"}}],
+            "source_records":[{own}],"programmes":[{{"authority":"AU","code":"Syria"}}]}}}}"#
+    );
+    Profile::of(&Designation::from_json(text.as_bytes()).unwrap())
+}
+
+#[test]
+fn a_text_is_found_in_names_positions_notes_and_reasons() {
+    let profiles = [
+        designated("1", r#","reasons":["Works at the research centre."]"#),
+        listed("us:2", r#","positions":["RESEARCH CENTER Employee"]"#, ""),
+        listed("us:3", r#","notes":["a front for the ssrc"]"#, ""),
+        listed("us:4", r#","notes":["research centres"]"#, r#""SSRC Act""#),
+        listed("us:SSRC", "", ""),
+    ];
+    let several = scope_of(&[r#""text":["Research Centre","Research Center","SSRC"]"#], &[]);
+    assert_eq!(found(&several, &profiles), ["1", "2", "3", "SSRC"]);
+    assert_eq!(found(&scope_of(&[r#""text":"research center""#], &[]), &profiles), ["2"]);
+}
+
+#[test]
+fn a_date_of_listing_must_be_in_the_period_and_under_the_programme() {
+    let on = |id, date| designated(id, &format!(r#","listed_on":"{date}""#));
+    let profiles =
+        [on("1", "2017-08-01"), on("2", "2017-08-31"), on("3", "2017-09-01"), on("4", "2017"), designated("5", "")];
+    let of = |authority: &str, period: &str| {
+        let rule = format!(r#""programme":{{"authority":"{authority}","code":"syria"}},"listed":"{period}""#);
+        found(&scope_of(&[&rule], &[]), &profiles)
+    };
+    assert_eq!(of("au", "2017-08"), ["1", "2"]);
+    assert_eq!(of("*", "2017-08-02/2017-09"), ["2", "3"]);
+    assert_eq!(of("AU", "2017"), ["1", "2", "3", "4"]);
+    assert!(of("CA", "2017").is_empty());
+}
+
+#[test]
+fn links_are_followed_for_some_steps_but_not_through_an_excluded_subject() {
+    // A chain from 1 to 5, whose links point either way.
+    let chain = [("us:1", "us:2"), ("us:2", "us:1"), ("us:3", "us:2"), ("us:4", "us:3"), ("us:5", "us:4")];
+    let profiles = chain.map(|(id, to)| listed(id, &link(to), ""));
+    let within = |steps: u8, excluded: &[&str]| {
+        found(&scope_of(&[&format!(r#""linked_to":"us:1","steps":{steps}"#)], excluded), &profiles)
+    };
+    assert_eq!(within(1, &[]), ["2"]);
+    assert_eq!(within(3, &[]), ["2", "3", "4"]);
+    assert_eq!(within(10, &["us:1"]), ["2", "3", "4", "5"]);
+    assert_eq!(within(10, &["us:3"]), ["2"]);
+}
+
+#[test]
+fn a_preview_counts_subjects_and_marks_a_broad_text() {
+    let groups =
+        Groups::new((0..1_002).map(|id| listed(&format!("us:{id}"), r#","notes":["Syria"]"#, "")).collect(), &[]);
+    let scope = scope_of(&[r#""text":"syria""#, r#""text":["7","8"]"#, r#""record":"uk:1""#], &["us:8"]);
+    let preview = scope.preview(&groups, &scope_of(&[r#""text":["8","9"]"#], &[]));
+    let rules = preview.rules.iter().map(|rule| (rule.subjects, rule.only_by_this_rule, rule.is_too_broad));
+    assert_eq!(rules.collect::<Vec<_>>(), [(1_001, 1_000, true), (1, 0, false), (0, 0, false)]);
+    assert_eq!(preview.rules[1].examples, ["7"]);
+    assert_eq!((preview.in_scope, preview.excluded, preview.added, preview.removed), (1_001, 1, 1_000, 1));
 }

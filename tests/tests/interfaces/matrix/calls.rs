@@ -213,6 +213,12 @@ impl Caller<'_> {
                 ..Default::default()
             }
             .encode_to_vec(),
+            "MatchService/DecideMatches" => v1::DecideMatchesRequest {
+                pairs: vec![v1::MatchPair { a: "un-sc:QDi.900".into(), b: "un-sc:QDi.901".into(), is_same: false }],
+                because: "two people".into(),
+                ..Default::default()
+            }
+            .encode_to_vec(),
             "MatchService/ListMatchDecisions" => v1::ListMatchDecisionsRequest::default().encode_to_vec(),
             "GapService/ListGaps" => v1::ListGapsRequest::default().encode_to_vec(),
             "GapService/DraftGaps" => {
@@ -227,7 +233,7 @@ impl Caller<'_> {
             }
             .encode_to_vec(),
             "GapService/ListDismissedGaps" => v1::ListDismissedGapsRequest::default().encode_to_vec(),
-            "GapService/GetScope" => v1::GetScopeRequest { version: 0 }.encode_to_vec(),
+            "GapService/GetScope" => v1::GetScopeRequest::default().encode_to_vec(),
             "GapService/ApplyScope" => {
                 v1::ApplyScopeRequest { document: b"{}".to_vec(), replaces: 0, ..Default::default() }.encode_to_vec()
             }
