@@ -2,6 +2,10 @@
 
 mod candidates;
 mod review;
+mod set;
+mod shown;
+mod transfer;
+mod undecided;
 
 use clap::{Args, Subcommand};
 use comity_client::answer::{Candidate, MatchDecision, MatchedSubject, NewMatchDecision};
@@ -10,6 +14,9 @@ use comity_core::subject::SourceRecord;
 use serde::Serialize;
 
 use self::candidates::{CandidateOptions, candidates, decided, refused};
+use self::set::SetOptions;
+use self::transfer::ImportOptions;
+pub(crate) use self::undecided::Undecided;
 use crate::failure::Failure;
 use crate::page::{Page, table};
 use crate::refusal::Asked;
@@ -42,6 +49,20 @@ pub(crate) enum MatchCommand {
         after_long_help = "Examples:\n  comity match different us-ofac-sdn:900002 au-dfat:5413 --reason 'father and son'"
     )]
     Different(DecideOptions),
+    /// Show many pairs in one table, and decide that each is one subject
+    #[command(
+        after_long_help = "Examples:\n  comity match accept --min-score 90 --reason 'same names and dates of birth'\n  comity match accept -f pairs.txt --reason 'checked against the legal acts'"
+    )]
+    Accept(SetOptions),
+    /// Show many pairs in one table, and decide that each is two subjects
+    #[command(after_long_help = "Examples:\n  comity match reject --max-score 70 --reason 'namesakes'")]
+    Reject(SetOptions),
+    /// Print the scope and the decisions on pairs, without their reasons, as a file for another member
+    #[command(after_long_help = "Examples:\n  comity match export > decisions.json")]
+    Export,
+    /// Show what another member's scope and decisions would change, and take them over
+    #[command(after_long_help = "Examples:\n  comity match import decisions.json --reason 'agreed with France'")]
+    Import(ImportOptions),
     /// Show a record's subject: all its records, why they were matched, and whether it concerns the coalition
     #[command(
         after_long_help = "Examples:\n  comity match show us-ofac-sdn:9352\n  comity match show agreed:CW-2026-0001"
@@ -86,6 +107,10 @@ pub(crate) async fn run(command: MatchCommand, session: &mut Session<'_>) -> Res
         MatchCommand::List { options, .. } => list(&options, session).await,
         MatchCommand::Same(options) => record_decision(options, true, session).await,
         MatchCommand::Different(options) => record_decision(options, false, session).await,
+        MatchCommand::Accept(options) => set::run(&options, true, session).await,
+        MatchCommand::Reject(options) => set::run(&options, false, session).await,
+        MatchCommand::Export => transfer::export(session).await,
+        MatchCommand::Import(options) => transfer::import(&options, session).await,
         MatchCommand::Show { record } => show(&record, session).await,
         MatchCommand::Find { name, limit } => find(name, limit, session).await,
     }
@@ -106,11 +131,6 @@ async fn find(name: String, limit: Limit, session: &mut Session<'_>) -> Result<(
     })?;
     left_out.tell(session.output);
     Ok(())
-}
-
-/// The number of undecided candidates that concern the coalition, up to 1,000.
-pub(crate) async fn undecided(node: &Node) -> Result<usize, Failure> {
-    Ok(candidates(node, &CandidateOptions { all: false, limit: 1_000 }).await?.len())
 }
 
 /// Whether an imported list or the agreed list has this record.

@@ -43,7 +43,10 @@ pub use self::list_import::{ImportOptions, Imported, ListImport};
 pub use self::list_status::ListStatus;
 pub use self::lost_records::{LostRecord, LostRecords, WithheldShare};
 pub use self::maintenance::{Archived, StoreKeyRotation, declare_loss, start_unconfirmed};
-pub use self::matching::{Candidate, MatchDecision, MatchJoin, MatchedRecord, MatchedSubject, NewMatchDecision};
+pub use self::matching::{
+    Candidate, MatchDecision, MatchJoin, MatchPair, MatchPairOutcome, MatchPairResult, MatchedRecord, MatchedSubject,
+    NewMatchDecision,
+};
 pub use self::measure::Measure;
 pub use self::member::{KindRule, Member, MemberStatus, Person, Roster};
 pub use self::node_status::{

@@ -55,6 +55,7 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("MatchService/GetSubject", READERS, ["viewed a subject", "consultation d’un sujet"]).needs_list().reads_list(),
     Rpc::for_people("MatchService/ListSubjects", READERS, ["viewed the subjects of official lists", "consultation des sujets des listes officielles"]).needs_list().reads_list(),
     Rpc::for_people("MatchService/DecideMatch", OPERATORS, ["decided whether two records are one subject", "décision sur un possible doublon"]).needs_list().repeatable(),
+    Rpc::for_people("MatchService/DecideMatches", OPERATORS, ["previewed or decided a set of possible duplicates", "aperçu ou décision sur un ensemble de possibles doublons"]).needs_list().repeatable(),
     Rpc::for_people("MatchService/ListMatchDecisions", READERS, ["viewed decisions on duplicates", "consultation des décisions sur les doublons"]).needs_list(),
 
     Rpc::for_people("GapService/ListGaps", READERS, ["viewed gaps in the agreed list", "consultation des lacunes de la liste commune"]).needs_list().reads_list().stream(),

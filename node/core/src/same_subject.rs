@@ -9,6 +9,7 @@
 
 mod candidate;
 mod contradiction;
+mod decision_set;
 mod evidence;
 mod groups;
 mod index;
@@ -20,6 +21,7 @@ mod profile;
 
 pub use self::candidate::Candidate;
 pub use self::contradiction::Contradiction;
+pub use self::decision_set::{DECISION_SET_MAX, PairOutcome};
 pub use self::evidence::{Join, Reason};
 pub use self::groups::{Decision, Group, Groups};
 pub use self::indexed_names::IndexedNames;
@@ -37,6 +39,12 @@ impl Groups {
     /// two records is replaced, and must not be among them.
     pub fn contradiction(&self, earlier: &[Decision], new: &Decision) -> Option<Contradiction> {
         contradiction::find(self, earlier, new)
+    }
+
+    /// The outcome of each of the `new` decisions, if they are made in this order and none replaces another. `earlier` are the decisions
+    /// that these groups were made with.
+    pub fn outcomes(&self, earlier: &[Decision], new: &[Decision]) -> Vec<PairOutcome> {
+        decision_set::outcomes(self, earlier, new)
     }
 
     /// Subjects that may be the same, the most likely first, at most `max`. `matters` must be true for at least one of the two.

@@ -39,6 +39,7 @@ mod log_faults;
 mod log_kills;
 mod losses;
 mod majority_only;
+mod match_sets;
 mod membership;
 mod next_commands;
 mod notified;

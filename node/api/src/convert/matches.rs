@@ -4,7 +4,8 @@ use comity_app::{MatchedSubject, NamedCandidate};
 use comity_proto::v1;
 
 pub(crate) fn candidate(named: NamedCandidate) -> v1::Candidate {
-    let NamedCandidate { candidate, names: [name_a, name_b] } = named;
+    let NamedCandidate { candidate, names: [name_a, name_b], records } = named;
+    let [records_a, records_b] = records.map(|records| records.iter().map(ToString::to_string).collect());
     v1::Candidate {
         a: candidate.a.to_string(),
         b: candidate.b.to_string(),
@@ -12,6 +13,8 @@ pub(crate) fn candidate(named: NamedCandidate) -> v1::Candidate {
         name_b,
         because: candidate.because,
         score: candidate.score.into(),
+        records_a,
+        records_b,
     }
 }
 

@@ -6,12 +6,13 @@ use std::sync::Arc;
 use comity_app::{MatchDecided, MatchedSubject, NamedCandidate, Node};
 use comity_core::FieldProblem;
 use comity_core::access::Touched;
-use comity_core::same_subject::{Candidate, Decision, NameSearch};
+use comity_core::same_subject::{Candidate, DECISION_SET_MAX, Decision, NameSearch, PairOutcome};
+use comity_core::scope::Scope;
 use comity_core::subject::SourceRecord;
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
-use crate::caller::context;
+use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse};
 use crate::paging::page;
 use crate::repeated::Repeatable;
@@ -34,6 +35,22 @@ fn decision(decided: MatchDecided) -> v1::MatchDecision {
         time: convert::time(decided.at),
         withdrawn: Vec::new(),
     }
+}
+
+fn pair_result((outcome, [name_a, name_b]): (PairOutcome, [String; 2])) -> v1::MatchPairResult {
+    const CONTRADICTED_MAX: usize = 5;
+    let (outcome, contradicted) = match outcome {
+        PairOutcome::New => (v1::MatchPairOutcome::New, Vec::new()),
+        PairOutcome::AlreadyDecided => (v1::MatchPairOutcome::AlreadyDecided, Vec::new()),
+        PairOutcome::Duplicate => (v1::MatchPairOutcome::Duplicate, Vec::new()),
+        PairOutcome::OneRecord => (v1::MatchPairOutcome::OneRecord, Vec::new()),
+        PairOutcome::NotImported => (v1::MatchPairOutcome::NotImported, Vec::new()),
+        PairOutcome::Contradicts(decisions) => (v1::MatchPairOutcome::Contradicts, decisions),
+        PairOutcome::JoinsEntries => (v1::MatchPairOutcome::JoinsEntries, Vec::new()),
+    };
+    let pair = |it: &Decision| v1::MatchPair { a: it.a.to_string(), b: it.b.to_string(), is_same: it.is_same };
+    let contradicts = contradicted.iter().take(CONTRADICTED_MAX).map(pair).collect();
+    v1::MatchPairResult { outcome: outcome.into(), name_a, name_b, contradicts }
 }
 
 #[tonic::async_trait]
@@ -101,6 +118,45 @@ impl v1::match_service_server::MatchService for Matches {
             let decided = node.official_lists.decide_match(&author, Decision { a, b, is_same, because }, anyway).await;
             let (decided, withdrawn) = decided.map_err(status::of)?;
             Ok(v1::MatchDecision { withdrawn: withdrawn.into_iter().map(decision).collect(), ..decision(decided) })
+        };
+        Ok(Response::new(call.answer_once(decide).await?))
+    }
+
+    async fn decide_matches(
+        &self,
+        request: Request<v1::DecideMatchesRequest>,
+    ) -> Result<Response<v1::DecideMatchesResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::DecideMatchesRequest { pairs, because, dry_run, .. } = request.into_inner();
+        // Checked before the reason is copied for each pair.
+        if pairs.len() > DECISION_SET_MAX {
+            return Err(status::field("pairs", FieldProblem::TooMany { max: DECISION_SET_MAX }));
+        }
+        if because.chars().count() > Scope::BECAUSE_MAX_CHARS {
+            return Err(status::field("because", FieldProblem::empty_or_too_long(&because, Scope::BECAUSE_MAX_CHARS)));
+        }
+        let mut decisions = Vec::with_capacity(pairs.len());
+        for v1::MatchPair { a, b, is_same } in pairs {
+            decisions.push(Decision {
+                a: parse("pairs.a", &a)?,
+                b: parse("pairs.b", &b)?,
+                is_same,
+                because: because.clone(),
+            });
+        }
+        if dry_run {
+            scope.touch(Touched::resource("official-lists").by("candidates"));
+        } else if 2 * decisions.len() <= AccessScope::MAX_TOUCHED {
+            let records = decisions.iter().flat_map(|decision| [&decision.a, &decision.b]);
+            scope.touch_all(records.map(|record| Touched::resource(record.to_string())));
+        } else {
+            // The access log has no room for each record, but for each pair.
+            scope.touch_all(decisions.iter().map(|it| Touched::resource(format!("{}={}", it.a, it.b))));
+        }
+        let decide = move |node: Arc<Node>, author| async move {
+            let results = node.official_lists.decide_matches(&author, decisions, dry_run).await.map_err(status::of)?;
+            Ok(v1::DecideMatchesResponse { results: results.into_iter().map(pair_result).collect() })
         };
         Ok(Response::new(call.answer_once(decide).await?))
     }

@@ -1,7 +1,7 @@
 //! Takes a person's decision on a match, unless it contradicts earlier ones.
 
 use comity_core::reason::Reason;
-use comity_core::same_subject::{Contradiction, Decision};
+use comity_core::same_subject::{Contradiction, DECISION_SET_MAX, Decision, PairOutcome};
 use comity_core::subject::SourceRecord;
 use comity_core::{FieldProblem, SpiffeId, Violations};
 
@@ -38,9 +38,7 @@ impl OfficialLists {
             }
         }
         violations.into_result()?;
-        let Decision { a, b, is_same, because } = decision;
-        let (a, b) = if a < b { (a, b) } else { (b, a) };
-        let decision = Decision { a, b, is_same, because };
+        let decision = in_order(decision);
 
         let _guard = self.deciding.lock().await;
         let mut earlier = self.match_decisions().await?;
@@ -56,6 +54,51 @@ impl OfficialLists {
         let withdrawals = contradicted.into_iter().map(|decision| stored(decision, true, author));
         self.store.judgements().add(withdrawals.chain([new]).collect(), None).await?;
         Ok((MatchDecided { decision, author: author.clone(), at }, earlier))
+    }
+
+    /// Stores those of the decisions that conflict with no earlier one, in one transaction. Returns the outcome of each,
+    /// with the names in its two records.
+    ///
+    /// # Errors
+    /// There are too many, or a reason is missing.
+    #[boxed]
+    pub async fn decide_matches(
+        &self,
+        author: &SpiffeId,
+        decisions: Vec<Decision>,
+        dry_run: bool,
+    ) -> Result<Vec<(PairOutcome, [String; 2])>, AppError> {
+        let mut violations = Violations::default();
+        if decisions.len() > DECISION_SET_MAX {
+            violations.push("pairs", FieldProblem::TooMany { max: DECISION_SET_MAX });
+        }
+        violations.into_result()?;
+        for decision in &decisions {
+            let mut violations = Violations::default();
+            check_because(&decision.because, &mut violations);
+            violations.into_result()?;
+        }
+
+        let _guard = self.deciding.lock().await;
+        let earlier: Vec<Decision> = self.match_decisions().await?.into_iter().map(|it| it.decision).collect();
+        let groups = self.subjects_with(earlier.clone()).await?.groups;
+        let check = tokio::task::spawn_blocking(move || {
+            let name = |record: &SourceRecord| {
+                let profile =
+                    groups.of(record).and_then(|group| group.profiles().iter().find(|it| it.record() == record));
+                profile.map(|profile| profile.name().to_owned()).unwrap_or_default()
+            };
+            let names = decisions.iter().map(|decision| [name(&decision.a), name(&decision.b)]);
+            let results: Vec<_> = groups.outcomes(&earlier, &decisions).into_iter().zip(names).collect();
+            (decisions, results)
+        });
+        let (decisions, results) = check.await.map_err(|error| InternalError::Stopped(error.to_string()))?;
+        if !dry_run {
+            let new = decisions.into_iter().zip(&results).filter(|(_, (outcome, _))| *outcome == PairOutcome::New);
+            let new: Vec<_> = new.map(|(decision, _)| stored(in_order(decision), false, author)).collect();
+            self.store.judgements().add(new, None).await?;
+        }
+        Ok(results)
     }
 
     async fn contradiction(&self, earlier: &[MatchDecided], new: &Decision) -> Result<Option<Contradiction>, AppError> {
@@ -77,6 +120,12 @@ impl OfficialLists {
         let found = self.store.official_lists().designation(record).await;
         Ok(found.map_err(InternalError::Store)?.is_some())
     }
+}
+
+/// A pair is stored with its smaller record first.
+fn in_order(Decision { a, b, is_same, because }: Decision) -> Decision {
+    let (a, b) = if a < b { (a, b) } else { (b, a) };
+    Decision { a, b, is_same, because }
 }
 
 fn refusal(contradiction: &Contradiction) -> AppError {

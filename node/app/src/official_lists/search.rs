@@ -18,6 +18,8 @@ pub struct NamedCandidate {
     pub candidate: Candidate,
     /// The names of the two subjects.
     pub names: [String; 2],
+    /// All records of each of the two subjects.
+    pub records: [Vec<SourceRecord>; 2],
 }
 
 /// A subject with all its records.
@@ -54,7 +56,9 @@ impl OfficialLists {
             };
             let named = |candidate: Candidate| {
                 let names = [name(&candidate.a), name(&candidate.b)];
-                NamedCandidate { candidate, names }
+                let records = [&candidate.a, &candidate.b]
+                    .map(|record| subjects.groups.of(record).into_iter().flat_map(Group::records).cloned().collect());
+                NamedCandidate { candidate, names, records }
             };
             found.into_iter().map(named).collect()
         });

@@ -111,6 +111,9 @@ pub struct Candidate {
     /// For and against the match.
     #[serde(rename = "because")]
     pub reasons: Vec<String>,
+    /// All records of the subject of `a`, and of `b`. Empty if the node is too old to send them.
+    #[serde(skip)]
+    pub records: [Vec<SourceRecord>; 2],
 }
 
 impl Candidate {
@@ -121,8 +124,17 @@ impl Candidate {
     }
 
     fn read(candidate: v1::Candidate) -> Result<Self, CallError> {
-        let v1::Candidate { a, b, name_a, name_b, because, score } = candidate;
-        Ok(Self { a: wire::parse("a", &a)?, b: wire::parse("b", &b)?, name_a, name_b, score, reasons: because })
+        let v1::Candidate { a, b, name_a, name_b, because, score, records_a, records_b } = candidate;
+        let records = [wire::parse_all("records_a", &records_a)?, wire::parse_all("records_b", &records_b)?];
+        Ok(Self {
+            a: wire::parse("a", &a)?,
+            b: wire::parse("b", &b)?,
+            name_a,
+            name_b,
+            score,
+            reasons: because,
+            records,
+        })
     }
 }
 
@@ -183,6 +195,80 @@ impl MatchDecision {
             time: instant(decision.time.as_ref()),
             withdrawn: decision.withdrawn.into_iter().map(Self::read).collect::<Result<_, _>>()?,
         })
+    }
+}
+
+/// Two records, and whether they are one subject.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct MatchPair {
+    #[serde(serialize_with = "as_text")]
+    pub a: SourceRecord,
+    #[serde(serialize_with = "as_text")]
+    pub b: SourceRecord,
+    pub is_same: bool,
+}
+
+/// What became of one pair of a set or, in a dry run, would.
+#[derive(Debug, Clone, Serialize)]
+pub struct MatchPairResult {
+    #[serde(flatten)]
+    pub pair: MatchPair,
+    /// Empty if no imported list has the record.
+    pub name_a: String,
+    pub name_b: String,
+    pub outcome: MatchPairOutcome,
+    /// Some of the decisions that it contradicts.
+    pub contradicts: Vec<MatchPair>,
+}
+
+/// Only a new pair is stored.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum MatchPairOutcome {
+    New,
+    AlreadyDecided,
+    Duplicate,
+    OneRecord,
+    NotImported,
+    Contradicts,
+    JoinsEntries,
+    /// A newer node left it out for a reason that this version does not know.
+    Unknown,
+}
+
+impl MatchPairResult {
+    /// Stores up to 1,000 decisions with one reason, without those that conflict with earlier ones. There is one result for each pair.
+    pub async fn decide(node: &Node, pairs: &[MatchPair], reason: &str, dry_run: bool) -> Result<Vec<Self>, CallError> {
+        let to_wire = |it: &MatchPair| v1::MatchPair { a: it.a.to_string(), b: it.b.to_string(), is_same: it.is_same };
+        let request = v1::DecideMatchesRequest {
+            pairs: pairs.iter().map(to_wire).collect(),
+            because: reason.to_owned(),
+            dry_run,
+            request_id: node.request_id(),
+        };
+        let results = node.matches().decide_matches(request).await?.into_inner().results;
+        if results.len() != pairs.len() {
+            return Err(CallError::InvalidAnswer { field: "results" });
+        }
+        pairs.iter().cloned().zip(results).map(|(pair, result)| Self::read(pair, result)).collect()
+    }
+
+    fn read(pair: MatchPair, result: v1::MatchPairResult) -> Result<Self, CallError> {
+        let outcome = match result.outcome() {
+            v1::MatchPairOutcome::New => MatchPairOutcome::New,
+            v1::MatchPairOutcome::AlreadyDecided => MatchPairOutcome::AlreadyDecided,
+            v1::MatchPairOutcome::Duplicate => MatchPairOutcome::Duplicate,
+            v1::MatchPairOutcome::OneRecord => MatchPairOutcome::OneRecord,
+            v1::MatchPairOutcome::NotImported => MatchPairOutcome::NotImported,
+            v1::MatchPairOutcome::Contradicts => MatchPairOutcome::Contradicts,
+            v1::MatchPairOutcome::JoinsEntries => MatchPairOutcome::JoinsEntries,
+            v1::MatchPairOutcome::Unspecified => MatchPairOutcome::Unknown,
+        };
+        let mut contradicts = Vec::new();
+        for v1::MatchPair { a, b, is_same } in result.contradicts {
+            contradicts.push(MatchPair { a: wire::parse("a", &a)?, b: wire::parse("b", &b)?, is_same });
+        }
+        Ok(Self { pair, name_a: result.name_a, name_b: result.name_b, outcome, contradicts })
     }
 }
 

@@ -1,0 +1,155 @@
+//! `comity match accept` and `comity match reject`: one decision for many pairs.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use comity_client::answer::{Candidate, MatchPair, MatchPairResult};
+use comity_client::read_bounded;
+use comity_core::same_subject::DECISION_SET_MAX;
+use comity_core::subject::SourceRecord;
+use serde::Serialize;
+
+use super::candidates::{CandidateOptions, candidates};
+use super::shown::{self, Confirmation};
+use crate::failure::Failure;
+use crate::page::table;
+use crate::session::Session;
+
+const FILE_MAX_BYTES: u64 = 1024 * 1024;
+
+/// Which pairs are decided.
+#[derive(Debug, Clone, Args)]
+pub(crate) struct SetOptions {
+    /// Also pairs that concern neither the coalition nor its list
+    #[arg(long)]
+    all: bool,
+    /// Only pairs with at least this score
+    #[arg(long, default_value_t = 0, value_parser = clap::value_parser!(u32).range(..=100), value_name = "N")]
+    min_score: u32,
+    /// Only pairs with at most this score
+    #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(..=100), value_name = "N")]
+    max_score: u32,
+    /// Leave out the pairs with this record; can be repeated
+    #[arg(long, value_name = "LIST:ID")]
+    except: Vec<SourceRecord>,
+    /// Decide the pairs in this file instead of the proposed ones: two records on each line
+    #[arg(short, long, value_name = "FILE", conflicts_with_all = ["all", "min_score", "max_score", "except"])]
+    file: Option<PathBuf>,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct SetView {
+    /// The value for `--shown`.
+    code: String,
+    is_stored: bool,
+    pairs: Vec<MatchPairResult>,
+}
+
+pub(super) async fn run(options: &SetOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
+    let from_file = options.file.as_deref().map(|file| read(file, is_same)).transpose()?;
+    let (node, reason) = (session.node_for_long().await?, &options.confirmation.reason);
+    let mut proposed = Vec::new();
+    if from_file.is_none() {
+        session.output.working("comparing the lists");
+        let found = candidates(&node, &CandidateOptions { all: options.all, limit: 1_000 }).await?;
+        if found.len() >= DECISION_SET_MAX {
+            session.output.note(&format!(
+                "only the {DECISION_SET_MAX} likeliest pairs are considered: others follow once these are decided"
+            ));
+        }
+        proposed = options.select(found)?;
+    }
+    let pair = |it: &Candidate| MatchPair { a: it.a.clone(), b: it.b.clone(), is_same };
+    let pairs = from_file.unwrap_or_else(|| proposed.iter().map(pair).collect());
+    let pairs = shown::preview(&node, &pairs, reason).await?;
+    let mut view = SetView { code: shown::code(&pairs, &[]), is_stored: false, pairs };
+
+    let style = session.output.style();
+    let as_table = |view: &SetView| {
+        let rows = view.pairs.iter().enumerate().map(|(i, result)| {
+            let evidence = proposed.get(i).map(|it| format!("{}: {}", it.score, it.reasons.join("; ")));
+            let MatchPairResult { pair, name_a, name_b, .. } = result;
+            let outcome = shown::outcome(result, view.is_stored);
+            vec![
+                name_a.clone(),
+                pair.a.to_string(),
+                name_b.clone(),
+                pair.b.to_string(),
+                evidence.unwrap_or_default(),
+                outcome,
+            ]
+        });
+        table(&style, &["NAME", "RECORD", "OTHER NAME", "OTHER RECORD", "SCORE", "RESULT"], rows.collect())
+    };
+    let needs_answer = options.confirmation.needs_answer(shown::new(&view.pairs).count());
+    if needs_answer && options.confirmation.is_given(&view.code, &as_table(&view), session)? {
+        shown::store(&node, &mut view.pairs, reason).await?;
+        view.is_stored = true;
+    }
+    session.output.show(&view, |_| as_table(&view))?;
+    session.output.note(&shown::summary(shown::new(&view.pairs).count(), view.pairs.len(), &view.code, view.is_stored));
+    Ok(())
+}
+
+impl SetOptions {
+    fn select(&self, mut found: Vec<Candidate>) -> Result<Vec<Candidate>, Failure> {
+        let has = |it: &Candidate, record: &SourceRecord| it.a == *record || it.b == *record;
+        // A mistyped exception would decide the pair that was meant.
+        if let Some(record) = self.except.iter().find(|record| !found.iter().any(|it| has(it, record))) {
+            return Err(Failure::usage(format!("--except {record}: no proposed pair has this record"))
+                .next("comity match list"));
+        }
+        found.retain(|it| {
+            (self.min_score..=self.max_score).contains(&it.score) && !self.except.iter().any(|record| has(it, record))
+        });
+        Ok(found)
+    }
+}
+
+fn read(file: &Path, is_same: bool) -> Result<Vec<MatchPair>, Failure> {
+    let wrong = |problem: String| Failure::error(format!("{}: {problem}", file.display()));
+    let bytes = read_bounded(file, FILE_MAX_BYTES)?;
+    let text = comity_import::text::decode(&bytes).map_err(|error| wrong(error.to_string()))?;
+    parse(&text, is_same).map_err(wrong)
+}
+
+/// A tab separates the records of a line. Without one, spaces, a comma or a semicolon do.
+fn parse(text: &str, is_same: bool) -> Result<Vec<MatchPair>, String> {
+    let mut pairs = Vec::new();
+    for (line, number) in text.lines().map(str::trim).zip(1_usize..) {
+        if line.is_empty() || line.starts_with('#') {
+            continue;
+        }
+        let separators: &[char] = if line.contains('\t') { &['\t'] } else { &[' ', ',', ';'] };
+        let mut records =
+            line.split(separators).filter(|word| !word.is_empty()).map(|word| word.trim().parse::<SourceRecord>());
+        let (Some(Ok(a)), Some(Ok(b)), None) = (records.next(), records.next(), records.next()) else {
+            return Err(format!("line {number}: expected two records, such as us-ofac-sdn:9352 au-dfat:2361"));
+        };
+        pairs.push(MatchPair { a, b, is_same });
+    }
+    if pairs.len() > DECISION_SET_MAX {
+        return Err(format!("{} pairs: a set has at most {DECISION_SET_MAX}, so split the file", pairs.len()));
+    }
+    Ok(pairs)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_file_has_two_records_on_each_line_and_at_most_a_thousand_pairs() {
+        let pairs =
+            parse("# checked\r\nun-sc:1  au-dfat:2\r\n\r\nun-sc:1;au-dfat:2\nun-sc:1\tau-dfat:2", true).unwrap();
+        let pair = MatchPair { a: "un-sc:1".parse().unwrap(), b: "au-dfat:2".parse().unwrap(), is_same: true };
+        assert_eq!(pairs, vec![pair; 3]);
+        for line in ["un-sc:1", "un-sc:1 Doe", "un-sc:1 un-sc:2 un-sc:3"] {
+            assert!(parse(&format!("\n{line}"), true).unwrap_err().starts_with("line 2:"), "{line}");
+        }
+        assert_eq!(parse(&"un-sc:1 un-sc:2\n".repeat(1_000), true).unwrap().len(), 1_000);
+        assert!(parse(&"un-sc:1 un-sc:2\n".repeat(1_001), true).unwrap_err().starts_with("1001 pairs"));
+    }
+}
