@@ -148,9 +148,9 @@ async fn list(options: &CandidateOptions, session: &mut Session<'_>) -> Result<(
     session.output.show(&view, |style| {
         let rows = view.candidates.iter().map(|c| {
             let reasons = c.reasons.join("; ");
-            vec![c.score.to_string(), c.a.to_string(), c.name_a.clone(), c.b.to_string(), c.name_b.clone(), reasons]
+            vec![c.name_a.clone(), c.a.to_string(), c.name_b.clone(), c.b.to_string(), c.score.to_string(), reasons]
         });
-        table(style, &["SCORE", "RECORD", "NAME", "OTHER", "ITS NAME", "REASON"], rows.collect())
+        table(style, &["NAME", "RECORD", "OTHER NAME", "OTHER RECORD", "SCORE", "REASON"], rows.collect())
     })?;
     if view.candidates.len() >= usize::from(options.limit) {
         session.output.note(&format!("these are the {} likeliest; there may be more: --limit", options.limit));

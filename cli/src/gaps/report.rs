@@ -118,15 +118,15 @@ pub(super) async fn dismissed(selection: &Selection, session: &mut Session<'_>) 
             let decided = when::minute(d.time);
             let what = format!("{}: {}", d.kind_name.replace('_', " "), d.what);
             vec![
-                d.id.to_string(),
                 d.subject.clone(),
+                d.id.to_string(),
                 what,
                 decided,
                 wire::short_id(&d.author.to_string()),
                 d.reason.clone(),
             ]
         });
-        table(style, &["GAP", "SUBJECT", "WHAT", "DISMISSED", "BY", "REASON"], rows.collect())
+        table(style, &["SUBJECT", "GAP", "WHAT", "DISMISSED", "BY", "REASON"], rows.collect())
     })?;
     left_out.tell(session.output);
     Ok(())

@@ -60,6 +60,16 @@ pub(super) async fn run(options: &SetOptions, is_same: bool, session: &mut Sessi
             ));
         }
         proposed = options.select(found)?;
+        if is_same {
+            let all: Vec<_> = proposed.iter().map(|it| it.records.clone()).collect();
+            proposed.retain(|it| !has_namesake(&it.records, &all));
+            if proposed.len() < all.len() {
+                let pairs = comity_core::counted(all.len() - proposed.len(), "pair");
+                session.output.note(&format!(
+                    "left out: {pairs} in which a subject matches two records of one list; decide them singly: comity match review"
+                ));
+            }
+        }
     }
     let pair = |it: &Candidate| MatchPair { a: it.a.clone(), b: it.b.clone(), is_same };
     let pairs = from_file.unwrap_or_else(|| proposed.iter().map(pair).collect());
@@ -108,6 +118,15 @@ impl SetOptions {
     }
 }
 
+/// Whether one subject of a pair is also proposed for another record of the other's list. Accepting both pairs would join two subjects
+/// that this list keeps apart, such as a father and his son.
+fn has_namesake([a, b]: &[Vec<SourceRecord>; 2], all: &[[Vec<SourceRecord>; 2]]) -> bool {
+    let share_a_list = |x: &[SourceRecord], y: &[SourceRecord]| x.iter().any(|x| y.iter().any(|y| x.list == y.list));
+    let mut others = all.iter().flat_map(|[x, y]| [(x, y), (y, x)]);
+    others
+        .any(|(x, y)| [(a, b), (b, a)].into_iter().any(|(own, other)| x == own && y != other && share_a_list(y, other)))
+}
+
 fn read(file: &Path, is_same: bool) -> Result<Vec<MatchPair>, Failure> {
     let wrong = |problem: String| Failure::error(format!("{}: {problem}", file.display()));
     let bytes = read_bounded(file, FILE_MAX_BYTES)?;
@@ -139,6 +158,14 @@ fn parse(text: &str, is_same: bool) -> Result<Vec<MatchPair>, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn two_records_of_one_list_are_not_joined_through_a_third() {
+        let pairs =
+            [["un-sc:1", "au-dfat:1"], ["au-dfat:2", "un-sc:1"], ["un-sc:1", "ca-sema:1"], ["un-sc:2", "au-dfat:3"]];
+        let all = pairs.map(|pair| pair.map(|record| vec![record.parse::<SourceRecord>().unwrap()]));
+        assert_eq!(all.each_ref().map(|pair| has_namesake(pair, &all)), [true, true, false, false]);
+    }
 
     #[test]
     fn a_file_has_two_records_on_each_line_and_at_most_a_thousand_pairs() {

@@ -1,10 +1,11 @@
 //! `comity match export` and `comity match import`: a member takes over another's scope and decisions.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
 use comity_client::answer::{MatchPair, MatchPairResult, MatchedSubject, ScopeVersion};
-use comity_client::{Node, StatusCode, read_bounded};
+use comity_client::{Node, read_bounded};
 use comity_core::MemberId;
 use comity_core::scope::{Concern, Scope};
 use comity_core::subject::SourceRecord;
@@ -135,7 +136,8 @@ pub(super) async fn import(options: &ImportOptions, session: &mut Session<'_>) -
     let node = session.node_for_long().await?;
     let (own, version) = own_scope(&node).await?;
     session.output.working("comparing the decisions");
-    let (scope, rules) = merge(&node, &own, theirs).await?;
+    let names = names(&node, &theirs, &confirmation.reason).await?;
+    let (scope, rules) = merge(&node, &own, theirs, &names).await?;
     scope.check().map_err(|violations| invalid().fields(&violations))?;
     let pairs = shown::preview(&node, &pairs, &confirmation.reason).await?;
     let new_rules: Vec<String> = rules
@@ -143,6 +145,9 @@ pub(super) async fn import(options: &ImportOptions, session: &mut Session<'_>) -
         .filter(|it| it.outcome == RuleOutcome::New)
         .map(|it| format!("{}\t{}", it.rule, it.name))
         .collect();
+    if !new_rules.is_empty() {
+        report_change(&node, &scope, session).await?;
+    }
     let mut view = ImportView { member, code: shown::code(&pairs, &new_rules), is_stored: false, rules, pairs };
 
     let style = session.output.style();
@@ -166,27 +171,27 @@ pub(super) async fn import(options: &ImportOptions, session: &mut Session<'_>) -
 }
 
 /// Adds the other member's rules to the own scope, without those that conflict with it or name an unknown record.
-async fn merge(node: &Node, own: &Scope, theirs: Scope) -> Result<(Scope, Vec<RuleResult>), Failure> {
+async fn merge(
+    node: &Node,
+    own: &Scope,
+    theirs: Scope,
+    names: &BTreeMap<SourceRecord, String>,
+) -> Result<(Scope, Vec<RuleResult>), Failure> {
     let (mut scope, mut results) = (own.clone(), Vec::new());
     let mut includes: Vec<_> = own.include.iter().map(without_reason).collect();
+    let excluded: Vec<&SourceRecord> = own.exclude.iter().map(|rule| &rule.record).collect();
+    let included = own.include.iter().filter(|rule| matches!(rule.concern, Concern::Record(_)));
+    let included: Vec<&SourceRecord> = included.filter_map(|rule| rule.concern.record()).collect();
     for rule in theirs.include {
         let fields = without_reason(&rule);
-        let named = rule.concern.record();
-        let subject = match named {
-            Some(record) => subject(node, record).await?,
-            None => None,
+        let name = rule.concern.record().map(|record| names.get(record));
+        let outcome = match &rule.concern {
+            _ if includes.contains(&fields) => RuleOutcome::AlreadyDecided,
+            _ if name == Some(None) => RuleOutcome::NotImported,
+            Concern::Record(record) if is_one_of(node, record, &excluded).await? => RuleOutcome::Contradicts,
+            _ => RuleOutcome::New,
         };
-        let is_excluded = |subject: &MatchedSubject| own.exclude.iter().any(|it| has(subject, &it.record));
-        let outcome = if includes.contains(&fields) {
-            RuleOutcome::AlreadyDecided
-        } else if named.is_some() && subject.is_none() {
-            RuleOutcome::NotImported
-        } else if matches!(rule.concern, Concern::Record(_)) && subject.as_ref().is_some_and(is_excluded) {
-            RuleOutcome::Contradicts
-        } else {
-            RuleOutcome::New
-        };
-        let name = subject.map(|subject| subject.name).unwrap_or_default();
+        let name = name.flatten().cloned().unwrap_or_default();
         results.push(RuleResult { rule: format!("include {}", rule.concern), name, outcome });
         if outcome == RuleOutcome::New {
             includes.push(fields);
@@ -194,17 +199,17 @@ async fn merge(node: &Node, own: &Scope, theirs: Scope) -> Result<(Scope, Vec<Ru
         }
     }
     for rule in theirs.exclude {
-        let subject = subject(node, &rule.record).await?;
-        let is_included = |subject: &MatchedSubject| {
-            own.include.iter().any(|it| matches!(&it.concern, Concern::Record(record) if has(subject, record)))
+        let name = names.get(&rule.record);
+        let outcome = if scope.exclude.iter().any(|it| it.record == rule.record) {
+            RuleOutcome::AlreadyDecided
+        } else if name.is_none() {
+            RuleOutcome::NotImported
+        } else if is_one_of(node, &rule.record, &included).await? {
+            RuleOutcome::Contradicts
+        } else {
+            RuleOutcome::New
         };
-        let outcome = match &subject {
-            _ if scope.exclude.iter().any(|it| it.record == rule.record) => RuleOutcome::AlreadyDecided,
-            None => RuleOutcome::NotImported,
-            Some(subject) if is_included(subject) => RuleOutcome::Contradicts,
-            Some(_) => RuleOutcome::New,
-        };
-        let name = subject.map(|subject| subject.name).unwrap_or_default();
+        let name = name.cloned().unwrap_or_default();
         results.push(RuleResult { rule: format!("exclude record {}", rule.record), name, outcome });
         if outcome == RuleOutcome::New {
             scope.exclude.push(rule);
@@ -213,8 +218,14 @@ async fn merge(node: &Node, own: &Scope, theirs: Scope) -> Result<(Scope, Vec<Ru
     Ok((scope, results))
 }
 
-fn has(subject: &MatchedSubject, record: &SourceRecord) -> bool {
-    subject.records.iter().any(|it| it.record == *record)
+/// Whether the subject of a record is also that of one of the others.
+async fn is_one_of(node: &Node, record: &SourceRecord, others: &[&SourceRecord]) -> Result<bool, Failure> {
+    if others.is_empty() {
+        return Ok(false);
+    }
+    let subject = MatchedSubject::get(node, record).await;
+    let subject = subject.map_err(|error| Asked::about(record.to_string(), "comity import lists").refused(error))?;
+    Ok(subject.records.iter().any(|it| others.contains(&&it.record)))
 }
 
 impl ImportView {
@@ -242,21 +253,37 @@ fn asked() -> Asked {
     Asked::about("scope", "comity gaps scope show")
 }
 
-/// The scope in force, and its version.
+/// The rules in force, and the version of the scope. A rule about a reused record id is left out: stored again, it would apply to the id's
+/// new subject.
 async fn own_scope(node: &Node) -> Result<(Scope, u64), Failure> {
-    let found = ScopeVersion::get(node, 0).await.map_err(|error| asked().refused(error))?;
-    let scope =
-        found.scope().map_err(|error| Failure::error(format!("scope: the node's answer cannot be read: {error}")))?;
-    Ok((scope, found.version))
+    let found = ScopeVersion::effective(node).await.map_err(|error| asked().refused(error))?;
+    found.ok_or_else(|| Failure::error("scope: this needs a node of version 0.3.0 or newer").next("comity node status"))
 }
 
-/// `None` if no imported list has the record.
-async fn subject(node: &Node, record: &SourceRecord) -> Result<Option<MatchedSubject>, Failure> {
-    match MatchedSubject::get(node, record).await {
-        Ok(subject) => Ok(Some(subject)),
-        Err(error) if error.code() == Some(StatusCode::NotFound) => Ok(None),
-        Err(error) => Err(Asked::about(record.to_string(), "comity import lists").refused(error)),
+/// Says how many subjects a new scope adds and removes, and warns of rules that are too broad.
+async fn report_change(node: &Node, scope: &Scope, session: &mut Session<'_>) -> Result<(), Failure> {
+    let preview = ScopeVersion::preview(node, Some(scope)).await.map_err(|error| asked().refused(error))?;
+    if let Some(preview) = preview {
+        let added = comity_core::counted(preview.added, "subject");
+        session.output.note(&format!("the new rules add {added} to your scope, and remove {}", preview.removed));
+        for rule in preview.rules.iter().filter(|rule| rule.is_too_broad) {
+            session.output.note(&format!("warning: the rule `{}` brings in {} subjects", rule.rule, rule.subjects));
+        }
     }
+    Ok(())
+}
+
+/// The names of the subjects of the imported records that the rules name. The preview of a pair has them, for many records in one call.
+async fn names(node: &Node, scope: &Scope, reason: &str) -> Result<BTreeMap<SourceRecord, String>, Failure> {
+    let records = scope
+        .include
+        .iter()
+        .filter_map(|rule| rule.concern.record())
+        .chain(scope.exclude.iter().map(|rule| &rule.record));
+    let pairs: Vec<_> =
+        records.map(|record| MatchPair { a: record.clone(), b: record.clone(), is_same: true }).collect();
+    let found = shown::preview(node, &pairs, reason).await?.into_iter().filter(|result| !result.name_a.is_empty());
+    Ok(found.map(|result| (result.pair.a, result.name_a)).collect())
 }
 
 #[cfg(test)]

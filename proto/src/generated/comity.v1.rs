@@ -5695,6 +5695,9 @@ pub struct GetScopeRequest {
     /// With `preview`: the scope to count, JSON. Empty for the one in force.
     #[prost(bytes = "vec", tag = "3")]
     pub candidate: ::prost::alloc::vec::Vec<u8>,
+    /// Also return `effective_document`. Nodes up to 0.2.0 do not.
+    #[prost(bool, tag = "4")]
+    pub effective: bool,
 }
 /// Numbers of subjects.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -5746,6 +5749,9 @@ pub struct ScopeVersion {
     /// Only if it was requested. `document` is empty then.
     #[prost(message, optional, tag = "5")]
     pub preview: ::core::option::Option<ScopePreview>,
+    /// `document` without the rules about a record whose id a list has since given to another subject. Only if it was requested.
+    #[prost(bytes = "vec", tag = "6")]
+    pub effective_document: ::prost::alloc::vec::Vec<u8>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ApplyScopeRequest {

@@ -94,6 +94,7 @@ pub(crate) fn scope_version(version: &ScopeVersion, whole: bool) -> v1::ScopeVer
         author: version.author.to_string(),
         time: time(version.at),
         preview: None,
+        effective_document: Vec::new(),
     }
 }
 

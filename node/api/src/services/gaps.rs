@@ -118,13 +118,17 @@ impl v1::gap_service_server::GapService for Gaps {
     async fn get_scope(&self, request: Request<v1::GetScopeRequest>) -> Result<Response<v1::ScopeVersion>, Status> {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(SCOPE));
-        let v1::GetScopeRequest { version, preview, candidate } = request.into_inner();
+        let v1::GetScopeRequest { version, preview, candidate, effective } = request.into_inner();
         let found = match version {
             0 => self.node.official_lists.scope().await,
             version => self.node.official_lists.scope_version(version).await.map(Some),
         };
         let found = found.map_err(status::of)?;
-        let mut answer = found.map(|version| convert::scope_version(&version, !preview)).unwrap_or_default();
+        let mut answer = found.as_ref().map(|version| convert::scope_version(version, !preview)).unwrap_or_default();
+        if effective && let Some(version) = found {
+            let (scope, _) = self.node.official_lists.without_reused_ids(version).await.map_err(status::of)?;
+            answer.effective_document = canonical::to_vec(&scope);
+        }
         if preview {
             let counted = self.node.official_lists.preview_scope(&candidate).await.map_err(status::of)?;
             answer.preview = Some(convert::scope_preview(counted));

@@ -8,6 +8,7 @@ use comity_core::same_subject::Profile;
 use comity_core::scope::Scope;
 use comity_core::subject::{Slug, SourceRecord};
 
+use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::official_lists::OfficialLists;
 use crate::official_lists::scopes::ScopeVersion;
@@ -24,7 +25,11 @@ impl OfficialLists {
 
     /// Removes the rules about record ids that were reused after the scope was applied. Also returns descriptions of
     /// those rules.
-    pub(crate) async fn without_reused_ids(&self, version: ScopeVersion) -> Result<(Scope, Vec<String>), AppError> {
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn without_reused_ids(&self, version: ScopeVersion) -> Result<(Scope, Vec<String>), AppError> {
         let newest = self.newest_snapshots().await?;
         let (mut scope, at, mut lapsed) = (version.scope, version.at, Vec::new());
         for rule in std::mem::take(&mut scope.include) {

@@ -278,10 +278,23 @@ impl ScopeVersion {
         Self::read(node.gaps().get_scope(v1::GetScopeRequest { version, ..Default::default() }).await?.into_inner())
     }
 
+    /// The rules in force, without those about a record id that now names another subject, and the version of the scope. `None` if the
+    /// node is too old for that.
+    pub async fn effective(node: &Node) -> Result<Option<(Scope, u64)>, CallError> {
+        let request = v1::GetScopeRequest { effective: true, ..Default::default() };
+        let v1::ScopeVersion { version, effective_document, .. } = node.gaps().get_scope(request).await?.into_inner();
+        if effective_document.is_empty() {
+            return Ok((version == 0).then(|| (Scope::default(), 0)));
+        }
+        let invalid = |_| CallError::InvalidAnswer { field: "effective_document" };
+        Ok(Some((canonical::from_slice(&effective_document).map_err(invalid)?, version)))
+    }
+
     /// Counts what a scope would bring in, or else the one in force. `None` if the node is too old for that.
     pub async fn preview(node: &Node, scope: Option<&Scope>) -> Result<Option<Preview>, CallError> {
         let candidate = scope.map(canonical::to_vec).unwrap_or_default();
-        let answer = node.gaps().get_scope(v1::GetScopeRequest { version: 0, preview: true, candidate }).await?;
+        let answer =
+            node.gaps().get_scope(v1::GetScopeRequest { preview: true, candidate, ..Default::default() }).await?;
         let rule = |v1::ScopeRulePreview { rule, subjects, only_by_this_rule, examples, is_too_broad }| RulePreview {
             rule,
             subjects,

@@ -315,6 +315,14 @@ fn an_entry_covers_the_records_that_its_text_names() {
 }
 
 #[test]
+fn a_set_does_not_join_the_records_of_two_entries() {
+    let mut profiles = vec![listed("us:7", "A", ""), listed("uk:8", "B", ""), listed("au:9", "C", "")];
+    profiles.extend([entry("CW-2026-0001", "A", &["us:7"]), entry("CW-2026-0002", "B", &["uk:8"])]);
+    let new = [decision("us:7", "uk:8", true), decision("us:7", "au:9", true)];
+    assert_eq!(Groups::new(profiles, &[]).outcomes(&[], &new), [PairOutcome::JoinsEntries, PairOutcome::New]);
+}
+
+#[test]
 fn equal_names_give_candidates_with_reasons_and_never_join() {
     let profiles = vec![
         listed("us:15488", "ARMANAZI, Amr", r#","birth_dates":["1944-02-07"]"#),
