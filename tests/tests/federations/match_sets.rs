@@ -11,12 +11,16 @@ const NAMES: [&str; 4] =
 
 /// Imports the first `count` of the invented names, with the ids 1, 2, …
 async fn import(setup: &Setup, member: &str, list: &str, count: usize) {
+    import_names(setup, member, list, &NAMES[..count]).await;
+}
+
+async fn import_names(setup: &Setup, member: &str, list: &str, names: &[&str]) {
     let entity = |(name, id): (&&str, usize)| {
         format!(
             "<ENTITY><FIRST_NAME>{name}</FIRST_NAME><UN_LIST_TYPE>CHEM</UN_LIST_TYPE><REFERENCE_NUMBER>{id}</REFERENCE_NUMBER></ENTITY>"
         )
     };
-    let entities: String = NAMES.iter().zip(1..=count).map(entity).collect();
+    let entities: String = names.iter().zip(1..).map(entity).collect();
     let text = format!(
         "<CONSOLIDATED_LIST dateGenerated=\"2026-01-01T00:00:00Z\"><INDIVIDUALS></INDIVIDUALS><ENTITIES>{entities}</ENTITIES></CONSOLIDATED_LIST>"
     );
@@ -89,4 +93,9 @@ async fn the_set_that_was_shown_is_decided_and_another_member_takes_it_over() {
     assert_eq!(setup.ok("DE", Operator, &["match", "show", "au-dfat:1"]).await["scope"], "agreed with France");
     let again = setup.ok("DE", Operator, &take_over).await;
     assert!(!outcomes(&again["rules"]).contains(&"new") && !outcomes(&again["pairs"]).contains(&"new"), "{again}");
+
+    // A rule about an id that now names another subject is not passed on.
+    import_names(&setup, "FR", "us-ofac-sdn", &["BRIGHTWATER BAKERY", NAMES[1], NAMES[2], NAMES[3]]).await;
+    let exported = setup.ok("FR", Operator, &["match", "export"]).await;
+    assert_eq!(exported["include"], json!([{"record": "us-ofac-sdn:2"}, {"record": "au-dfat:3"}]));
 }
