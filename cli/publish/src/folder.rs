@@ -2,7 +2,6 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::ffi::OsString;
 use std::fs::{self, File};
 use std::io;
 use std::path::Path;
@@ -16,7 +15,7 @@ use crate::files::INDEX;
 use crate::index::Index;
 use crate::known::{KnownFolder, folders_of};
 use crate::pages::SitePages;
-use crate::part::Part;
+use crate::part::{self, Part};
 use crate::pieces::{Pieces, ReusableFolder};
 use crate::proven::Proven;
 use crate::replaced::{Prepared, Replaced};
@@ -104,7 +103,7 @@ pub(crate) fn replace(
     exchange::check_possible(&dir)?;
     let locked = File::open(parent).map_err(at(parent))?;
     locked.lock().map_err(at(parent))?;
-    let hidden = parent.join([".".as_ref(), name, ".part".as_ref()].into_iter().collect::<OsString>());
+    let hidden = parent.join(part::name_for(name));
     exchange::finish_interrupted(&dir, &hidden)?;
     let before = OldFolder::read(&dir, proven, how.replaces_edited, ready.known.as_ref(), ready.published.take())?;
     let positions = positions(&dir, before.as_ref().map(|before| &before.index), proven)?;

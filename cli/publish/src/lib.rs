@@ -49,5 +49,6 @@ pub use self::followed::{FollowedFolder, FollowedList};
 pub use self::index::{Counts, Delta, Index, IndexedFile};
 pub use self::known::KnownFolder;
 pub use self::pages::InvalidPages;
+pub use self::part::stable_path;
 pub use self::proven::Proven;
 pub use self::verify::{UnprovenFolder, VerifiedFolder, verify};

@@ -1,7 +1,9 @@
 //! The temporary folder beside the published one.
 
+use std::ffi::{OsStr, OsString};
 use std::fs;
 use std::io;
+use std::os::unix::ffi::OsStrExt as _;
 use std::os::unix::fs::{MetadataExt as _, symlink};
 use std::path::{Path, PathBuf};
 
@@ -35,6 +37,25 @@ impl Drop for Part {
             // If this fails, the next publication removes it.
             let _ = remove(&self.0);
         }
+    }
+}
+
+/// The name of the temporary folder beside the published folder of this name.
+pub(crate) fn name_for(published: &OsStr) -> OsString {
+    [".".as_ref(), published, ".part".as_ref()].into_iter().collect()
+}
+
+/// A path to `dir` that always leads to a complete publication. `here` is the working directory. A path that begins inside the folder,
+/// such as `.`, would follow the folder while it is moved aside and renewed, and it may be aside at this moment.
+pub fn stable_path(here: &Path, dir: &Path) -> PathBuf {
+    let mut usual = PathBuf::new();
+    for name in here {
+        let published = name.as_bytes().strip_prefix(b".").and_then(|name| name.strip_suffix(b".part"));
+        usual.push(published.map(OsStr::from_bytes).filter(|name| usual.join(name).is_dir()).unwrap_or(name));
+    }
+    match usual.join(dir).canonicalize() {
+        Ok(whole) if usual.starts_with(&whole) => whole,
+        _ => dir.to_owned(),
     }
 }
 
@@ -91,4 +112,22 @@ pub(crate) fn remove_page(path: &Path) -> io::Result<()> {
     // This fails if the folder is not empty.
     let _ = path.parent().map(fs::remove_dir);
     Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_path_from_inside_leads_to_the_usual_place_while_the_folder_is_aside() {
+        let home = tempfile::tempdir().unwrap();
+        let home = home.path().canonicalize().unwrap();
+        let (list, aside) = (home.join("list"), home.join(name_for("list".as_ref())));
+        for folder in [&list, &aside] {
+            fs::create_dir_all(folder.join("en")).unwrap();
+            assert_eq!(stable_path(folder, Path::new(".")), list);
+            assert_eq!(stable_path(&folder.join("en"), Path::new("..")), list);
+        }
+        assert_eq!(stable_path(&home, Path::new("list")), Path::new("list"));
+    }
 }

@@ -39,11 +39,7 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
     Ok(())
 }
 
-/// A path that always leads to a complete publication. One that begins inside the folder, such as `.`, would follow the folder while
-/// it is moved aside and renewed.
+/// A path that always leads to a complete publication, even if the command began inside the folder.
 pub(super) fn stable_path(dir: &Path) -> PathBuf {
-    match (dir.canonicalize(), std::env::current_dir()) {
-        (Ok(whole), Ok(here)) if here.starts_with(&whole) => whole,
-        _ => dir.to_owned(),
-    }
+    std::env::current_dir().map_or_else(|_| dir.to_owned(), |here| comity_publish::stable_path(&here, dir))
 }
