@@ -1,14 +1,22 @@
 //! `comity approve`: the second person's decision on a requested action.
 
+mod calls;
 mod change;
+mod item_page;
 mod outcome;
 mod seen;
+mod set_decision;
+mod set_page;
+mod set_signing;
+mod shown_items;
+mod status;
+mod strike;
 mod summary;
 
 use clap::{Subcommand, ValueEnum};
+use comity_client::Node;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, ListedAlready};
 use comity_client::signing::{self, ToSign};
-use comity_client::{CallError, Node};
 use comity_core::approval::{ApprovalId, ApprovalWarning};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Command;
@@ -17,6 +25,8 @@ use comity_core::same_subject::NameSearch;
 use comity_identity::SigningKeyFile;
 use serde::Serialize;
 
+use self::calls::{about, get, key_file, not_approved};
+pub(crate) use self::set_signing::deferred_set;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::{Page, clean, table};
@@ -46,20 +56,33 @@ pub(crate) enum ApproveCommand {
         limit: u32,
     },
     /// Show everything that an approver needs in order to decide
+    ///
+    /// A set of many items begins with a summary. Its texts follow in pages, first those that need attention.
+    #[command(
+        after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve show A-7K3M9QXT --page 2"
+    )]
     Show {
         /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
+        #[command(flatten)]
+        pages: set_page::Pages,
     },
     /// Approve an action and carry it out
     ///
     /// The author cannot approve their own action, in any role. If the member requires personal signatures, the command
-    /// to sign is shown, and then signed with the context's signing key.
-    #[command(after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve yes A-7K3M9QXT")]
+    /// to sign is shown, and then signed with the context's signing key. A set ends with exit code 1 if an item that was
+    /// not struck could not be done.
+    #[command(
+        after_long_help = "Examples:\n  comity approve show A-7K3M9QXT\n  comity approve yes A-7K3M9QXT\n  comity approve yes A-7K3M9QXT --strike 3,17"
+    )]
     Yes {
         /// The approval, such as A-7K3M9QXT
         #[arg(value_parser = typed::approval)]
         id: String,
+        /// For a set: leave out these items, named by their numbers or ids
+        #[arg(long, value_name = "ITEM", value_delimiter = ',')]
+        strike: Vec<String>,
         /// Do not ask before signing
         #[arg(long)]
         yes: bool,
@@ -99,12 +122,16 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
         ApproveCommand::List { all, name, status, limit } => {
             list(session, &Filter { all, name, status }, limit as usize).await
         }
-        ApproveCommand::Show { id } => {
+        ApproveCommand::Show { id, pages } => {
             let node = session.node().await?;
             let approval = get(&node, &full_id(&node, id).await?).await?;
+            if approval.set.is_some() {
+                let node = session.node_for_long().await?;
+                return set_page::show(session, &node, &approval, pages).await;
+            }
             show(session, &node, approval)
         }
-        ApproveCommand::Yes { id, yes } => approve(session, id, yes).await,
+        ApproveCommand::Yes { id, strike, yes } => approve(session, id, &strike, yes).await,
         ApproveCommand::Sign { id, yes } => sign(session, id, yes).await,
         ApproveCommand::No { id, reason } => {
             let node = session.node().await?;
@@ -149,10 +176,6 @@ fn whole_id(typed: &str) -> Result<ApprovalId, Failure> {
     })
 }
 
-fn about(id: &ApprovalId) -> Asked {
-    Asked::about(format!("approval {id}"), format!("comity approve show {id}"))
-}
-
 async fn withdraw(session: &mut Session<'_>, id: String) -> Result<(), Failure> {
     let node = session.node().await?;
     let id = full_id(&node, id).await?;
@@ -173,13 +196,7 @@ pub(crate) async fn deferred(
     let approval = match node.signing_key() {
         Some(key) if let Some(waiting) = approval.to_sign(node)? => {
             if !is_asked(&waiting.command) {
-                let message = format!(
-                    "approval {}: the node asks to sign something other than what was requested: {}; nothing was signed",
-                    approval.id,
-                    waiting.in_words()
-                );
-                let next = format!("comity approve no {} --reason TEXT", approval.id);
-                return Err(Failure::new(Exit::VerificationFailed, message).next(next));
+                return Err(status::not_requested(&approval.id, &waiting.in_words()));
             }
             waiting.ensure_text()?;
             let key = signing::load(key)?;
@@ -187,16 +204,12 @@ pub(crate) async fn deferred(
             add_signature(node, &approval.id, &signing::sign(&waiting.command, &key)).await?
         }
         None if approval.needs_signature() => {
-            session.output.note(&format!(
-                "this member requires personal signatures, and the context names no signing key\nnext:  comity approve sign {} \
-                 with a context that names yours (comity context add ... --signing-key FILE)",
-                approval.id
-            ));
+            status::note_unsigned(session, &approval.id);
             approval
         }
         _ => approval,
     };
-    report_pending(session, approval)
+    status::report_pending(session, &approval, &approval)
 }
 
 /// Prints the node's warnings about a waiting action.
@@ -216,20 +229,6 @@ fn warn(session: &mut Session<'_>, approval: &Approval) {
     }
 }
 
-fn report_pending(session: &mut Session<'_>, view: Approval) -> Result<(), Failure> {
-    let waits = format!("waits for approval {0}: another person runs  comity approve yes {0}", view.id);
-    session.output.show(&view, |_| format!("{}\n{waits}", clean(&summary::of(&view))))?;
-    if session.output.format() != crate::output::Format::Table {
-        session.output.note(&waits);
-    }
-    Ok(())
-}
-
-async fn get(node: &Node, id: &ApprovalId) -> Result<Approval, Failure> {
-    let asked = Asked::about(format!("approval {id}"), "comity approve list --all");
-    Approval::get(node, id).await.map_err(|s| asked.refused(s))
-}
-
 fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Failure> {
     let to_sign = view.to_sign(node)?;
     seen::remember(session, &view);
@@ -238,20 +237,7 @@ fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Fa
     let over = why_not_approvable(&view).filter(|_| is_pending);
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
-        page.heading(&format!("{}  {}", view.id, summary::of(&view)));
-        page.field("kind", &view.kind_name);
-        page.field("status", view.state.as_str());
-        page.field("about", &view.resource);
-        page.field("author", view.author.to_string());
-        page.field("requested", when::local(view.create_time));
-        page.field("decided by", view.decided_by.as_ref().map(ToString::to_string).unwrap_or_default());
-        page.field("decided", when::local(view.decide_time));
-        page.field("expires", when::local(view.expire_time));
-        page.field("outcome", outcome::in_words(&view));
-        if view.signatures_needed > 0 {
-            let who = if view.signed_by.is_empty() { "nobody yet".to_owned() } else { view.signed_by.join(", ") };
-            page.field("signatures", format!("{} of {}: {who}", view.signed_by.len(), view.signatures_needed));
-        }
+        status::show(&mut page, &view);
         if let Some(over) = &over {
             page.heading("Cannot be approved any more");
             page.prose(over);
@@ -269,11 +255,7 @@ fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Fa
                 page.heading("Details");
                 page.json(&rest);
             }
-            (None, Some(unknown)) => {
-                page.heading("Details that this version of comity does not know");
-                page.prose("They are shown whole, as the node sent them. Read all of them, or upgrade comity.");
-                page.json(unknown);
-            }
+            (None, Some(unknown)) => change::show_unknown(&mut page, unknown),
             (None, None) => {}
         }
         if let (Some(to_sign), Some(command)) = (&to_sign, &view.command) {
@@ -396,34 +378,38 @@ async fn list(session: &mut Session<'_>, wanted: &Filter, limit: usize) -> Resul
     Ok(())
 }
 
-async fn approve(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Failure> {
+async fn approve(session: &mut Session<'_>, id: String, strike: &[String], yes: bool) -> Result<(), Failure> {
     let node = session.node().await?;
     let id = full_id(&node, id).await?;
     let approval = get(&node, &id).await?;
-    seen::ensure_shown(session, &approval)?;
+    seen::ensure_shown(session, &approval).map_err(|failure| strike::repeat_in(failure, &id, strike))?;
     warn(session, &approval);
+    if approval.set.is_some() {
+        let node = session.node_for_long().await?;
+        return set_decision::approve(session, &node, &approval, strike, yes).await;
+    }
+    if !strike.is_empty() {
+        let message = format!("approval {id} is not a set, so there is nothing to strike; nothing was approved");
+        return Err(Failure::usage(message).next(format!("comity approve show {id}")));
+    }
     let signature =
         approval.to_sign(&node)?.map(|waiting| confirm_and_sign(session, &node, &waiting, yes)).transpose()?;
     let approved = Approval::approve(&node, &id, &approval.etag, signature.as_ref()).await;
     report_decided(session, approved.map_err(|error| not_approved(&id, error))?)
 }
 
-fn not_approved(id: &ApprovalId, error: CallError) -> Failure {
-    let next = error.reason().and_then(|reason| outcome::after_failure(id, reason));
-    next.into_iter().fold(about(id).refused(error), Failure::next)
-}
-
 async fn sign(session: &mut Session<'_>, id: String, yes: bool) -> Result<(), Failure> {
     let node = session.node().await?;
     let id = &full_id(&node, id).await?;
     let approval = get(&node, id).await?;
-    let Some(waiting) = approval.to_sign(&node)? else {
-        let message = format!("approval {id}: there is nothing to sign");
-        return Err(Failure::new(Exit::Conflict, message).next(format!("comity approve show {id}")));
-    };
+    if approval.set.is_some() {
+        let node = session.node_for_long().await?;
+        return set_signing::sign(session, &node, &approval, yes).await;
+    }
+    let waiting = approval.to_sign(&node)?.ok_or_else(|| status::nothing_to_sign(id))?;
     let signature = confirm_and_sign(session, &node, &waiting, yes)?;
     let approval = add_signature(&node, id, &signature).await?;
-    report_pending(session, approval)
+    status::report_pending(session, &approval, &approval)
 }
 
 /// Shows the command, asks for confirmation on a terminal, and signs it.
@@ -433,10 +419,7 @@ fn confirm_and_sign(
     waiting: &ToSign,
     yes: bool,
 ) -> Result<EnvelopeSignature, Failure> {
-    let path = node.signing_key().ok_or_else(|| {
-        Failure::error("this member requires personal signatures, and the context names no signing key")
-            .next("comity context add NAME ... --signing-key FILE; comity pki person makes one")
-    })?;
+    let path = key_file(node)?;
     waiting.ensure_text()?;
     let key = signing::load(path)?;
     ask_to_sign(session, waiting, &key, yes)?;

@@ -1,33 +1,31 @@
 //! `comity ballot`: the coalition's decisions, and this member's votes, holds and objections.
 
+mod chosen;
+mod list;
+mod many;
 mod next;
 pub(crate) mod outcome;
 mod show;
 
-use clap::{Subcommand, ValueEnum};
+use clap::Subcommand;
 use comity_client::answer::{Ballot, BallotError, BallotFilter, BallotState};
-use comity_client::wire::text_or_empty;
 use comity_client::{BallotAction, Node, signing};
 use comity_core::MemberId;
-use comity_core::list;
+use comity_core::list::Choice;
 use comity_core::reason::Reason;
-use serde::Serialize;
 
+use self::chosen::{ManyBallots, Named};
 use crate::failure::Failure;
-use crate::member_codes::in_cell;
-use crate::output::Format;
-use crate::page::table;
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{approve, typed, when, wire};
-
-/// The most open ballots that are fetched.
-const OPEN_MAX: usize = 100_000;
+use crate::{approve, typed, wire};
 
 /// The verbs of `comity ballot`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum BallotCommand {
     /// List ballots, newest first
+    ///
+    /// Six or more that were tabled together share a row of the table. JSON and YAML have each ballot.
     List {
         /// Only open ballots, sorted by deadline
         #[arg(long)]
@@ -41,6 +39,9 @@ pub(crate) enum BallotCommand {
         /// Only those adopted by silence while this member was absent
         #[arg(long, conflicts_with = "open")]
         missed: bool,
+        /// A row for each ballot, also for those that were tabled together
+        #[arg(long)]
+        each: bool,
         /// Show at most this many
         #[arg(long, default_value_t = 100, value_parser = clap::value_parser!(u32).range(1..=100_000), value_name = "N")]
         limit: u32,
@@ -56,17 +57,19 @@ pub(crate) enum BallotCommand {
     },
     /// Cast this member's vote; another person must approve
     ///
-    /// Under the silence procedure, a no is an objection and ends the ballot.
+    /// Under the silence procedure, a no is an objection and ends the ballot. The same vote on up to 1,000 listings and
+    /// amendments needs one approval.
     #[command(
-        after_long_help = "Examples:\n  comity ballot vote 3f9a01 yes\n  comity ballot vote 3f9a01 no --reason 'the second alias is another man'\n  comity ballot vote 3f9a01 yes --correct"
+        override_usage = "comity ballot vote [OPTIONS] <BALLOT>... <yes|no|abstain>\n       comity ballot vote [OPTIONS] <--all-open|--file <FILE>> <yes|no|abstain>",
+        after_long_help = "Examples:\n  comity ballot vote 3f9a01 yes\n  comity ballot vote 3f9a01 no --reason 'the second alias is another man'\n  comity ballot vote 3f9a01 yes --correct\n  comity ballot vote --all-open yes --from FR --except 3f9a01,77c2e0\n  comity ballot vote --file agreed.txt yes"
     )]
     Vote {
         /// The ballot's id, or its first digits
-        #[arg(value_parser = typed::ballot)]
-        ballot: String,
-        /// The vote
-        #[arg(value_enum)]
-        choice: Choice,
+        ballot: Option<String>,
+        /// More ballots, and last the vote: yes, no or abstain
+        choice: Vec<String>,
+        #[command(flatten)]
+        many: ManyBallots,
         /// The reason, which all members see
         #[arg(long, default_value = "", value_name = "TEXT")]
         reason: String,
@@ -80,12 +83,19 @@ pub(crate) enum BallotCommand {
     /// Confirm that a person of this member has read a ballot
     ///
     /// This needs no approval, because it decides nothing. Under the silence procedure, a member that does not
-    /// acknowledge in time is absent and is not counted.
-    #[command(after_long_help = "Examples:\n  comity ballot acknowledge 3f9a01")]
+    /// acknowledge in time is absent and is not counted. Up to 1,000 listings and amendments can be acknowledged at once.
+    #[command(
+        after_long_help = "Examples:\n  comity ballot acknowledge 3f9a01\n  comity ballot acknowledge --all-open --from FR"
+    )]
     Acknowledge {
-        /// The ballot's id, or its first digits
-        #[arg(value_parser = typed::ballot)]
-        ballot: String,
+        /// The ballots' ids, or their first digits
+        #[arg(value_parser = typed::ballot, value_name = "BALLOT")]
+        ballots: Vec<String>,
+        #[command(flatten)]
+        many: ManyBallots,
+        /// Do not ask before signing many
+        #[arg(long)]
+        yes: bool,
     },
     /// Pause the period of a silence procedure; another person must approve
     ///
@@ -148,30 +158,9 @@ pub(crate) enum BallotCommand {
     },
 }
 
-/// How a member votes.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, ValueEnum)]
-pub(crate) enum Choice {
-    /// In favour
-    Yes,
-    /// Against
-    No,
-    /// Neither in favour nor against
-    Abstain,
-}
-
-impl Choice {
-    fn to_core(self) -> list::Choice {
-        match self {
-            Self::Yes => list::Choice::Yes,
-            Self::No => list::Choice::No,
-            Self::Abstain => list::Choice::Abstain,
-        }
-    }
-}
-
 pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
-        BallotCommand::List { open, name, status, missed, limit } => {
+        BallotCommand::List { open, name, status, missed, each, limit } => {
             let filter = BallotFilter {
                 open_only: open,
                 name: name.unwrap_or_default(),
@@ -179,17 +168,24 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
                 missed_only: missed,
                 proposals: Vec::new(),
             };
-            list(session, &filter, limit as usize).await
+            list::list(session, &filter, limit as usize, each).await
         }
         BallotCommand::Show { ballot } => {
             let node = session.node().await?;
             let ballot = find(&node, &ballot).await?;
             show(session, &node, &ballot)
         }
-        BallotCommand::Vote { ballot, choice, reason, correct, yes } => {
-            ask(session, &ballot, BallotAction::Vote { choice: choice.to_core(), reason, correct }, yes).await
+        BallotCommand::Vote { ballot, choice, many, reason, correct, yes } => {
+            let (ballots, choice) = ballots_and_choice(ballot.into_iter().chain(choice).collect())?;
+            match many.with(ballots)? {
+                Named::One(ballot) => ask(session, &ballot, BallotAction::Vote { choice, reason, correct }, yes).await,
+                Named::Many(chosen) => many::vote(session, &chosen, many::Vote { choice, reason, correct }, yes).await,
+            }
         }
-        BallotCommand::Acknowledge { ballot } => acknowledge(session, &ballot).await,
+        BallotCommand::Acknowledge { ballots, many, yes } => match many.with(ballots)? {
+            Named::One(ballot) => acknowledge(session, &ballot).await,
+            Named::Many(chosen) => many::acknowledge(session, &chosen, yes).await,
+        },
         BallotCommand::Hold { ballot, reason } => ask(session, &ballot, BallotAction::Hold { reason }, false).await,
         BallotCommand::ExtendHold { ballot, holder } => {
             ask(session, &ballot, BallotAction::ExtendHold { holder }, false).await
@@ -202,13 +198,28 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
     }
 }
 
+/// The last word is the vote. clap cannot split them, because options may stand between the words.
+fn ballots_and_choice(mut words: Vec<String>) -> Result<(Vec<String>, Choice), Failure> {
+    let choice = match words.pop().unwrap_or_default().trim().to_lowercase().as_str() {
+        "yes" => Choice::Yes,
+        "no" => Choice::No,
+        "abstain" => Choice::Abstain,
+        other => {
+            let found = if other.is_empty() { String::new() } else { format!(", not `{other}`") };
+            let failure = Failure::usage(format!("expected the vote as the last word: yes, no or abstain{found}"));
+            return Err(failure.next("comity ballot vote --help"));
+        }
+    };
+    Ok((words.iter().filter_map(|word| typed::ballot(word).ok()).collect(), choice))
+}
+
 /// Requests approval for an action. One that ends the ballot must be confirmed first.
 async fn ask(session: &mut Session<'_>, digits: &str, action: BallotAction, yes: bool) -> Result<(), Failure> {
     let node = session.node().await?;
     let ballot = find(&node, digits).await?;
     let digits = short_id(&ballot);
     let ends = match action {
-        BallotAction::Vote { choice: list::Choice::No, .. } if ballot.silence.is_some() => {
+        BallotAction::Vote { choice: Choice::No, .. } if ballot.silence.is_some() => {
             Some(format!("silence decides ballot {digits}: a no objects to it and ends it"))
         }
         BallotAction::Object { .. } => Some(format!("an objection ends ballot {digits}")),
@@ -290,62 +301,4 @@ impl StatusFilter {
             Self::Withdrawn => BallotState::Withdrawn,
         }
     }
-}
-
-async fn list(session: &mut Session<'_>, filter: &BallotFilter, limit: usize) -> Result<(), Failure> {
-    let node = session.node().await?;
-    let asked = Asked::about("ballots", "comity node status");
-    // Tables sort open ballots by deadline, so fetch all before applying the limit. JSON and YAML have the newest
-    // first.
-    let by_due = filter.open_only && session.output.format() == Format::Table;
-    let fetch_max = if by_due { OPEN_MAX } else { limit };
-    let (mut ballots, mut more) = Ballot::list(&node, filter, fetch_max).await.map_err(|error| asked.refused(error))?;
-    if by_due {
-        ballots.sort_by_key(|ballot| ballot.due_time.unwrap_or(jiff::Timestamp::MAX));
-        more |= ballots.len() > limit;
-        ballots.truncate(limit);
-    }
-    let view = BallotsView { ballots };
-    session.output.show(&view, |style| {
-        let rows = view.ballots.iter().map(|b| {
-            let what = if b.subject.is_empty() { b.motion.clone() } else { b.subject.clone() };
-            let or_dash = |text: String| if text.is_empty() { "-".to_owned() } else { text };
-            vec![
-                what,
-                short_id(b),
-                b.kind.to_string(),
-                b.state.to_string(),
-                details(b),
-                or_dash(when::minute(b.due_time)),
-                b.proposer.to_string(),
-                or_dash(text_or_empty(b.entry.as_ref())),
-                when::day_of(&when::minute(b.table_time)),
-            ]
-        });
-        let headings =
-            ["WHAT", "BALLOT", "KIND", "STATUS", "DETAILS", "DUE (LIST TIME)", "PROPOSER", "ENTRY", "TABLED"];
-        table(style, &headings, rows.collect())
-    })?;
-    if more {
-        session.output.note(&format!("there are more than {limit}: ask for more with --limit"));
-    }
-    Ok(())
-}
-
-/// The votes or the presence in a few characters.
-fn details(ballot: &Ballot) -> String {
-    match &ballot.silence {
-        Some(silence) if silence.active_holds().next().is_some() => "on hold".into(),
-        Some(silence) if ballot.state == BallotState::Adopted && !silence.absent.is_empty() => {
-            format!("without {}", in_cell(&silence.absent))
-        }
-        Some(silence) => format!("{}/{} present", silence.acknowledged.len(), silence.presence_needed),
-        None if ballot.needed > 0 => format!("{}/{} yes", ballot.count(list::Choice::Yes), ballot.needed),
-        None => format!("{} keep", ballot.count(list::Choice::No)),
-    }
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct BallotsView {
-    ballots: Vec<Ballot>,
 }

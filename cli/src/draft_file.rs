@@ -107,67 +107,90 @@ impl fmt::Display for Place {
     }
 }
 
-/// Reads a draft of a record from a path, or from standard input if the path is `-`. A text that begins with `{` is
-/// read as JSON, any other as YAML.
-///
-/// # Errors
-/// The file cannot be read, or it is not a valid document of that kind.
-pub fn read(kind: RecordKind, source: &str) -> Result<Versioned<Document, VersionId>, DraftFileError> {
-    fn read_kind<T: DeserializeOwned>(
-        source: &str,
-        kind: fn(T) -> Document,
-    ) -> Result<(Option<VersionId>, Document), DraftFileError> {
-        read_as(source).map(|Versioned { version, document }| (version, kind(document)))
-    }
-    let (version, document) = match kind {
-        RecordKind::Proposal => read_kind(source, Document::Proposal),
-        RecordKind::Opinion => read_kind(source, Document::Opinion),
-        RecordKind::Incident => read_kind(source, Document::Incident),
-        RecordKind::Evidence => read_kind(source, Document::Evidence),
-        RecordKind::Request => read_kind(source, Document::Request),
-        RecordKind::Grant => read_kind(source, Document::Grant),
-        RecordKind::Recall => read_kind(source, Document::Recall),
-        RecordKind::DelistingRequest => read_kind(source, Document::DelistingRequest),
-        RecordKind::DelistingRefusal => read_kind(source, Document::DelistingRefusal),
-    }?;
-    let checked = match &document {
-        Document::Proposal(proposal) => check(proposal),
-        other => other.check(),
-    };
-    checked.map_err(|violations| DraftFileError::Invalid { file: name_of(source), violations })?;
-    Ok(Versioned { version, document })
+/// The normalized text of a file. A text that begins with `{` is parsed as JSON, any other as YAML.
+#[derive(Debug, Clone)]
+pub(crate) struct DraftText {
+    /// The file's name in messages.
+    pub(crate) file: String,
+    pub(crate) text: String,
 }
 
-/// Parses any YAML or JSON document. The caller validates it.
+impl DraftText {
+    /// Reads a path, or standard input if the path is `-`.
+    pub(crate) fn read(source: &str) -> Result<Self, DraftFileError> {
+        if source == "-" {
+            return Self::read_from(&name_of(source), io::stdin().lock());
+        }
+        let file =
+            File::open(source).map_err(|error| DraftFileError::Read { file: source.to_owned(), source: error })?;
+        Self::read_from(source, file)
+    }
+
+    fn read_from(file: &str, input: impl Read) -> Result<Self, DraftFileError> {
+        let name = || file.to_owned();
+        let mut bytes = Vec::new();
+        let read = input.take(FILE_MAX_BYTES + 1).read_to_end(&mut bytes);
+        read.map_err(|source| DraftFileError::Read { file: name(), source })?;
+        if bytes.len() as u64 > FILE_MAX_BYTES {
+            return Err(DraftFileError::TooLarge { file: name() });
+        }
+        let text = text::decode(&bytes).map_err(|error| DraftFileError::NotUtf8 { file: name(), line: error.line })?;
+        Self::normalized(name(), &text)
+    }
+
+    pub(crate) fn normalized(file: String, text: &str) -> Result<Self, DraftFileError> {
+        match typed::document(text) {
+            Err(LongList { path }) => Err(DraftFileError::LongList { file, path }),
+            Ok(text) if text.trim().is_empty() => Err(DraftFileError::Empty { file }),
+            Ok(text) => Ok(Self { file, text }),
+        }
+    }
+
+    /// Parses any document. The caller validates it.
+    pub(crate) fn parse<T: DeserializeOwned>(&self) -> Result<T, DraftFileError> {
+        let Self { file, text } = self;
+        if text.trim_start().starts_with('{') { json(file, text) } else { yaml(file, text) }
+    }
+
+    /// Parses and checks the draft of a record.
+    pub(crate) fn document(&self, kind: RecordKind) -> Result<Versioned<Document, VersionId>, DraftFileError> {
+        let (version, document) = match kind {
+            RecordKind::Proposal => self.parse_kind(Document::Proposal),
+            RecordKind::Opinion => self.parse_kind(Document::Opinion),
+            RecordKind::Incident => self.parse_kind(Document::Incident),
+            RecordKind::Evidence => self.parse_kind(Document::Evidence),
+            RecordKind::Request => self.parse_kind(Document::Request),
+            RecordKind::Grant => self.parse_kind(Document::Grant),
+            RecordKind::Recall => self.parse_kind(Document::Recall),
+            RecordKind::DelistingRequest => self.parse_kind(Document::DelistingRequest),
+            RecordKind::DelistingRefusal => self.parse_kind(Document::DelistingRefusal),
+        }?;
+        let checked = match &document {
+            Document::Proposal(proposal) => check(proposal),
+            other => other.check(),
+        };
+        checked.map_err(|violations| DraftFileError::Invalid { file: self.file.clone(), violations })?;
+        Ok(Versioned { version, document })
+    }
+
+    fn parse_kind<T: DeserializeOwned>(
+        &self,
+        kind: fn(T) -> Document,
+    ) -> Result<(Option<VersionId>, Document), DraftFileError> {
+        self.parse().map(|Versioned { version, document }| (version, kind(document)))
+    }
+}
+
+/// Reads and parses any YAML or JSON document. The caller validates it.
 ///
 /// # Errors
 /// The file cannot be read, or does not have the document's fields.
 pub fn read_as<T: DeserializeOwned>(source: &str) -> Result<T, DraftFileError> {
-    if source == "-" {
-        return read_from(&name_of(source), io::stdin().lock());
-    }
-    let file = File::open(source).map_err(|error| DraftFileError::Read { file: source.to_owned(), source: error })?;
-    read_from(source, file)
+    DraftText::read(source)?.parse()
 }
 
 pub(crate) fn name_of(source: &str) -> String {
     if source == "-" { "standard input".to_owned() } else { source.to_owned() }
-}
-
-fn read_from<T: DeserializeOwned>(file: &str, input: impl Read) -> Result<T, DraftFileError> {
-    let name = || file.to_owned();
-    let mut bytes = Vec::new();
-    let read = input.take(FILE_MAX_BYTES + 1).read_to_end(&mut bytes);
-    read.map_err(|source| DraftFileError::Read { file: name(), source })?;
-    if bytes.len() as u64 > FILE_MAX_BYTES {
-        return Err(DraftFileError::TooLarge { file: name() });
-    }
-    let text = text::decode(&bytes).map_err(|error| DraftFileError::NotUtf8 { file: name(), line: error.line })?;
-    let text = typed::document(&text).map_err(|LongList { path }| DraftFileError::LongList { file: name(), path })?;
-    if text.trim().is_empty() {
-        return Err(DraftFileError::Empty { file: name() });
-    }
-    if text.trim_start().starts_with('{') { json(file, &text) } else { yaml(file, &text) }
 }
 
 /// Runs the node's checks before anything is sent.

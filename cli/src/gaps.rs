@@ -1,6 +1,8 @@
 //! `comity gaps`: what official lists have and the agreed list lacks.
 
 mod drafting;
+mod drafts_view;
+mod incomplete;
 mod options;
 mod report;
 mod scope;
@@ -8,7 +10,7 @@ mod scope;
 use clap::{Args, Subcommand, ValueEnum};
 use comity_core::subject::SourceRecord;
 
-use self::options::{FilterOptions, JudgeOptions};
+use self::options::{DraftOptions, FilterOptions, JudgeOptions};
 use crate::failure::Failure;
 use crate::marking::MarkingOptions;
 use crate::selection::Selection;
@@ -18,7 +20,7 @@ use crate::session::Session;
 #[derive(Debug, Clone, Args)]
 #[command(
     args_conflicts_with_subcommands = true,
-    after_long_help = "Examples:\n  comity gaps\n  comity gaps --member AU --kind missing_measure\n  comity gaps --apply drafts --tier official\n  comity gaps include us-ofac-sdn:900002 --reason 'commands the unit that filled the munitions'\n  comity gaps dismiss G-8K3M9QXT --reason 'a namesake'"
+    after_long_help = "Examples:\n  comity gaps\n  comity gaps --member AU --kind missing_measure\n  comity gaps draft --tier official\n  comity gaps include us-ofac-sdn:900002 --reason 'commands the unit that filled the munitions'\n  comity gaps dismiss G-8K3M9QXT --reason 'a namesake'"
 )]
 pub(crate) struct GapsCommand {
     #[command(subcommand)]
@@ -28,7 +30,7 @@ pub(crate) struct GapsCommand {
     /// Show every gap, however many there are
     #[arg(long, conflicts_with = "apply")]
     all: bool,
-    /// Make drafts that close the gaps: proposals, amendments, and this member's own measures
+    /// Like `comity gaps draft`, but with one approval for each measure
     #[arg(long, value_enum, requires = "tier", value_name = "WHAT")]
     apply: Option<Apply>,
     #[command(flatten)]
@@ -45,6 +47,14 @@ enum Apply {
 /// The verbs of `comity gaps`.
 #[derive(Debug, Clone, Subcommand)]
 enum GapVerb {
+    /// Draft what closes the gaps: this member's own measures, with one approval, and with --tier also proposals and amendments
+    ///
+    /// A measure takes its legal act, its date and what it imposes from this member's official list. --legal-act, --from and --imposes
+    /// fill in what the list does not give. With --overwrite they replace what it gives. Measures that still lack a part are named.
+    #[command(
+        after_long_help = "Examples:\n  comity gaps draft --kind missing_entry --tier official\n  comity gaps draft\n  comity gaps draft --programme CHEM --legal-act 'Decree 2026-14' --from 2026-02-03"
+    )]
+    Draft(Box<DraftOptions>),
     /// Dismiss a false gap, and give a reason
     #[command(after_long_help = "Examples:\n  comity gaps dismiss G-8K3M9QXT --reason 'a namesake'")]
     Dismiss(JudgeOptions),
@@ -80,7 +90,9 @@ struct SubjectOptions {
 
 pub(crate) async fn run(command: GapsCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     let GapsCommand { verb, filter, all, apply, marking } = command;
-    match (verb, apply, marking.marking()) {
+    let marking = marking.marking(session).await?;
+    match (verb, apply, marking) {
+        (Some(GapVerb::Draft(options)), ..) => drafting::together(*options, session).await,
         (Some(GapVerb::Dismiss(options)), ..) => report::judge(options, false, session).await,
         (Some(GapVerb::Reopen(options)), ..) => report::judge(options, true, session).await,
         (Some(GapVerb::Dismissed(selection)), ..) => report::dismissed(&selection, session).await,
@@ -91,7 +103,7 @@ pub(crate) async fn run(command: GapsCommand, session: &mut Session<'_>) -> Resu
         (Some(GapVerb::Exclude(SubjectOptions { record, reason })), ..) => {
             scope::exclude(record, reason, session).await
         }
-        (None, Some(Apply::Drafts), Some(marking)) => drafting::run(&filter, &marking, session).await,
+        (None, Some(Apply::Drafts), Some(marking)) => drafting::singly(&filter, &marking, session).await,
         (None, Some(Apply::Drafts), None) => Err(Failure::usage("--tier: a record without a marking is refused")
             .next("comity gaps --apply drafts --tier official")),
         (None, None, Some(_)) => Err(Failure::usage("--tier is the marking of drafts: it goes with --apply drafts")

@@ -3,8 +3,13 @@
 use std::collections::BTreeSet;
 
 use clap::Args;
+use comity_core::Tier;
 use comity_core::marking::{Caveat, Compartment, Handling, Marking};
-use comity_core::{MemberId, Tier};
+use comity_core::party_group::PartyOrGroup;
+
+use crate::failure::Failure;
+use crate::party_groups::{expand, party_or_group};
+use crate::session::Session;
 
 /// The marking of a draft. A record without a marking is refused.
 #[derive(Debug, Clone, Args)]
@@ -12,9 +17,9 @@ pub(crate) struct MarkingOptions {
     /// How secret: public, official, restricted, confidential, secret or top_secret
     #[arg(long, value_name = "TIER")]
     tier: Option<Tier>,
-    /// The only parties that it may be shared with [default: none]
-    #[arg(long, value_name = "PARTY", value_delimiter = ',', requires = "tier")]
-    releasable_to: Vec<MemberId>,
+    /// The only parties that it may be shared with: codes, or groups such as @all [default: none]
+    #[arg(long, value_name = "PARTY", value_delimiter = ',', value_parser = party_or_group, requires = "tier")]
+    releasable_to: Vec<PartyOrGroup>,
     /// No onward release without the originator's consent
     #[arg(long, requires = "tier")]
     orcon: bool,
@@ -27,15 +32,22 @@ pub(crate) struct MarkingOptions {
 }
 
 impl MarkingOptions {
-    pub(crate) fn marking(self) -> Option<Marking> {
+    /// Whether the options give a marking.
+    pub(crate) fn is_given(&self) -> bool {
+        self.tier.is_some()
+    }
+
+    /// `None` without a tier. The node is called only if a group is named.
+    pub(crate) async fn marking(self, session: &mut Session<'_>) -> Result<Option<Marking>, Failure> {
+        let Some(tier) = self.tier else { return Ok(None) };
         let caveats = if self.orcon { BTreeSet::from([Caveat::Orcon]) } else { BTreeSet::new() };
-        Some(Marking {
-            tier: self.tier?,
+        Ok(Some(Marking {
+            tier,
             caveats,
-            releasable_to: self.releasable_to.into_iter().collect(),
+            releasable_to: expand(session, &self.releasable_to).await?.into_iter().collect(),
             compartments: self.compartment.into_iter().collect(),
             handling: Handling::WithConsent,
             national: self.national,
-        })
+        }))
     }
 }

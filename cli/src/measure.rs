@@ -1,6 +1,7 @@
 //! `comity measure`: this member's own national sanctions on entries, which no ballot decides.
 
 pub(crate) mod lines;
+mod many;
 
 use clap::Subcommand;
 use comity_client::answer;
@@ -20,16 +21,23 @@ use crate::typed;
 /// The verbs of `comity measure`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum MeasureCommand {
-    /// Attach one of this member's measures to an entry; another person must approve
+    /// Attach one of this member's measures to an entry, or to many; another person must approve
     ///
     /// Each state decides on its own measures, so there is no ballot. The measure is published with the entry.
+    ///
+    /// Up to 1000 entries get the same act and date with one approval. To take each entry's date and reference from this member's
+    /// official list, use `comity gaps draft`.
     #[command(
-        after_long_help = "Examples:\n  comity measure attach CW-2026-0001 --id DGT-2026-0014 --programme 'Chemical weapons' \\\n      --legal-act 'Arrete du 3 fevrier 2026' --imposes asset_freeze,travel_ban --from 2026-02-03\n  comity measure attach CW-2026-0001 --id DE-44 --programme CHEM --legal-act 'BAnz AT 05.02.2026' \\\n      --imposes asset_freeze --from 2026-02-05 --reference CHEM.44 --until 2027-02-05"
+        after_long_help = "Examples:\n  comity measure attach CW-2026-0001 --id DGT-2026-0014 --programme 'Chemical weapons' \\\n      --legal-act 'Arrete du 3 fevrier 2026' --imposes asset_freeze,travel_ban --from 2026-02-03\n  comity measure attach CW-2026-0001 --id DE-44 --programme CHEM --legal-act 'BAnz AT 05.02.2026' \\\n      --imposes asset_freeze --from 2026-02-05 --reference CHEM.44 --until 2027-02-05\n  comity measure attach -f entries.txt --id D-14 --programme CHEM --legal-act 'Decree 2026-14' \\\n      --imposes asset_freeze --from 2026-02-03"
     )]
     Attach {
-        /// The entry, such as CW-2026-0001
-        entry: EntryId,
-        /// An id for the measure, which this member has never used before
+        /// The entries, such as CW-2026-0001
+        #[arg(required_unless_present = "file")]
+        entry: Vec<EntryId>,
+        /// A file with one entry on each line; - reads stdin
+        #[arg(short, long, value_name = "FILE")]
+        file: Option<String>,
+        /// An id for the measure, which this member has never used before; with several entries or a file, each gets ID-ENTRY
         #[arg(long, value_name = "ID")]
         id: MeasureId,
         /// The sanctions programme, as this member calls it
@@ -38,7 +46,7 @@ pub(crate) enum MeasureCommand {
         /// The legal act
         #[arg(long, value_name = "TEXT")]
         legal_act: String,
-        /// Its reference on this member's own list
+        /// Its reference on this member's own list; only for one entry
         #[arg(long, value_name = "TEXT")]
         reference: Option<String>,
         /// What it imposes, such as asset_freeze,travel_ban
@@ -84,9 +92,13 @@ pub(crate) enum MeasureCommand {
 
 pub(crate) async fn run(command: MeasureCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
-        MeasureCommand::Attach { entry, id, programme, legal_act, reference, imposes, from, until } => {
+        MeasureCommand::Attach { entry, file, id, programme, legal_act, reference, imposes, from, until } => {
             let imposes = imposes.into_iter().map(typed::measure_kind).collect();
-            attach(session, &entry, Measure { id, programme, legal_act, reference, imposes, from, until }).await
+            let measure = checked(Measure { id, programme, legal_act, reference, imposes, from, until })?;
+            match (entry.as_slice(), file) {
+                ([entry], None) => attach(session, entry, measure).await,
+                (entries, file) => many::attach(session, entries, file.as_deref(), &measure).await,
+            }
         }
         MeasureCommand::End { entry, id, ended } => end(session, &entry, &id, ended).await,
         MeasureCommand::List { entry, all } => list(session, &entry, all).await,
@@ -97,7 +109,7 @@ fn asked(entry: &EntryId) -> Asked {
     Asked::about(format!("entry {entry}"), format!("comity list show {entry}"))
 }
 
-async fn attach(session: &mut Session<'_>, entry: &EntryId, measure: Measure) -> Result<(), Failure> {
+fn checked(measure: Measure) -> Result<Measure, Failure> {
     let mut violations = comity_core::Violations::default();
     measure.check_new("measure", &mut violations);
     if let Err(violations) = violations.into_result() {
@@ -105,6 +117,10 @@ async fn attach(session: &mut Session<'_>, entry: &EntryId, measure: Measure) ->
             .fields(&violations)
             .next("comity measure attach --help"));
     }
+    Ok(measure)
+}
+
+async fn attach(session: &mut Session<'_>, entry: &EntryId, measure: Measure) -> Result<(), Failure> {
     let node = session.node().await?;
     let approval =
         answer::Measure::attach(&node, entry, &measure).await.map_err(|error| asked(entry).refused(error))?;

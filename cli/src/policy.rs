@@ -1,20 +1,24 @@
 //! `comity policy`: what each partner may see. The node checks and applies policies; this module only sends them.
 
 mod file;
+mod groups;
 mod people;
+mod several;
 mod trials;
 
 use clap::Subcommand;
 use comity_client::StatusCode;
 use comity_client::answer::{Policy, PolicyCheck, Simulation};
 use comity_core::counted;
+use comity_core::party_group::PartyOrGroup;
 use comity_core::{MemberId, RecordId};
 use serde::Serialize;
 
-use self::file::read_policy;
+use self::file::{COMMENT, read_policy};
 use crate::draft_file::{Versioned, with_version_line, without_version_line};
 use crate::failure::Failure;
 use crate::page::{Page, clean, table};
+use crate::party_groups::{self, party_or_group};
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::{approve, when, wire};
@@ -22,8 +26,6 @@ use crate::{approve, when, wire};
 /// The same example and schema files that the node's policy crate uses.
 const EXAMPLE: &str = include_str!("../../node/policy/src/example.cedar");
 const SCHEMA: &str = include_str!("../../node/policy/src/comity.cedarschema");
-/// Begins a comment in Cedar.
-const COMMENT: &str = "//";
 /// The most versions that are listed.
 const HISTORY_MAX: usize = 10_000;
 
@@ -35,9 +37,9 @@ pub(crate) enum PolicyCommand {
         after_long_help = "Examples:\n  comity policy check --example > de.cedar\n  comity policy check --schema\n  comity policy check --party DE de.cedar\n  generate-policy | comity policy check --party DE -"
     )]
     Check {
-        /// The partner
-        #[arg(long, value_name = "PARTY", required_unless_present_any = ["example", "schema"])]
-        party: Option<MemberId>,
+        /// The partners: codes, or groups such as @all
+        #[arg(long, value_name = "PARTY", value_delimiter = ',', value_parser = party_or_group, required_unless_present_any = ["example", "schema"])]
+        party: Vec<PartyOrGroup>,
         /// The policy, Cedar; `-` reads stdin
         #[arg(value_name = "FILE", required_unless_present_any = ["example", "schema"])]
         file: Option<String>,
@@ -80,9 +82,9 @@ pub(crate) enum PolicyCommand {
     /// Show what a policy would change for all stored records, without applying it
     #[command(after_long_help = "Examples:\n  comity policy simulate --party DE de.cedar")]
     Simulate {
-        /// The partner
-        #[arg(long, value_name = "PARTY")]
-        party: MemberId,
+        /// The partners: codes, or groups such as @all
+        #[arg(long, value_name = "PARTY", value_delimiter = ',', value_parser = party_or_group, required = true)]
+        party: Vec<PartyOrGroup>,
         /// The policy, Cedar; `-` reads stdin
         #[arg(value_name = "FILE")]
         file: String,
@@ -91,11 +93,16 @@ pub(crate) enum PolicyCommand {
     ///
     /// The policy must be valid. The old one stays in force until the new one is approved. A file from `show
     /// --document` is refused if another version has come into force since.
-    #[command(after_long_help = "Examples:\n  comity policy apply --party DE de.cedar")]
+    ///
+    /// A policy for several partners names none of them: it has only `principal`. It is one approval, and is applied to
+    /// all or none. In PowerShell, put quotes around a list or a group.
+    #[command(
+        after_long_help = "Examples:\n  comity policy apply --party DE de.cedar\n  comity policy apply --party DE,CA shared.cedar\n  comity policy apply --party \"@all\" shared.cedar"
+    )]
     Apply {
-        /// The partner
-        #[arg(long, value_name = "PARTY")]
-        party: MemberId,
+        /// The partners: codes, or groups such as @all
+        #[arg(long, value_name = "PARTY", value_delimiter = ',', value_parser = party_or_group, required = true)]
+        party: Vec<PartyOrGroup>,
         /// The policy, Cedar; `-` reads stdin
         #[arg(value_name = "FILE")]
         file: String,
@@ -114,6 +121,9 @@ pub(crate) enum PolicyCommand {
     },
     /// List the policies in force
     List,
+    /// Groups of partners, such as @eu, for policies, markings and shares
+    #[command(subcommand)]
+    Group(groups::GroupCommand),
     /// List every version of a policy that was ever in force: when, and by whom
     History {
         /// The partner, or this member's own code for the clearances of its people
@@ -139,19 +149,25 @@ pub(crate) enum PolicyCommand {
 
 pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Result<(), Failure> {
     match command {
-        PolicyCommand::Check { party: Some(party), file: Some(file), .. } => {
+        PolicyCommand::Check { party, file: Some(file), .. } => {
             let text = read_policy(&file)?;
-            check(session, party, text, &file).await
+            check(session, &party, text, &file).await
         }
         PolicyCommand::Check { schema: true, .. } => session.output.line(SCHEMA),
         PolicyCommand::Check { .. } => session.output.line(EXAMPLE),
-        PolicyCommand::Apply { party, file } => apply(session, party, &file).await,
+        PolicyCommand::Apply { party, file } => match several::only_party(&party) {
+            Some(party) => apply(session, party, &file).await,
+            None => several::apply(session, party, &file).await,
+        },
         PolicyCommand::Test { example: true, .. } => session.output.line(trials::CASES_EXAMPLE),
         PolicyCommand::Test { cases, party, with, .. } => {
             trials::test(session, cases.as_deref().unwrap_or("-"), party.zip(with)).await
         }
         PolicyCommand::Explain { record, party } => trials::explain(session, record, party).await,
-        PolicyCommand::Simulate { party, file } => trials::simulate(session, party, &file).await,
+        PolicyCommand::Simulate { party, file } => match several::only_party(&party) {
+            Some(party) => trials::simulate(session, party, &file).await,
+            None => several::simulate(session, party, &file).await,
+        },
         PolicyCommand::Show { party, number, document } => {
             let node = session.node().await?;
             let asked = Asked::about(format!("policy for {party}"), "comity policy list");
@@ -165,6 +181,7 @@ pub(crate) async fn run(command: PolicyCommand, session: &mut Session<'_>) -> Re
             session.output.line(&with_version_line(&policy.text, COMMENT, in_force))
         }
         PolicyCommand::List => list(session).await,
+        PolicyCommand::Group(command) => groups::run(command, session).await,
         PolicyCommand::History { party } => history(session, party).await,
         PolicyCommand::People { example: true, .. } => session.output.line(people::EXAMPLE),
         PolicyCommand::People { apply: Some(file), .. } => people::apply(session, &file).await,
@@ -194,10 +211,18 @@ async fn apply(session: &mut Session<'_>, party: MemberId, file: &str) -> Result
     Ok(())
 }
 
-async fn check(session: &mut Session<'_>, party: MemberId, text: String, file: &str) -> Result<(), Failure> {
+async fn check(session: &mut Session<'_>, named: &[PartyOrGroup], text: String, file: &str) -> Result<(), Failure> {
+    let (parties, party) = (party_groups::expand(session, named).await?, several::as_argument(named));
     let node = session.node().await?;
     let asked = Asked::about(format!("policy for {party}"), "comity policy list");
-    let view = PolicyCheck::get(&node, party, text).await.map_err(|error| asked.refused(error))?;
+    let mut checked: Option<PolicyCheck> = None;
+    // A text that is valid for two partners names neither, so it is valid for all.
+    for partner in parties.into_iter().take(2) {
+        if checked.as_ref().is_none_or(|checked| checked.valid) {
+            checked = Some(PolicyCheck::get(&node, partner, text.clone()).await.map_err(|error| asked.refused(error))?);
+        }
+    }
+    let view = checked.ok_or_else(|| Failure::usage("--party: name a partner"))?;
     session.output.show(&view, |_| {
         let mut text = match view.valid {
             true if view.policy_ids.is_empty() => format!("valid, and without any policy: {party} would see nothing"),
@@ -244,7 +269,8 @@ async fn list(session: &mut Session<'_>) -> Result<(), Failure> {
     let node = session.node().await?;
     let asked = Asked::about("policies", "comity node status");
     let policies = Policy::in_force(&node).await.map_err(|error| asked.refused(error))?;
-    show_all(session, &PoliciesView { policies })
+    show_all(session, &PoliciesView { policies })?;
+    groups::note_all_undecided(session, &node).await
 }
 
 async fn history(session: &mut Session<'_>, party: MemberId) -> Result<(), Failure> {

@@ -5,22 +5,24 @@ pub(crate) mod evidence;
 pub(crate) mod incident;
 pub(crate) mod opinion;
 pub(crate) mod proposal;
+mod tabling;
 mod view;
 
 use clap::{Args, ValueEnum};
 use comity_client::answer::{ProposalStatus, Reached, Record, RecordChange, RecordFilter, RecordState, ShareRequest};
 use comity_client::{Node, StatusCode};
 use comity_core::document::Document;
-use comity_core::{MemberId, RecordId, RecordKind, VersionId, counted};
+use comity_core::party_group::PartyOrGroup;
+use comity_core::{MemberId, RecordId, RecordKind, counted};
 use serde::Serialize;
 
 use crate::approve;
 use crate::documents;
-use crate::draft_file::{self, Versioned};
 use crate::failure::Failure;
 use crate::member_codes::{banner_in_cell, in_cell, joined};
 use crate::output::Format;
 use crate::page::{Page, clean, table};
+use crate::party_groups;
 use crate::refusal::Asked;
 use crate::session::Session;
 use crate::when::Until;
@@ -34,9 +36,9 @@ pub(crate) struct ShareOptions {
     /// The records; all of them are shared, or none
     #[arg(required = true, value_name = "ID")]
     ids: Vec<RecordId>,
-    /// The partners, by code
-    #[arg(long, value_name = "PARTY", value_delimiter = ',', required = true)]
-    with: Vec<MemberId>,
+    /// The partners, by code, or groups such as @all
+    #[arg(long, value_name = "PARTY", value_delimiter = ',', required = true, value_parser = party_groups::party_or_group)]
+    with: Vec<PartyOrGroup>,
     /// When the share expires: an instant, a last day, or a time from now such as 90d [default: never]
     #[arg(long, value_name = "WHEN")]
     until: Option<Until>,
@@ -128,11 +130,6 @@ fn ensure_kind(kind: RecordKind, id: RecordId) -> Result<(), Failure> {
         return Ok(());
     }
     Err(Failure::usage(format!("{id} is of the kind {}: expected {kind}", id.kind())).next(show_command(id)))
-}
-
-fn read_document(kind: RecordKind, source: &str, verb: &str) -> Result<Versioned<Document, VersionId>, Failure> {
-    draft_file::read(kind, source)
-        .map_err(|e| Failure::error(e).next(format!("comity {} {verb} --example", noun(kind))))
 }
 
 fn show_dry_run(session: &mut Session<'_>, document: &Document) -> Result<(), Failure> {
@@ -238,7 +235,8 @@ async fn share(session: &mut Session<'_>, kind: RecordKind, options: ShareOption
         // Share the current version, which the approver will see.
         records.push((*id, Some(get(&node, *id).await?.etag)));
     }
-    let request = ShareRequest { records, parties: options.with, until: options.until.map(Until::instant) };
+    let parties = party_groups::expand(session, &options.with).await?;
+    let request = ShareRequest { records, parties, until: options.until.map(Until::instant) };
     let asked = match options.ids.as_slice() {
         [id] => asked(*id),
         ids => Asked::about(counted(ids.len(), "record"), format!("comity {} list", noun(kind))),

@@ -58,7 +58,7 @@ impl ShortIds {
 }
 
 /// The text in capitals, if it is a prefix of a record's id or of the id's last part.
-fn short_form(typed: &str) -> Option<String> {
+pub(crate) fn short_form(typed: &str) -> Option<String> {
     let typed = comity_import::text::code(typed).to_uppercase();
     let (before, digits) = typed.rsplit_once('-').map_or((None, typed.as_str()), |(before, it)| (Some(before), it));
     let has_valid_digits = (DIGITS_MIN..=DIGITS).contains(&digits.len())
@@ -72,7 +72,7 @@ fn short_form(typed: &str) -> Option<String> {
     (has_valid_digits && fits).then_some(typed)
 }
 
-fn is_short_for(short: &str, id: &str) -> bool {
+pub(crate) fn is_short_for(short: &str, id: &str) -> bool {
     id.starts_with(short) || id.rsplit_once('-').is_some_and(|(_, digits)| digits.starts_with(short))
 }
 

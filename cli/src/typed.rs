@@ -3,12 +3,14 @@
 
 mod arguments;
 mod document;
+mod party_list;
 
 pub(crate) use self::arguments::{
     approval, approval_id, ballot, command, entry, measure_kind, record, source_record, word,
 };
 pub(crate) use self::document::{LongList, plain_characters};
 use self::document::{normalize_values, quoted};
+pub(crate) use self::party_list::PartyList;
 
 /// Normalizes a YAML or JSON document: spaces, quotes, the letter case of keywords, and hyphens in dates. Line numbers
 /// do not change.

@@ -2,6 +2,7 @@
 
 mod audit;
 mod audit_bundle;
+mod batch;
 mod compare_etcd;
 mod console;
 mod etcd;
@@ -46,6 +47,11 @@ enum Bench {
     ///
     /// A case is the number of clients: 1, 16, 64, 256. Needs `etcd`, for example from Debian's package etcd-server.
     CompareEtcd(Options),
+    /// Five members table many drafts and vote on them, under one approval for each step, compared with list-commit
+    ///
+    /// A case is the round trip between the nodes in milliseconds: 0, 300. An operation is an item, and its latency is the time of the
+    /// whole step, from the request to the approver's result. --seconds is the length of list-commit.
+    Batch(batch::BatchOptions),
     /// The time until a watcher on another node sees a decision, compared with etcd
     ///
     /// Without etcd, only comity is measured.
@@ -125,6 +131,10 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
         Bench::ListCommit(commit) => {
             let rows = runtime.block_on(list_commit::run(&commit));
             (commit.options, rows.map(|rows| (rows, Vec::new())))
+        }
+        Bench::Batch(batch) => {
+            let rows = runtime.block_on(batch::run(&batch));
+            (batch.options, rows.map(|rows| (rows, Vec::new())))
         }
         Bench::ListGrow(grow) => {
             let rows = runtime.block_on(list_grow::run(&grow));

@@ -9,6 +9,7 @@ pub mod browser;
 pub mod canary;
 pub mod commands;
 pub mod connection;
+pub mod drafts;
 pub mod failing_disk;
 pub mod federation;
 pub mod freeze;

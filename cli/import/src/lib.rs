@@ -1,4 +1,5 @@
-//! Reads official sanctions lists, as the authorities publish them, into [`Designation`]s.
+//! Reads official sanctions lists, as the authorities publish them, into [`Designation`]s, and a coalition's own
+//! [`spreadsheet`] into drafts.
 //!
 //! May use `comity-core` and files, but no node and no network. Files are streamed, so memory is limited however large
 //! they are. An importer loses nothing: everything goes into a field or, as written, into the notes. Values that were
@@ -18,6 +19,7 @@ mod eu_fsf;
 mod format;
 mod fr_json;
 mod ftm;
+mod grid;
 mod hints;
 mod input;
 mod json;
@@ -38,6 +40,7 @@ mod run_together;
 mod script;
 mod sink;
 mod source;
+pub mod spreadsheet;
 mod table;
 #[cfg(test)]
 mod testing;
@@ -61,6 +64,7 @@ pub use self::countries::of_people as country;
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
 pub use self::error::{FormatName, ImportError, OtherFile};
 pub use self::format::{Format, UnknownFormat};
+pub use self::grid::{Grid, GridRow};
 pub use self::hints::Hints;
 pub use self::input::Progress;
 pub use self::record_id::record_id;

@@ -78,6 +78,13 @@ impl Rows {
             .is_none()
     }
 
+    /// How many empty lines were skipped before the row.
+    pub(crate) fn empty_lines_before(&self) -> u64 {
+        let begin = self.record.position().map_or(0, csv::Position::byte);
+        let row = self.reader.get_ref().between(begin, self.reader.position().byte());
+        row.iter().take_while(|byte| **byte == b'\n').count() as u64
+    }
+
     pub(crate) fn file(&self) -> &Path {
         &self.file
     }

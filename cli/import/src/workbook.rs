@@ -146,7 +146,7 @@ impl Sheet {
 }
 
 /// The rows of a workbook. `None` if the file is not a workbook.
-fn rows(path: &Path, progress: &Progress) -> Result<Option<Box<dyn Rows>>, ImportError> {
+pub(crate) fn rows(path: &Path, progress: &Progress) -> Result<Option<Box<dyn Rows>>, ImportError> {
     if compound::looks_like(Input::open(path, &Progress::default())?.peek()?) {
         return Ok(Some(Box::new(Xls::open(path, progress)?)));
     }

@@ -13,7 +13,7 @@ use crate::xml::escaped;
 use crate::zip::{Archive, PartMetadata};
 
 /// The longest text of a cell, in UTF-16 units.
-const CELL_MAX_UNITS: usize = 32_767;
+pub const CELL_MAX_UNITS: usize = 32_767;
 /// The most rows of a sheet.
 const MAX_ROWS: usize = 1_048_576;
 
@@ -48,7 +48,7 @@ pub(crate) struct Formatting {
 pub(crate) struct Sheet<'a> {
     pub(crate) name: &'static str,
     /// Each with its width in characters.
-    pub(crate) columns: Vec<(&'static str, u8)>,
+    pub(crate) columns: Vec<(&'a str, u8)>,
     pub(crate) headings: Headings,
     pub(crate) rows: Rows<'a>,
 }

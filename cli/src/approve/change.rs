@@ -1,10 +1,9 @@
 //! Shows the old and the new text of an approval, and the partners that it affects.
 
 use comity_client::changes::{Difference, differences};
-use comity_core::approval::{Details, RecordDetails};
+use comity_core::approval::{Change, Details, RecordDetails};
 use comity_core::edtf::DateRange;
 use comity_core::reached::Reached;
-use comity_core::release;
 use serde_json::{Value, json};
 
 use crate::member_codes;
@@ -25,15 +24,14 @@ pub(super) fn warn_if_incomplete(page: &mut Page, details: &Details) {
 pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Value {
     let mut rest = details.clone();
     if let Some(change) = rest.change.take() {
-        let [before, after] = [change.before, change.after].map(|text| text.map(with_dates_in_words));
-        let found = differences(before.as_ref(), after.as_ref());
-        if is_pending || !found.is_empty() {
-            page.heading(if before.is_some() { "What changes" } else { "What is new" });
-        }
-        if is_pending && found.is_empty() {
-            page.prose("Nothing: the new text is the old one.");
-        }
-        found.iter().for_each(|difference| field(page, difference));
+        show_change(page, change, is_pending);
+    }
+    let policies = std::mem::take(&mut rest.policies);
+    let (gained, suspended) = (rest.gained.take(), std::mem::take(&mut rest.suspended));
+    if is_pending {
+        crate::policy_preview::show(page, &policies);
+        crate::policy_preview::show_suspended(page, &suspended);
+        gained.iter().for_each(|gained| crate::policy_preview::show_gained(page, gained));
     }
     let (reaches, parties) = (std::mem::take(&mut rest.reaches), std::mem::take(&mut rest.parties));
     if !reaches.is_empty() || !parties.is_empty() {
@@ -42,15 +40,31 @@ pub(super) fn show(page: &mut Page, details: &Details, is_pending: bool) -> Valu
     for Reached { party, record, sees, missing, .. } in reaches {
         let sees = match sees {
             None => format!("NOTHING of {record}{}", missing.first().map(|why| format!(": {why}")).unwrap_or_default()),
-            Some(release::Action::Discover) => format!("that {record} exists, and its marking"),
-            Some(release::Action::Read) => format!("{record} without its sources"),
-            Some(release::Action::ReadSources) => format!("{record} with its sources"),
+            Some(sees) => crate::policy_preview::seen(record, sees),
         };
         page.field(party.as_str(), sees);
     }
     page.field("members", member_codes::joined(&parties, ", "));
     rest.records.iter_mut().for_each(upgrade);
     with_dates_in_words(json!(rest))
+}
+
+pub(super) fn show_change(page: &mut Page, change: Change, is_pending: bool) {
+    let [before, after] = [change.before, change.after].map(|text| text.map(with_dates_in_words));
+    let found = differences(before.as_ref(), after.as_ref());
+    if is_pending || !found.is_empty() {
+        page.heading(if before.is_some() { "What changes" } else { "What is new" });
+    }
+    if is_pending && found.is_empty() {
+        page.prose("Nothing: the new text is the old one.");
+    }
+    found.iter().for_each(|difference| field(page, difference));
+}
+
+pub(super) fn show_unknown(page: &mut Page, details: &Value) {
+    page.heading("Details that this version of comity does not know");
+    page.prose("They are shown whole, as the node sent them. Read all of them, or upgrade comity.");
+    page.json(details);
 }
 
 /// Shows a request for delisting, its refusal, or an answer as what it is, even if it is stored as an opinion.

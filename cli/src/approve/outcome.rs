@@ -10,11 +10,11 @@ const CORRECT_VOTE: &str = "an operator replaces the vote that counts: comity ba
 
 /// Empty while there is no outcome.
 pub(super) fn in_words(approval: &Approval) -> String {
-    match &approval.outcome {
-        None => String::new(),
-        Some(Coded { code: None, english }) => english.clone(),
-        Some(Coded { code: Some(outcome), .. }) => sentence(outcome),
-    }
+    approval.outcome.as_ref().map(coded_in_words).unwrap_or_default()
+}
+
+pub(super) fn coded_in_words(outcome: &Coded<Outcome>) -> String {
+    outcome.code.as_ref().map_or_else(|| outcome.english.clone(), sentence)
 }
 
 pub(super) fn next_step(approval: &Approval) -> Option<String> {
@@ -94,7 +94,9 @@ fn after(id: &ApprovalId, outcome: &Outcome) -> Option<String> {
         | Outcome::CopyRetained { .. }
         | Outcome::CopyNoLongerRetained { .. }
         | Outcome::CannotComply { .. }
+        | Outcome::SetCarriedOut { .. }
         | Outcome::PolicyApplied { .. }
+        | Outcome::PoliciesApplied { .. }
         | Outcome::ClearancesApplied { .. } => None,
     }
 }

@@ -1,13 +1,14 @@
 //! Remembers which version of an approval a person saw, so that `approve yes` refuses if it has changed since.
 
 use std::fs;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
-use comity_client::answer::Approval;
+use comity_client::answer::{Approval, SetItem};
 use comity_core::approval::ApprovalId;
 use comity_core::canonical::Hex32;
 use comity_core::reason::Reason;
 
+use super::shown_items::ShownItems;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::session::Session;
@@ -31,7 +32,11 @@ fn version(approval: &Approval) -> Option<String> {
 /// Stores which version was shown.
 pub(super) fn remember(session: &mut Session<'_>, approval: &Approval) {
     let Some((file, version)) = file(session, &approval.id).zip(version(approval)) else { return };
-    let written = file.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(&file, version));
+    write(session, &file, &version);
+}
+
+fn write(session: &mut Session<'_>, file: &Path, text: &str) {
+    let written = file.parent().map_or(Ok(()), fs::create_dir_all).and_then(|()| fs::write(file, text));
     if let Err(error) = written {
         session.output.note(&format!(
             "{}: cannot be written: {error}; whether anything changes before you approve is not noticed",
@@ -47,6 +52,54 @@ pub(super) fn ensure_shown(session: &Session<'_>, approval: &Approval) -> Result
     let id = &approval.id;
     let seen = file(session, id).and_then(|file| fs::read_to_string(file).ok());
     compare(id, seen, version(approval), approval.has_unknown_details())
+}
+
+/// The file with what was shown of the items of a set.
+fn items_file(session: &Session<'_>, id: &ApprovalId) -> Option<PathBuf> {
+    Some(file(session, id)?.with_extension("items"))
+}
+
+pub(super) fn shown_items(session: &Session<'_>, id: &ApprovalId) -> ShownItems {
+    let bytes = items_file(session, id).and_then(|file| fs::read(file).ok());
+    bytes.and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
+}
+
+/// What the set's etag does not cover: the command to sign, which names its text, and details that this version cannot read.
+fn item_version(item: &SetItem) -> Option<String> {
+    let unknown = item.details_json.as_ref().filter(|_| item.has_unknown_details());
+    let version = item.digest_to_sign() + &unknown.map(ToString::to_string).unwrap_or_default();
+    (!version.is_empty()).then(|| Hex32(comity_core::sha256(version.as_bytes())).to_string())
+}
+
+/// Adds the `items` whose texts are shown now, and stores it all.
+pub(super) fn remember_items(session: &mut Session<'_>, id: &ApprovalId, mut shown: ShownItems, items: &[SetItem]) {
+    for item in items {
+        shown.note(item.number, item_version(item), item.is_prevented());
+    }
+    if let Some(file) = items_file(session, id) {
+        write(session, &file, &serde_json::json!(shown).to_string());
+    }
+}
+
+/// Like [`ensure_shown`], for each item of a set.
+///
+/// INVARIANT: an item that was shown as one that will not be done is not approved once its obstacle is gone.
+pub(super) fn ensure_items_shown<'a>(
+    session: &Session<'_>,
+    id: &ApprovalId,
+    mut items: impl Iterator<Item = &'a SetItem>,
+) -> Result<(), Failure> {
+    let mut shown = shown_items(session, id);
+    items
+        .try_for_each(|item| {
+if shown.prevented.contains(&item.number) && item.is_open() && !item.is_prevented() {
+let number = item.number;
+let message = format!("approval {id}: item {number} was shown as one that will not be done, and now it would be; nothing was approved");
+return Err(Failure::new(Exit::Conflict, message).because(Reason::ApprovalChanged));
+}
+compare(id, shown.versions.remove(&item.number).flatten(), item_version(item), item.has_unknown_details())
+})
+        .map_err(|failure| failure.next(format!("comity approve show {id} --all")))
 }
 
 fn compare(id: &ApprovalId, seen: Option<String>, now: Option<String>, is_unknown: bool) -> Result<(), Failure> {
@@ -67,7 +120,7 @@ fn compare(id: &ApprovalId, seen: Option<String>, now: Option<String>, is_unknow
 
 /// Removes the stored etag of a decided approval.
 pub(super) fn forget(session: &Session<'_>, id: &ApprovalId) {
-    if let Some(file) = file(session, id) {
+    for file in file(session, id).into_iter().chain(items_file(session, id)) {
         // The file may not exist.
         let _ = fs::remove_file(file);
     }

@@ -2,6 +2,14 @@ use comity_core::subject::Subject;
 
 use super::*;
 
+fn read_from<T: DeserializeOwned>(file: &str, input: impl Read) -> Result<T, DraftFileError> {
+    DraftText::read_from(file, input)?.parse()
+}
+
+fn read(kind: RecordKind, source: &str) -> Result<Versioned<Document, VersionId>, DraftFileError> {
+    DraftText::read(source)?.document(kind)
+}
+
 fn from(text: &str) -> Result<Proposal, DraftFileError> {
     let Versioned::<_, VersionId> { document: proposal, .. } = read_from("draft.yaml", text.as_bytes())?;
     check(&proposal).map_err(|violations| DraftFileError::Invalid { file: "draft.yaml".to_owned(), violations })?;

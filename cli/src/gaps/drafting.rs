@@ -1,111 +1,115 @@
-//! `comity gaps --apply drafts`.
+//! `comity gaps draft` and `comity gaps --apply drafts`.
 
-use comity_client::answer::{GapDraft, GapDrafts, NewDraft};
-use comity_client::wire::text_or_empty;
+use comity_client::answer::{GapDrafts, GapFilter, NewDraft};
+use comity_core::gaps::{GapKind, GivenParts};
 use comity_core::marking::Marking;
-use serde::Serialize;
+use comity_core::{Violations, counted};
 
-use super::options::FilterOptions;
+use super::drafts_view::DraftsView;
+use super::incomplete;
+use super::options::{DraftOptions, FilterOptions};
 use crate::failure::Failure;
-use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
 
-pub(super) async fn run(filter: &FilterOptions, marking: &Marking, session: &mut Session<'_>) -> Result<(), Failure> {
-    let node = session.node_for_long().await?;
-    let asked = Asked::about("drafts", "comity gaps");
-    let made = GapDrafts::create(&node, &filter.to_filter(), marking).await.map_err(|error| asked.refused(error))?;
-    let view = DraftsView {
-        drafts: made.drafts.into_iter().map(DraftView::from).collect(),
-        left: made.left,
-        drafted_before: made.drafted_before,
-    };
-    let options = session.output.repeated_options().clone();
-    session.output.show(&view, |style| {
-        let mut page = Page::new(style);
-        for draft in &view.drafts {
-            let what = match (draft.approval.is_empty(), draft.entry.is_empty()) {
-                (false, _) => format!("measure on {}", draft.entry),
-                (true, false) => format!("amends {}", draft.entry),
-                (true, true) => "new entry".to_owned(),
-            };
-            page.heading(&format!("{}  {what}  {}", draft.id(), draft.subject));
-            page.field("closes", draft.gaps.join(", "));
-            if !draft.proposal.is_empty() {
-                let [show, edit] = [
-                    format!("comity proposal show {} --document > case.yaml", draft.proposal),
-                    format!("comity proposal edit {} -f case.yaml", draft.proposal),
-                ];
-                page.command("complete", &options.in_command(&show));
-                page.command("", &options.in_command(&edit));
-            }
-            page.command("next", &options.in_command(&draft.next));
-        }
-        page.finish()
+/// Each call drafts up to 1,000 proposals and 1,000 measures.
+const CALLS_MAX: usize = 100;
+const WORKING: &str = "comparing the lists and drafting";
+
+/// Drafts with one approval for each measure.
+pub(super) async fn singly(
+    filter: &FilterOptions,
+    marking: &Marking,
+    session: &mut Session<'_>,
+) -> Result<(), Failure> {
+    let (node, filter) = (session.node_for_long().await?, filter.to_filter());
+    session.output.working(WORKING);
+    let made = GapDrafts::create(&node, &filter, marking).await.map_err(|error| asked().refused(error))?;
+    let (view, options) = (DraftsView::of(&made), session.output.repeated_options().clone());
+    session.output.show(&view, |style| view.each_in_full(style, &options))?;
+    summarise(&made, &filter, &GivenParts::default(), session);
+    Ok(())
+}
+
+/// Drafts with one approval for up to 1,000 measures.
+pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+    let (mut filter, given) = (options.filter.to_filter(), options.given());
+    let mut violations = Violations::default();
+    given.check("measure", &mut violations);
+    violations.into_result().map_err(|violations| {
+        Failure::error("the measure is invalid; nothing was sent").fields(&violations).next("comity gaps draft --help")
     })?;
-    let mut summary = format!("{} drafted", view.drafts.len());
-    for (count, what) in [(view.drafted_before, "gaps already have a draft"), (view.left, "gaps are left")] {
+    let marking = options.marking.marking(session).await?;
+    if marking.is_none() && filter.kinds.iter().any(|kind| *kind != GapKind::MissingMeasure) {
+        return Err(Failure::usage("--tier: without a marking, only measures are drafted")
+            .next("comity gaps draft --tier official"));
+    }
+    let node = session.node_for_long().await?;
+    if marking.is_none() {
+        filter.kinds = vec![GapKind::MissingMeasure];
+        if filter.members.is_empty() {
+            filter.members.push(node.member());
+        }
+    }
+    let call = async || match GapDrafts::create_together(&node, &filter, marking.as_ref(), &given).await {
+        Ok(Some(made)) => Ok(made),
+        Ok(None) => Err(Failure::error("this node's version cannot draft gaps together; nothing was drafted").next(
+            "upgrade the node, or with one approval for each measure:  comity gaps --apply drafts --tier official",
+        )),
+        Err(error) => Err(asked().refused(error)),
+    };
+    session.output.working(WORKING);
+    let (mut made, mut ended) = (call().await?, Ok(()));
+    for _ in 1..CALLS_MAX {
+        if made.more == 0 || ended.is_err() {
+            break;
+        }
+        session.output.note(&format!("{} drafted, {} to go", made.drafts.len(), counted(made.more, "gap")));
+        session.output.working(WORKING);
+        // After an error, what was drafted before is still shown.
+        ended = call().await.map(|next| made.add(next));
+    }
+    let (view, repeated) = (DraftsView::of(&made), session.output.repeated_options().clone());
+    session.output.show(&view, |style| view.in_short(style, &repeated))?;
+    summarise(&made, &filter, &given, session);
+    if marking.is_none() && made.drafts.is_empty() && made.incomplete.is_empty() {
+        session.output.note("without --tier, only this member's measures are drafted");
+    }
+    ended
+}
+
+fn asked() -> Asked {
+    Asked::about("drafts", "comity gaps")
+}
+
+/// Says how much was drafted, and what to do about the rest.
+fn summarise(made: &GapDrafts, filter: &GapFilter, given: &GivenParts, session: &mut Session<'_>) {
+    let mut summary = format!("{} drafted", made.drafts.len());
+    for (count, what) in [(made.drafted_before, "gaps already have a draft"), (made.left, "gaps are left")] {
         if count > 0 {
             summary.push_str(&format!("; {count} {what}"));
         }
     }
     session.output.note(&summary);
-    if view.left > 0 {
+    if made.more > 0 {
+        session.output.note(&format!("repeat the command for {}", counted(made.more, "more gap")));
+    }
+    if made.incomplete_count > 0 {
+        session.output.note(&format!(
+            "not drafted: {} for which the list does not give the legal act, the date or what is imposed; give them with",
+            counted(made.incomplete_count, "measure")
+        ));
+        for (command, count) in incomplete::commands(&made.incomplete, filter, given) {
+            session.output.note(&format!("  {command}  # {}", counted(count, "measure")));
+        }
+    }
+    if made.left > made.more.saturating_add(made.incomplete_count) {
         session.output.note(
             "for the gaps that are left, the lists have too little detail or others decide: attach a measure yourself with  comity measure attach, or dismiss \
              the gap",
         );
     }
-    if view.drafts.iter().any(|draft| !draft.proposal.is_empty()) {
+    if made.drafts.iter().any(|draft| matches!(draft.what, NewDraft::Proposal(_))) {
         session.output.note("a draft says what it lacks: it can be tabled once that is written");
-    }
-    Ok(())
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct DraftsView {
-    drafts: Vec<DraftView>,
-    /// Gaps that no draft was made for.
-    left: u64,
-    /// Gaps that have an earlier draft, which is not decided yet.
-    drafted_before: u64,
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct DraftView {
-    proposal: String,
-    approval: String,
-    entry: String,
-    subject: String,
-    gaps: Vec<String>,
-    next: String,
-}
-
-impl DraftView {
-    fn id(&self) -> &str {
-        if self.approval.is_empty() { &self.proposal } else { &self.approval }
-    }
-}
-
-impl From<GapDraft> for DraftView {
-    fn from(draft: GapDraft) -> Self {
-        let GapDraft { gaps, subject, entry, what } = draft;
-        let (proposal, approval, next) = match what {
-            NewDraft::Proposal(proposal) => {
-                let amends = entry.as_ref().map(|entry| format!(" --amends {entry}")).unwrap_or_default();
-                (proposal.to_string(), String::new(), format!("comity proposal table {proposal}{amends}"))
-            }
-            NewDraft::Measure(approval) => {
-                let id = &approval.id;
-                let next = if approval.signatures_needed > 0 {
-                    format!("comity approve sign {id}, then another person:  comity approve yes")
-                } else {
-                    format!("another person:  comity approve yes {id}")
-                };
-                (String::new(), id.to_string(), next)
-            }
-        };
-        let gaps = gaps.iter().map(ToString::to_string).collect();
-        Self { proposal, approval, entry: text_or_empty(entry), subject, gaps, next }
     }
 }

@@ -1,10 +1,15 @@
-//! The options that select gaps.
+//! The options that select gaps, and those that complete measures.
 
 use clap::Args;
 use comity_client::answer::GapFilter;
 use comity_core::MemberId;
-use comity_core::gaps::{GapId, GapKind};
+use comity_core::edtf::PartialDate;
+use comity_core::gaps::{GapId, GapKind, GivenParts};
 use comity_core::list::EntryId;
+use comity_core::subject::Slug;
+
+use crate::marking::MarkingOptions;
+use crate::typed;
 
 /// Which gaps.
 #[derive(Debug, Clone, Args)]
@@ -39,6 +44,43 @@ impl FilterOptions {
             programmes: self.programme.clone(),
             name: self.name.clone().unwrap_or_default(),
         }
+    }
+}
+
+/// The options of `comity gaps draft`.
+#[derive(Debug, Clone, Args)]
+pub(super) struct DraftOptions {
+    #[command(flatten)]
+    pub(super) filter: FilterOptions,
+    #[command(flatten)]
+    given: GivenOptions,
+    /// Use --legal-act, --from and --imposes even where the list gives them
+    #[arg(long, requires = "given")]
+    overwrite: bool,
+    #[command(flatten)]
+    pub(super) marking: MarkingOptions,
+}
+
+/// Parts of all measures.
+#[derive(Debug, Clone, Args)]
+#[group(id = "given", multiple = true)]
+struct GivenOptions {
+    /// The legal act of measures whose list cites none
+    #[arg(long, value_name = "TEXT")]
+    legal_act: Option<String>,
+    /// The first day of every selected measure whose list gives none: 2026, 2026-02 or 2026-02-03
+    #[arg(long, value_name = "DATE")]
+    from: Option<PartialDate>,
+    /// What measures impose whose list does not say, such as asset_freeze,travel_ban; `comity measure attach --help` has all kinds
+    #[arg(long, value_name = "WHAT", value_delimiter = ',')]
+    imposes: Vec<Slug>,
+}
+
+impl DraftOptions {
+    pub(super) fn given(&self) -> GivenParts {
+        let GivenOptions { legal_act, from, imposes } = self.given.clone();
+        let imposes = imposes.into_iter().map(typed::measure_kind).collect();
+        GivenParts { legal_act, from, imposes, overwrite: self.overwrite }
     }
 }
 

@@ -68,7 +68,7 @@ pub(super) async fn run(filter: &FilterOptions, all: bool, session: &mut Session
     if !is_operator && !view.gaps.is_empty() {
         session.output.note("an operator can close or dismiss them");
     } else if view.gaps.iter().any(|gap| gap.drafted.is_empty() && gap.can_be_drafted) {
-        session.output.note("next:  comity gaps --apply drafts --tier official  drafts what closes them");
+        session.output.note("next:  comity gaps draft --tier official  drafts what closes them");
     }
     Ok(())
 }

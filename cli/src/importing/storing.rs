@@ -86,7 +86,8 @@ pub(super) async fn run(format: Format, options: ListOptions, session: &mut Sess
     if let Some(id) = options.record {
         let mut found = find(session, hints, format, list, options.files, &id).await?;
         found.remove_former_ids();
-        return show::read(session, &found, options.marking.marking(), options.draft).await;
+        let marking = options.marking.marking(session).await?;
+        return show::read(session, &found, marking, options.draft).await;
     }
     let what = ImportSettings {
         format,

@@ -24,6 +24,7 @@ pub(super) fn of(warning: &Warning) -> Option<&'static str> {
         | Warning::HoldingsUnknown { cause: UnreportedCause::Recipient, .. } => "comity member invite",
         Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } => "see the partner's row in the table",
         Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "comity recall lost",
+        Warning::PolicyUndecided { .. } => "comity policy group extend GROUP, or  comity policy group decline GROUP",
         Warning::StoreRestored { .. } => "comity policy list",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }

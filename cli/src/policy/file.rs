@@ -9,6 +9,8 @@ use comity_import::text;
 use crate::failure::Failure;
 use crate::typed;
 
+/// Begins a comment in Cedar.
+pub(super) const COMMENT: &str = "//";
 /// The largest policy that is read, in bytes.
 const POLICY_MAX_BYTES: u64 = 1024 * 1024;
 

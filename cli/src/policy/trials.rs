@@ -7,11 +7,11 @@ use comity_core::{MemberId, RecordId, RecordKind, Role};
 use serde_json::Value;
 
 use super::file::read_policy;
-use crate::draft_file;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::member_codes::banner_in_cell;
 use crate::page::{Page, Style, clean, table};
+use crate::party_groups;
 use crate::records::show_command;
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -24,8 +24,7 @@ pub(super) async fn test(
     cases: &str,
     replacement: Option<(MemberId, String)>,
 ) -> Result<(), Failure> {
-    let document: Value =
-        draft_file::read_as(cases).map_err(|e| Failure::error(e).next("comity policy test --example"))?;
+    let document: Value = party_groups::read_as(session, cases, "comity policy test --example").await?;
     let node = session.node().await?;
     let replacement = replacement.map(|(party, file)| read_policy(&file).map(|text| (party, text))).transpose()?;
     let asked = Asked::about("cases", "comity policy test --example");

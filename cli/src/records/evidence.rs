@@ -16,6 +16,7 @@ use super::{ListOptions, ShareOptions, asked, ensure_kind, get, show_command, sh
 use crate::approve;
 use crate::draft_file::{self, Versioned};
 use crate::failure::Failure;
+use crate::party_groups;
 use crate::session::Session;
 use crate::when::When;
 
@@ -129,7 +130,7 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
     match command {
         EvidenceCommand::Add { example: true, .. } => session.output.line(draft_file::EVIDENCE_EXAMPLE),
         EvidenceCommand::Add { material, sha256, file, dry_run, request_id, .. } => {
-            let described = read_description(file.as_deref().unwrap_or("-"))?.document;
+            let described = read_description(session, file.as_deref().unwrap_or("-")).await?.document;
             // Validate the description after adding the hash, which it may refer to.
             let document = with_hash(session, described, material.as_deref(), sha256)?;
             if dry_run {
@@ -139,7 +140,7 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
         }
         EvidenceCommand::Custody(custody) => hand_over(session, custody).await,
         EvidenceCommand::Edit { id, file, etag } => {
-            let Versioned { version, document: described } = read_description(&file)?;
+            let Versioned { version, document: described } = read_description(session, &file).await?;
             let (now, record) = own(session, id).await?;
             let etag = Replaced { etag, file: &file, in_file: version }.etag(&record)?;
             let document = checked(with_kept_fields(described, &now))?;
@@ -155,8 +156,11 @@ pub(crate) async fn run(command: EvidenceCommand, session: &mut Session<'_>) -> 
     }
 }
 
-fn read_description(file: &str) -> Result<Versioned<Box<Evidence>, VersionId>, Failure> {
-    draft_file::read_as(file).map_err(|e| Failure::error(e).next("comity evidence add --example"))
+async fn read_description(
+    session: &mut Session<'_>,
+    file: &str,
+) -> Result<Versioned<Box<Evidence>, VersionId>, Failure> {
+    party_groups::read_as(session, file, "comity evidence add --example").await
 }
 
 /// Adds the material's hash to the description. The hash is computed from the file, or given by the user.

@@ -4,9 +4,10 @@ use clap::Subcommand;
 use comity_core::{RecordId, RecordKind};
 
 use super::editing::{self, Replaced};
-use super::{ListOptions, ShareOptions, ensure_kind, read_document, show_dry_run};
+use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::draft_file::{self, Versioned};
 use crate::failure::Failure;
+use crate::party_groups::read_document;
 use crate::session::Session;
 
 const KIND: RecordKind = RecordKind::Incident;
@@ -69,7 +70,7 @@ pub(crate) async fn run(command: IncidentCommand, session: &mut Session<'_>) -> 
     match command {
         IncidentCommand::Add { example: true, .. } => session.output.line(draft_file::INCIDENT_EXAMPLE),
         IncidentCommand::Add { file, dry_run, request_id, .. } => {
-            let document = read_document(KIND, file.as_deref().unwrap_or("-"), "add")?.document;
+            let document = read_document(session, KIND, file.as_deref().unwrap_or("-")).await?.document;
             if dry_run {
                 return show_dry_run(session, &document);
             }
@@ -77,7 +78,7 @@ pub(crate) async fn run(command: IncidentCommand, session: &mut Session<'_>) -> 
         }
         IncidentCommand::Edit { id, file, etag } => {
             ensure_kind(KIND, id)?;
-            let Versioned { version, document } = read_document(KIND, &file, "add")?;
+            let Versioned { version, document } = read_document(session, KIND, &file).await?;
             editing::edit(session, id, Replaced { etag, file: &file, in_file: version }, &document).await
         }
         IncidentCommand::Show { id, document: true } => editing::print_document(session, KIND, id).await,

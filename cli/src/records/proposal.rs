@@ -1,16 +1,15 @@
 //! `comity proposal`: drafting, showing, sharing, tabling and withdrawing cases for designation.
 
 use clap::Subcommand;
-use comity_client::answer::Record;
-use comity_core::list::{Command, EntryId, Motion};
 use comity_core::{RecordId, RecordKind};
 
 use super::editing::{self, Replaced};
-use super::{ListOptions, ShareOptions, asked, ensure_kind, get, read_document, show_dry_run};
+use super::tabling::{self, TableOptions};
+use super::{ListOptions, ShareOptions, ensure_kind, show_dry_run};
 use crate::draft_file::Versioned;
 use crate::failure::Failure;
 use crate::session::Session;
-use crate::{approve, draft_file};
+use crate::{draft_file, drafts, party_groups};
 
 const KIND: RecordKind = RecordKind::Proposal;
 
@@ -59,6 +58,8 @@ pub(crate) enum ProposalCommand {
         #[arg(long)]
         dry_run: bool,
     },
+    #[command(flatten)]
+    Drafts(drafts::DraftsCommand),
     /// Show one of this member's proposals, or the released part of a partner's
     #[command(
         after_long_help = "Examples:\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W\n  comity proposal show FR-P-8K3M9QXT2V4N6R7W --document > case.yaml"
@@ -81,17 +82,13 @@ pub(crate) enum ProposalCommand {
     Share(ShareOptions),
     /// Table a proposal: all members get its public part and decide on it; another person must approve
     ///
-    /// If it is adopted, it becomes a new entry, or with --amends it amends an existing entry.
+    /// If it is adopted, it becomes a new entry, or with --amends it amends an existing entry. Up to 1,000 proposals
+    /// need one approval, and each gets its own ballot. Among them, one that was drafted to amend an entry is tabled as
+    /// that amendment, and one that cannot be tabled is named and left out.
     #[command(
-        after_long_help = "Examples:\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W --amends CW-2026-0001"
+        after_long_help = "Examples:\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W --amends CW-2026-0001\n  comity proposal table --all-drafts --except FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table --file checked.txt"
     )]
-    Table {
-        /// The proposal
-        id: RecordId,
-        /// The entry whose text the proposal replaces
-        #[arg(long, value_name = "ENTRY")]
-        amends: Option<EntryId>,
-    },
+    Table(TableOptions),
     /// Withdraw a proposal, and its ballot if there is one
     Withdraw {
         /// The proposal
@@ -106,7 +103,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
     match command {
         ProposalCommand::Draft { example: true, .. } => session.output.line(draft_file::EXAMPLE),
         ProposalCommand::Draft { file, dry_run, request_id, .. } => {
-            let document = read_document(KIND, file.as_deref().unwrap_or("-"), "draft")?.document;
+            let document = party_groups::read_document(session, KIND, file.as_deref().unwrap_or("-")).await?.document;
             if dry_run {
                 return show_dry_run(session, &document);
             }
@@ -114,7 +111,7 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
         }
         ProposalCommand::Edit { id, file, etag, dry_run } => {
             ensure_kind(KIND, id)?;
-            let Versioned { version, document } = read_document(KIND, &file, "draft")?;
+            let Versioned { version, document } = party_groups::read_document(session, KIND, &file).await?;
             if dry_run {
                 if version.is_some() {
                     session.output.note("the node is not called, so the file's version is not checked");
@@ -127,21 +124,8 @@ pub(crate) async fn run(command: ProposalCommand, session: &mut Session<'_>) -> 
         ProposalCommand::Show { id, document: false } => super::show(session, KIND, id).await,
         ProposalCommand::List(options) => super::list(session, KIND, None, &options).await,
         ProposalCommand::Share(options) => super::share(session, KIND, options).await,
-        ProposalCommand::Table { id, amends } => table_proposal(session, id, amends).await,
+        ProposalCommand::Table(options) => tabling::table(session, options).await,
+        ProposalCommand::Drafts(command) => drafts::run(command, session).await,
         ProposalCommand::Withdraw { id, yes } => super::withdraw(session, KIND, id, yes).await,
     }
-}
-
-async fn table_proposal(session: &mut Session<'_>, id: RecordId, amends: Option<EntryId>) -> Result<(), Failure> {
-    ensure_kind(KIND, id)?;
-    let node = session.node().await?;
-    let record = get(&node, id).await?;
-    let motion = match amends.clone() {
-        None => Motion::List { proposal: id },
-        Some(entry) => Motion::Amend { entry, proposal: id },
-    };
-    let approval = Record::table(&node, id, record.etag, amends.as_ref()).await.map_err(|e| asked(id).refused(e))?;
-    let text = record.own_proposal().map(|proposal| proposal.public_part());
-    let is_asked = |command: &Command| text.as_ref().is_ok_and(|text| approval.tables(command, &motion, text));
-    approve::deferred(session, &node, approval.clone(), is_asked).await
 }

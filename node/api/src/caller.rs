@@ -31,8 +31,8 @@ pub struct AccessScope {
 }
 
 impl AccessScope {
-    /// The most records that one leaf names; a page holds fewer.
-    pub const MAX_TOUCHED: usize = 1_000;
+    /// The most records that one leaf names: the items of a set and its approval. A page holds fewer.
+    pub const MAX_TOUCHED: usize = 1_001;
 
     /// Notes a resource that the call accessed.
     pub fn touch(&self, touched: Touched) {

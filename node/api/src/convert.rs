@@ -11,6 +11,7 @@ mod matches;
 mod members;
 mod policies;
 mod records;
+mod sets;
 
 pub(crate) use self::ballots::{ballot, ballot_state, from_choice};
 pub(crate) use self::codes::{code, raw_code};
@@ -18,14 +19,15 @@ pub(crate) use self::fields::{
     access_record, approval, from_time, limit, page_size, parse, parse_optional, policy, policy_version, segment,
     signature, time,
 };
-pub(crate) use self::gaps::{gap, gap_draft, gap_filter, gap_judgement, scope_preview, scope_version};
+pub(crate) use self::gaps::{drafting, gap, gap_drafts, gap_filter, gap_judgement, scope_preview, scope_version};
 pub(crate) use self::imports::snapshot;
 pub(crate) use self::items::{held_copy, proven_items, sealed_item};
 pub(crate) use self::lists::{entry, entry_status, from_measure, list_status, publication, quorum};
 pub(crate) use self::matches::{candidate, matched_subject};
 pub(crate) use self::members::members;
-pub(crate) use self::policies::{case_outcome, explanation, simulation};
+pub(crate) use self::policies::{case_outcome, explanation, party_group, policy_preview, simulation};
 pub(crate) use self::records::{
     delisting_request, kind, lost_record, onward_release, own_record, reached, recall, received_recall, record,
     standing, withheld_share,
 };
+pub(crate) use self::sets::{approval_item, item_signatures, left_out, set_decision, with_attention};

@@ -12,7 +12,7 @@ use tonic::Status;
 use crate::{convert, status};
 
 /// The largest page size that a caller can ask for.
-const PAGE_MAX: usize = 1_000;
+pub(crate) const PAGE_MAX: usize = 1_000;
 /// The most items of a long list that one call scans.
 const SCANNED_MAX: usize = 1_000;
 

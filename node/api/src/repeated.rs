@@ -3,7 +3,8 @@
 use std::future::Future;
 use std::sync::Arc;
 
-use comity_app::{AnsweredBefore, AppError, ApprovalView, Asked, CallStart, Node};
+use comity_app::{AnsweredBefore, AppError, ApprovalView, Asked, AskedSet, CallStart, Node};
+use comity_core::approval::LeftOut;
 use comity_core::canonical::Hex32;
 use comity_core::{FieldProblem, SpiffeId};
 use comity_store::request_id::RequestId;
@@ -59,6 +60,12 @@ impl Repeatable {
     ) -> Result<ApprovalView, AppError> {
         self.scope.note_request_id_used();
         self.node.approvals.once(&self.author, self.request_id, ask).await
+    }
+
+    /// As [`Self::ask_once`], for a set. There is no approval if everything is left out.
+    pub(crate) async fn ask_set_once(self, set: AskedSet) -> Result<(Option<ApprovalView>, Vec<LeftOut>), AppError> {
+        self.scope.note_request_id_used();
+        self.node.approvals.set_once(&self.author, self.request_id, set).await
     }
 
     /// Executes any other change, or returns its stored answer. For answers that show a record, store only the id, so

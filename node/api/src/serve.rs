@@ -106,6 +106,7 @@ impl ListenerParts {
             .add_service(v1::match_service_server::MatchServiceServer::new(services::Matches::new(node())))
             .add_service(gaps.max_decoding_message_size(MESSAGE_MAX_BYTES))
             .add_service(v1::approval_service_server::ApprovalServiceServer::new(services::Approvals::new(node())))
+            .add_service(v1::set_service_server::SetServiceServer::new(services::Sets::new(node())))
             .add_service(v1::ballot_service_server::BallotServiceServer::new(services::Ballots::new(node())))
             .add_service(v1::list_service_server::ListServiceServer::new(services::Lists::new(node())))
             .add_service(v1::delisting_service_server::DelistingServiceServer::new(services::Delistings::new(node())))

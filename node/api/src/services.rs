@@ -21,6 +21,7 @@ mod recalls;
 mod records;
 mod releases;
 mod service;
+mod sets;
 mod witnesses;
 
 pub(crate) use approvals::Approvals;
@@ -40,4 +41,5 @@ pub(crate) use policies::Policies;
 pub(crate) use recalls::Recalls;
 pub(crate) use records::Records;
 pub(crate) use releases::Releases;
+pub(crate) use sets::Sets;
 pub(crate) use witnesses::Witnesses;

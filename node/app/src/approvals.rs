@@ -3,13 +3,17 @@
 mod act;
 pub(crate) mod details;
 mod repeated;
+mod set_decision;
+pub(crate) mod set_items;
+mod set_signing;
+mod set_view;
 mod signing;
 pub(crate) mod view;
 mod warnings;
 
 use std::ops::Deref;
 
-use comity_core::action::{Action, CommandAction, RecallAction};
+use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::Refusal;
 use comity_core::outcome::Outcome;
@@ -21,7 +25,7 @@ use comity_store::request_id::RequestId;
 
 use crate::action::Asked;
 use crate::agreed_list::AgreedList;
-use crate::approvals::view::{ApprovalView, ApprovalWarnings, Decided};
+use crate::approvals::view::{ApprovalView, ApprovalWarnings, Decided, SetDecision};
 use crate::ballots::Ballots;
 use crate::ballots::listed_already::ListedAlready;
 use crate::ballots::tabling::proposal_of;
@@ -40,6 +44,8 @@ use crate::room::room;
 const APPROVAL_SECONDS: i64 = 14 * 24 * 3_600;
 /// How many rows are read in one step for a page.
 const ROWS_PER_PAGE: usize = 200;
+/// A page of approvals ends when its sets have so many items.
+const PAGE_MAX_ITEMS: usize = 20_000;
 /// The longest reason of a refusal.
 const REASON_MAX_CHARS: usize = 1_000;
 
@@ -116,10 +122,14 @@ impl Approvals {
     async fn view(&self, approval: Approval, whole: bool) -> Result<ApprovalView, AppError> {
         let action = read_action(&approval)?;
         let signing = self.signing(&approval, &action, whole).await?;
-        let (act, banner) = self.act(&action).await?;
+        let (act, mut banner) = self.act(&action).await?;
+        if whole && matches!(action, Action::Set(_)) {
+            banner = self.banner_of_all(&action.records()).await?;
+        }
         let is_to_decide = whole && approval.state == ApprovalState::Pending;
         let warnings = if is_to_decide { self.warnings(&action).await? } else { ApprovalWarnings::default() };
-        Ok(ApprovalView { approval, action, act, banner, signing, warnings })
+        let set = self.set_view(&approval, &action).await?;
+        Ok(ApprovalView { approval, action, act, banner, signing, warnings, set })
     }
 
     /// Pending approvals, or all approvals, newest first. With `about`, only what concerns the record, ballot, entry or party of that id.
@@ -145,7 +155,7 @@ impl Approvals {
                     .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
             ),
         };
-        let mut views = Vec::new();
+        let (mut views, mut items) = (Vec::new(), 0);
         loop {
             let found = self.store.approvals().list(state, below, ROWS_PER_PAGE).await.map_err(InternalError::Store)?;
             let last = found.len() < ROWS_PER_PAGE;
@@ -154,7 +164,7 @@ impl Approvals {
                 below = Some(position);
                 if let Some(id) = about
                     && approval.resource != id
-                    && !read_action(&approval)?.records().iter().any(|record| record.to_string() == id)
+                    && !is_about(&read_action(&approval)?, id)
                 {
                     continue;
                 }
@@ -162,8 +172,9 @@ impl Approvals {
                 if !self.may_see_action(person, &view.action).await? {
                     continue;
                 }
+                items += view.set.as_ref().map_or(0, |set| set.counts.items);
                 views.push(view);
-                if views.len() >= size {
+                if views.len() >= size || items >= PAGE_MAX_ITEMS {
                     return Ok((views, self.tokens.seal(list, person.name(), position)));
                 }
             }
@@ -214,6 +225,9 @@ impl Approvals {
         }
         if matches!(action, Action::Recall(RecallAction::RecallLost { .. })) {
             return Ok(self.records.may_see_lost(person));
+        }
+        if matches!(action, Action::Set(_)) {
+            return self.records.may_see_all_proposals(person, &about.records).await;
         }
         for record in about.records {
             if !self.records.may_know(person, record).await? {
@@ -277,7 +291,7 @@ impl Approvals {
         decided: Decided,
         seen: Option<&str>,
     ) -> Result<ApprovalView, AppError> {
-        let signature = match decided {
+        let (signature, of_set) = match decided {
             Decided::No(reason) if reason.chars().count() > REASON_MAX_CHARS => {
                 return Err(Violations::one("reason", FieldProblem::TooLong { max: REASON_MAX_CHARS }).into());
             }
@@ -287,7 +301,8 @@ impl Approvals {
                     self.store.approvals().refuse(id, approver, Outcome::Refused { reason }, fresh::now()).await?;
                 return self.view(refused, false).await;
             }
-            Decided::Yes(signature) => signature,
+            Decided::Yes(signature) => (signature, None),
+            Decided::YesToSet(decision) => (None, Some(decision)),
         };
         let waiting = self.approval(approver, id).await?;
         // INVARIANT: the author cannot approve. This is checked before a signature is stored.
@@ -303,6 +318,19 @@ impl Approvals {
                 reason: Reason::ApprovalChanged,
                 problem: format!("what {id} is about has changed since you looked at it; nothing was approved"),
             });
+        }
+        match (&waiting.action, of_set) {
+            (Action::Set(set), Some(decision)) => return self.approve_set(approver, &waiting, set, decision).await,
+            // INVARIANT: a client that cannot show the items does not approve them.
+            (Action::Set(_) | Action::Policy(PolicyAction::Policies(_)), None) => return Err(is_a_set(id)),
+            (_, Some(decision)) if decision != SetDecision::default() => {
+                return Err(Violations::one(
+                    "set",
+                    FieldProblem::NotAllowed.explained("this approval has no items to strike or sign"),
+                )
+                .into());
+            }
+            _ => {}
         }
         // There is no command to sign if it is no longer pending or its proposal has changed. `claim` or `carry_out`
         // then returns the error.
@@ -331,7 +359,7 @@ impl Approvals {
             }
             // The failure may be temporary. The approval stays pending, and approving it again submits the same
             // command.
-            Err(error) if can_be_tried_again(&error) => {
+            Err(error) if error.is_temporary() => {
                 // INVARIANT: a command that other nodes may have received is not reported as refused.
                 let underway = matches!(error, AppError::NoQuorum(_)).then_some(Outcome::Submitted);
                 self.store.approvals().put_back(id, underway).await?;
@@ -376,6 +404,7 @@ impl Approvals {
             Action::Recall(action) => self.recalls.carry_out(action, author, approver).await,
             Action::Policy(action) => self.policies.carry_out(action, author, approver).await,
             Action::Log(action) => self.confirmation.carry_out(action, author, approver).await,
+            Action::Set(_) => Err(is_a_set(&view.approval.id)),
         }
     }
 }
@@ -401,14 +430,22 @@ fn explain_lost_vote(action: &Action, error: AppError) -> AppError {
     AppError::Precondition { reason: refusal.code(), problem }
 }
 
-/// Whether the failure is temporary: the network may recover, or a restart may load the missing key.
-fn can_be_tried_again(error: &AppError) -> bool {
-    matches!(
-        error,
-        AppError::NoQuorum(_)
-            | AppError::Exhausted { reason: Reason::TooBusy, .. }
-            | AppError::Precondition { reason: Reason::KeyNotHere, .. }
-    )
+fn is_a_set(id: &str) -> AppError {
+    let problem = format!("{id} has several items, and this client cannot show them: use a newer one");
+    AppError::Precondition { reason: Reason::ApprovalIsASet, problem }
+}
+
+/// Whether an action is about a record, a policy, or an item of a set with this id.
+fn is_about(action: &Action, id: &str) -> bool {
+    match action {
+        Action::Set(set) => set
+            .items()
+            .iter()
+            .map(CommandAction::about)
+            .any(|about| about.resource == id || about.entry.is_some_and(|entry| entry.to_string() == id)),
+        Action::Policy(action) => action.resources().iter().any(|resource| resource == id),
+        _ => action.records().iter().any(|record| record.to_string() == id),
+    }
 }
 
 impl From<ApprovalError> for AppError {
@@ -422,12 +459,16 @@ impl From<ApprovalError> for AppError {
             ApprovalError::NotPending { .. } | ApprovalError::NotRunning { .. } => {
                 Self::Conflict { reason: Reason::ApprovalDecided, problem }
             }
-            ApprovalError::Underway { .. } => Self::Conflict { reason: Reason::ApprovalUnderway, problem },
+            ApprovalError::Underway { .. } | ApprovalError::ItemUnderway { .. } => {
+                Self::Conflict { reason: Reason::ApprovalUnderway, problem }
+            }
             ApprovalError::IdTaken { .. } => Self::Conflict { reason: Reason::IdTaken, problem },
             ApprovalError::Store(error) => Self::Internal(InternalError::Store(error)),
         }
     }
 }
 
+#[cfg(test)]
+mod set_tests;
 #[cfg(test)]
 mod tests;

@@ -2,20 +2,30 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+pub(crate) mod acknowledgements;
 mod carried_out;
 pub(crate) mod commands;
+mod concurrent;
+mod duplicates;
 mod keys;
+mod left_out;
 pub(crate) mod listed_already;
 mod measures;
 mod motions;
+mod named;
 mod order;
+mod set_attention;
+pub(crate) mod set_items;
+pub(crate) mod set_requests;
+mod set_submission;
 mod signers;
 mod silence;
 pub(crate) mod tabling;
+mod unanswered;
 mod votes;
 
 use comity_consensus::Consensus;
-use comity_core::list::{Ballot, BallotId, Procedure, PublicText, Refusal};
+use comity_core::list::{Ballot, PublicText, Refusal};
 use comity_core::proposal::PublicPart;
 use comity_core::reason::Reason;
 use comity_core::{Envelope, FieldProblem, KnownSync, MemberId, Timestamp};
@@ -23,6 +33,7 @@ use comity_store::NationalStore;
 
 use crate::access_log::AccessLog;
 use crate::agreed_list::AgreedList;
+use crate::ballots::duplicates::LastComparison;
 use crate::ballots::order::TablingOrder;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -44,6 +55,7 @@ pub struct Fields {
     agreed_list: AgreedList,
     records: Records,
     order: TablingOrder,
+    last_comparison: LastComparison,
 }
 
 /// The bytes from which a ballot's id is computed, so that a signer need not trust this node.
@@ -88,6 +100,7 @@ impl Ballots {
             agreed_list,
             records,
             order: TablingOrder::default(),
+            last_comparison: LastComparison::default(),
         }))
     }
 
@@ -129,23 +142,6 @@ impl Ballots {
         }
     }
 
-    /// The open ballots that this member can answer and has not, with their deadlines in list time.
-    pub(crate) fn unanswered(&self) -> Vec<(BallotId, Option<Timestamp>)> {
-        let member = self.members.member();
-        let until = |ballot: &Ballot| match &ballot.procedure {
-            _ if !ballot.electorate.contains(&member) || ballot.votes.contains_key(&member) => None,
-            Procedure::Consents(_) => Some(None),
-            Procedure::Silence(silence) => {
-                let can_take_notice = !silence.notice_over && !silence.acknowledged.contains_key(&member);
-                can_take_notice.then_some(Some(silence.notice_until))
-            }
-            Procedure::ReverseSilence(reverse) => (ballot.proposer != member).then_some(Some(reverse.until)),
-        };
-        self.consensus.read(|list| {
-            list.open_ballots().filter_map(|ballot| until(ballot).map(|until| (ballot.id, until))).collect()
-        })
-    }
-
     /// A ballot and its text.
     ///
     /// # Errors
@@ -162,9 +158,7 @@ impl Ballots {
         if !self.agreed_list.public_bytes(ballot.public_part).await?.is_empty() {
             return Ok(());
         }
-        let problem = "the text of this ballot has not come yet, so that nobody can read what they would consent to: this node asks \
-                       the others for it, try again in a moment";
-        Err(AppError::Precondition { reason: Reason::TextMissing, problem: problem.into() })
+        Err(text_missing())
     }
 
     /// The bytes from which a ballot's id is computed.
@@ -230,6 +224,12 @@ impl Ballots {
         let subject = if subject.is_empty() { subject } else { format!(", {subject}") };
         Ok(format!("{}{subject} (ballot {})", ballot.motion, short(&ballot.id.to_string())))
     }
+}
+
+fn text_missing() -> AppError {
+    let problem = "the text of this ballot has not come yet, so that nobody can read what they would consent to: this node asks \
+                   the others for it, try again in a moment";
+    AppError::Precondition { reason: Reason::TextMissing, problem: problem.into() }
 }
 
 pub(crate) fn subject_name(text: &[u8]) -> String {

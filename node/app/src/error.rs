@@ -108,6 +108,16 @@ impl AppError {
         }
     }
 
+    /// Whether trying again may succeed: the network may recover, or a restart may load the missing key.
+    pub(crate) const fn is_temporary(&self) -> bool {
+        matches!(
+            self,
+            Self::NoQuorum(_)
+                | Self::Exhausted { reason: Reason::TooBusy, .. }
+                | Self::Precondition { reason: Reason::KeyNotHere, .. }
+        )
+    }
+
     /// Prefixes the paths of violations with `field`, the request's field that contains the document.
     pub(crate) fn within(self, field: &str) -> Self {
         match self {

@@ -3,13 +3,16 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod deciding;
+pub(crate) mod drafted;
 pub(crate) mod gap_drafts;
 pub(crate) mod gap_report;
 pub(crate) mod gaps;
 mod judgements;
-mod listed_measure;
 pub(crate) mod matches;
+mod measure_drafts;
 mod missing_entries;
+mod open_drafts;
+mod proposal_drafts;
 mod reused_ids;
 mod scope_preview;
 pub(crate) mod scopes;

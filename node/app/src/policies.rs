@@ -2,7 +2,9 @@
 
 mod clearances;
 pub(crate) mod files;
+mod groups;
 pub(crate) mod releases;
+mod shared;
 pub(crate) mod trials;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -10,7 +12,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use arc_swap::ArcSwap;
-use comity_core::action::PolicyAction;
+use comity_core::action::{PolicyAction, SharedPolicy};
 use comity_core::clearance::{Clearance, People};
 use comity_core::counted;
 use comity_core::marking::equivalence::Equivalences;
@@ -126,20 +128,26 @@ impl Policies {
         Ok(Asked::new(author, action, summary, None))
     }
 
-    /// Whether an action would undo a version that its author has not seen.
-    pub(crate) async fn is_outdated(&self, action: &PolicyAction) -> Result<bool, AppError> {
-        let (party, text, replaces) = match action {
-            PolicyAction::Policy { party, text, replaces } => (*party, text, replaces),
-            PolicyAction::People { document, replaces } => (self.members.member(), document, replaces),
+    /// The policies of which an action would undo a version that its author has not seen.
+    pub(crate) async fn changed_since(&self, action: &PolicyAction) -> Result<Vec<String>, AppError> {
+        let (text, replaces): (_, Vec<(MemberId, u64)>) = match action {
+            PolicyAction::Policy { party, text, replaces } => (text, replaces.iter().map(|it| (*party, *it)).collect()),
+            PolicyAction::Policies(shared) => (&shared.text, shared.replaces.clone().into_iter().collect()),
+            PolicyAction::People { document, replaces } => {
+                (document, replaces.iter().map(|it| (self.members.member(), *it)).collect())
+            }
         };
-        let Some(replaces) = *replaces else { return Ok(false) };
-        let current = self.store.policies().current(party).await.map_err(InternalError::Store)?;
+        let in_force = self.versions_in_force().await?;
         // The same text undoes nothing. So an action can be carried out again after a crash.
-        Ok(current.map_or(replaces != 0, |current| current.ordinal != replaces && current.text != *text))
+        let is_changed = |(party, replaces): (MemberId, u64)| {
+            in_force.get(&party).map_or(replaces != 0, |current| current.ordinal != replaces && current.text != *text)
+        };
+        let resources = action.resources().into_iter().zip(replaces);
+        Ok(resources.filter_map(|(resource, replaced)| is_changed(replaced).then_some(resource)).collect())
     }
 
     async fn ensure_not_outdated(&self, action: &PolicyAction) -> Result<(), AppError> {
-        if !self.is_outdated(action).await? {
+        if self.changed_since(action).await?.is_empty() {
             return Ok(());
         }
         let problem =
@@ -155,26 +163,66 @@ impl Policies {
         approver: &SpiffeId,
     ) -> Result<Outcome, AppError> {
         let policy = self.check_policy(party, &text)?.map_err(|e| invalid(&e))?;
-        // INVARIANT: no page is decided after the policy is stored and before it is in force. Storing it queues every
+        let alone = SharedPolicy { text, replaces: [(party, 0)].into(), groups: BTreeMap::new(), is_extension: false };
+        let applied = self.put_into_force(&alone, vec![policy], author, approver).await?;
+        let version = applied.first().map_or(0, |applied| applied.ordinal);
+        Ok(Outcome::PolicyApplied { party, version, is_copy_written: self.write_copies(&alone).await })
+    }
+
+    async fn apply_policies(
+        &self,
+        shared: &SharedPolicy,
+        author: &SpiffeId,
+        approver: &SpiffeId,
+    ) -> Result<Outcome, AppError> {
+        let mut policies = self.parse_for_all(shared).await?;
+        // A partner that has the text gets no new version, also when this is carried out again after a crash.
+        let in_force = self.in_force.load_full();
+        policies.retain(|policy| in_force.get(policy.party()).is_none_or(|current| current.text() != shared.text));
+        self.put_into_force(shared, policies, author, approver).await?;
+        let parties = shared.replaces.keys().copied().collect();
+        Ok(Outcome::PoliciesApplied { parties, are_copies_written: self.write_copies(shared).await })
+    }
+
+    /// Stores `policies`, which are of `shared`'s text, in one transaction with the groups that they decide on.
+    async fn put_into_force(
+        &self,
+        shared: &SharedPolicy,
+        policies: Vec<PartnerPolicy>,
+        author: &SpiffeId,
+        approver: &SpiffeId,
+    ) -> Result<Vec<PolicyVersion>, AppError> {
+        let groups = self.groups_after(shared).await?;
+        // INVARIANT: no page is decided after a policy is stored and before it is in force. Storing it queues every
         // record that the party has or may have.
-        let _page = self.lock_pages(party).await;
-        let applied = self
-            .store
-            .policies()
-            .apply(NewPolicy {
-                party,
-                text: text.clone(),
-                author: author.clone(),
-                approver: approver.clone(),
-                at: fresh::now(),
-            })
-            .await
-            .map_err(InternalError::Store)?;
-        // The policy is in force from here on. The file is only the officer's copy, so a failure to write it is only reported.
-        self.in_force.store(std::sync::Arc::new(self.in_force.load().with(policy)));
-        let written = write_atomically(&policy_path(&self.policy_dir, party), &text);
-        let written = written.inspect_err(|error| tracing::error!(%error, "the copy of a policy was not written"));
-        Ok(Outcome::PolicyApplied { party, version: applied.ordinal, is_copy_written: written.is_ok() })
+        let mut pages = Vec::with_capacity(policies.len());
+        for policy in &policies {
+            pages.push(self.lock_pages(policy.party()).await);
+        }
+        let at = fresh::now();
+        let new = policies.iter().map(|policy| NewPolicy {
+            party: policy.party(),
+            text: shared.text.clone(),
+            author: author.clone(),
+            approver: approver.clone(),
+            at,
+        });
+        let new = new.collect();
+        let applied = self.store.policies().apply_all(new, groups).await.map_err(InternalError::Store)?;
+        self.in_force.store(Arc::new(self.in_force.load().with_all(policies)));
+        drop(pages);
+        Ok(applied)
+    }
+
+    /// Whether all were written. The files are only the officers' copies, so a failure is only reported.
+    async fn write_copies(&self, shared: &SharedPolicy) -> bool {
+        let paths: Vec<PathBuf> = shared.replaces.keys().map(|party| policy_path(&self.policy_dir, *party)).collect();
+        let text = shared.text.clone();
+        let written = tokio::task::spawn_blocking(move || {
+            let errors = paths.iter().filter_map(|path| write_atomically(path, &text).err());
+            errors.inspect(|error| tracing::error!(%error, "the copy of a policy was not written")).count() == 0
+        });
+        written.await.unwrap_or(false)
     }
 
     /// Asks that clearances of this member's people be put into force. `replaces` is as in [`Self::ask_policy`].
@@ -310,6 +358,7 @@ impl Policies {
         self.ensure_not_outdated(action).await?;
         match action {
             PolicyAction::Policy { party, text, .. } => self.apply_policy(*party, text.clone(), author, approver).await,
+            PolicyAction::Policies(shared) => self.apply_policies(shared, author, approver).await,
             PolicyAction::People { document, .. } => self.apply_people(document.clone(), author, approver).await,
         }
     }
@@ -320,5 +369,7 @@ fn invalid(error: &InvalidPolicy) -> AppError {
     comity_core::Violations::one("text", FieldProblem::Invalid.explained(error.to_string())).into()
 }
 
+#[cfg(test)]
+mod shared_tests;
 #[cfg(test)]
 mod tests;

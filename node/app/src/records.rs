@@ -6,9 +6,12 @@ mod amended;
 mod clearances;
 pub(crate) mod custody;
 pub(crate) mod delistings;
+mod draft_pages;
+pub(crate) mod draft_writes;
 pub(crate) mod onward;
 mod opinions;
 mod questions;
+mod sets;
 pub(crate) mod sharing;
 pub(crate) mod view;
 

@@ -68,6 +68,13 @@ impl Reminders {
         let told = self.read(&mut told).await?;
         let known: BTreeSet<String> = people.iter().map(person_key).collect();
         told.keep_only(&known);
+        let mut has_arrivals = false;
+        for (person, waiting) in &waits {
+            has_arrivals |= told.add_late_arrivals(&person_key(person), waiting, now);
+        }
+        if has_arrivals && let Err(error) = self.store.notes().set(NOTE, told.to_json()).await {
+            tracing::warn!(%error, "cannot record who was notified: they may be notified again after the next start");
+        }
         let reminders = waits.into_iter().filter_map(|(person, waiting)| {
             let due_items = told.due_items(&person_key(person), &waiting, now);
             let until = waiting.iter().filter_map(|it| it.until).filter(|until| *until > now).min();

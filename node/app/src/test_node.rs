@@ -13,12 +13,14 @@ use comity_consensus::{Consensus, Timing, Tuning};
 use comity_core::marking::equivalence::Equivalences;
 use comity_core::testing::{Federation, member, roster_member};
 use comity_core::{RecordId, RecordKind, SpiffeId};
+use comity_store::approvals::ApprovalState;
 use comity_store::records::StoredRecord;
 use comity_store::{KeyFile, NationalStore, StoreLocation};
 use tempfile::TempDir;
 
 use crate::action::Asked;
-use crate::approvals::view::Decided;
+use crate::approvals::view::{ApprovalView, Decided, SetDecision};
+use crate::error::AppError;
 use crate::members::Keys;
 use crate::node::{Node, NodeParts};
 use crate::policies::files::load_policies;
@@ -80,7 +82,17 @@ impl TestNode {
     /// Stores a request, and lets [`approver`] approve it.
     pub(crate) async fn approve(&self, asked: Asked) {
         let id = self.approvals.ask(asked).await.unwrap().approval.id;
-        self.approvals.decide(&approver(), &id, Decided::Yes(None)).await.unwrap();
+        self.approve_with(&id, SetDecision::default()).await.unwrap();
+    }
+
+    /// Lets [`approver`] approve, and waits until it is carried out.
+    pub(crate) async fn approve_with(&self, id: &str, decision: SetDecision) -> Result<ApprovalView, AppError> {
+        let mut view = self.approvals.decide(&approver(), id, Decided::YesToSet(decision)).await?;
+        while view.approval.state == ApprovalState::Running {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+            view = self.approvals.approval(&approver(), id).await?;
+        }
+        Ok(view)
     }
 
     /// A new [`proposal`] by [`operator`].

@@ -35,7 +35,7 @@ fn next_step(warning: &Warning) -> Option<&'static str> {
             "See `comity node status`"
         }
         Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "See `comity recall lost`",
-        Warning::StoreRestored { .. } => "See `comity policy list`",
+        Warning::StoreRestored { .. } | Warning::PolicyUndecided { .. } => "See `comity policy list`",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }
         | Warning::FileRefused { .. }

@@ -5,10 +5,12 @@
 
 mod access_level;
 mod access_log;
+mod acknowledged;
 mod approval;
 mod ballot;
 mod delisting;
 mod entry;
+mod gap_drafts;
 mod gaps;
 mod list_import;
 mod list_status;
@@ -19,7 +21,9 @@ mod measure;
 mod member;
 mod node_status;
 mod official_list;
+mod open_ballots;
 mod policy;
+mod policy_groups;
 mod policy_trial;
 mod proposal_status;
 mod publication;
@@ -28,17 +32,21 @@ mod reached;
 mod recall;
 mod record;
 mod release;
+mod set;
+mod set_item;
 
 pub use self::access_level::AccessLevel;
 pub use self::access_log::{ArchivedSegment, ConflictKind, WitnessConflict};
-pub use self::approval::{Approval, ApprovalFilter, ApprovalState, ListedAlready};
+pub use self::acknowledged::{AcknowledgeError, Acknowledged, AcknowledgedBallot};
+pub use self::approval::{Approval, ApprovalFilter, ApprovalSet, ApprovalState, ListedAlready};
 pub use self::ballot::{
     Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Notice, Silence, Vote,
     WrongBallot,
 };
 pub use self::delisting::{DelistingAnswer, DelistingRequest, DelistingState, NewDelistingRequest, PendingDelivery};
 pub use self::entry::{Entry, EntryFilter, EntryStatus};
-pub use self::gaps::{Drafted, Gap, GapDraft, GapDrafts, GapFilter, GapJudgement, Gaps, NewDraft, ScopeVersion};
+pub use self::gap_drafts::{DraftedMeasure, GapDraft, GapDrafts, IncompleteMeasure, NewDraft};
+pub use self::gaps::{Drafted, Gap, GapFilter, GapJudgement, Gaps, ScopeVersion};
 pub use self::list_import::{ImportOptions, Imported, ListImport};
 pub use self::list_status::ListStatus;
 pub use self::lost_records::{LostRecord, LostRecords, WithheldShare};
@@ -53,7 +61,9 @@ pub use self::node_status::{
     ConnectionState, LostLeaves, NodeStatus, NodeWarning, Partner, ServingState, Witness, WitnessedLog,
 };
 pub use self::official_list::{ChangedRecord, ImportedRecord, ListChanges, NamedRecord, RecordVersion, Snapshot};
+pub use self::open_ballots::OpenBallots;
 pub use self::policy::{Policy, PolicyCheck};
+pub use self::policy_groups::{PartyGroups, PoliciesRequest};
 pub use self::policy_trial::{
     ActionDecision, CaseOutcome, Condition, Conjunct, Explanation, HardRule, PolicyState, PolicyTest, SimulatedChange,
     Simulation, Truth,
@@ -64,5 +74,8 @@ pub use self::quorum::Quorum;
 pub use self::reached::{Reached, ShareRequest};
 pub use self::recall::{ListedRecall, Recall, RecallAnswer, RecallParty, RecallPartyState, ReceivedRecall};
 pub use self::record::calls::{RecordChange, RecordFilter};
+pub use self::record::drafts::{Draft, DraftWrite, DraftWritten};
 pub use self::record::{Record, RecordState, Released, Share, ViewDocument};
 pub use self::release::{NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};
+pub use self::set::{LeftOut, RequestedSet};
+pub use self::set_item::{ItemState, SetItem};

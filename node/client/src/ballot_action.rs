@@ -7,6 +7,7 @@ use comity_proto::v1;
 use crate::answer::Approval;
 use crate::connection::Node;
 use crate::refusal::CallError;
+use crate::wire::choice_to_proto;
 
 /// An action on a ballot that needs a second person.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,11 +37,7 @@ impl BallotAction {
         let (mut client, ballot, request_id) = (node.ballots(), ballot.to_string(), node.request_id());
         let answer = match self.clone() {
             Self::Vote { choice, reason, correct } => {
-                let choice = match choice {
-                    Choice::Yes => v1::Choice::Yes,
-                    Choice::No => v1::Choice::No,
-                    Choice::Abstain => v1::Choice::Abstain,
-                };
+                let choice = choice_to_proto(choice);
                 client
                     .cast_vote(v1::CastVoteRequest { ballot, choice: choice.into(), reason, correct, request_id })
                     .await

@@ -224,6 +224,11 @@ impl Node {
             .max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
+    /// Many tablings, votes, measures or acknowledgements at once.
+    pub fn sets(&self) -> v1::set_service_client::SetServiceClient<Calls> {
+        v1::set_service_client::SetServiceClient::new(self.calls.clone()).max_decoding_message_size(ANSWER_MAX_BYTES)
+    }
+
     /// The coalition's decisions.
     pub fn ballots(&self) -> v1::ballot_service_client::BallotServiceClient<Calls> {
         v1::ballot_service_client::BallotServiceClient::new(self.calls.clone())

@@ -13,6 +13,7 @@ use comity_proto::v1;
 
 use crate::connection::Node;
 use crate::tabled::{self, InvalidTabled, MissingText, Tabled};
+use crate::wire::item_number;
 
 /// What a person is asked to sign, and what it is about.
 #[derive(Debug, Clone)]
@@ -70,6 +71,10 @@ pub enum WrongCommand {
     OtherFederation(Hex32),
     #[error("is a command of {0}")]
     OtherMember(MemberId),
+    #[error("is a set that this version cannot read, or of which items are missing")]
+    UnknownSet,
+    #[error("for item {0} differs from what the set says, or its text is missing")]
+    OtherItem(usize),
 }
 
 /// Reads the command that a node wants a person to sign. It must belong to this federation and this member and must have the standard
@@ -115,6 +120,19 @@ pub fn sign(command: &Command, key: &SigningKeyFile) -> EnvelopeSignature {
     let signature = command.sign(key.signing_key()).signatures.pop();
     // INVARIANT: an envelope that was just signed has exactly one signature.
     signature.unwrap_or_else(|| EnvelopeSignature { keyid: key_id(key), sig: [0; 64] })
+}
+
+/// A person's signature over the command of one item of a set.
+#[derive(Debug, Clone)]
+pub struct ItemSignature {
+    pub number: usize,
+    pub signature: EnvelopeSignature,
+}
+
+impl ItemSignature {
+    pub(crate) fn to_proto(&self) -> v1::ItemSignature {
+        v1::ItemSignature { number: item_number(self.number), signature: Some(signature_to_proto(&self.signature)) }
+    }
 }
 
 pub(crate) fn signature_to_proto(signature: &EnvelopeSignature) -> v1::PersonalSignature {

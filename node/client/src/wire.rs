@@ -3,6 +3,8 @@
 use std::fmt::Display;
 use std::str::FromStr;
 
+use comity_core::list::Choice;
+use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serializer;
 use serde_json::Value;
@@ -135,6 +137,19 @@ pub fn instant(at: Option<&prost_types::Timestamp>) -> Option<Timestamp> {
 
 pub fn to_wire(at: Timestamp) -> prost_types::Timestamp {
     prost_types::Timestamp { seconds: at.as_second(), nanos: at.subsec_nanosecond() }
+}
+
+pub(crate) const fn choice_to_proto(choice: Choice) -> v1::Choice {
+    match choice {
+        Choice::Yes => v1::Choice::Yes,
+        Choice::No => v1::Choice::No,
+        Choice::Abstain => v1::Choice::Abstain,
+    }
+}
+
+/// The number of an item of a set. One that is too large stays too large.
+pub(crate) fn item_number(number: usize) -> u32 {
+    u32::try_from(number).unwrap_or(u32::MAX)
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ mod keys;
 use comity_client::answer::{Approval, Record};
 use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
-use comity_core::action::{Act, ActKind};
+use comity_core::action::{Act, ActKind, SetKind};
 use comity_core::approval::ApprovalWarning;
 use comity_core::document::{GrantDecision, Stance, Title};
 use comity_core::list::{Choice, Command, Measure, Motion};
@@ -51,6 +51,12 @@ texts! { struct Words {
     stop_retaining: "Stop retaining the copy of {}", "Cesser de conserver la copie de {}";
     cannot_comply: "Answer that the recall of {} cannot be complied with", "Répondre que le rappel de {} ne peut pas être exécuté";
     policy: "Change what {} may see", "Modifier ce que ce partenaire peut voir : {}";
+    policies: "Apply one policy to these partners ({}): {}", "Appliquer une même politique à ces partenaires ({}) : {}";
+    set_table: "Table a set of proposals ({})", "Déposer un lot de propositions ({})";
+    set_yes: "Vote yes on a set of ballots ({})", "Voter oui sur un lot de scrutins ({})";
+    set_no: "Vote no on a set of ballots ({})", "Voter non sur un lot de scrutins ({})";
+    set_abstain: "Abstain on a set of ballots ({})", "S’abstenir sur un lot de scrutins ({})";
+    set_measures: "Impose a set of measures of your state ({})", "Imposer un lot de mesures de votre État ({})";
     people: "Change what your colleagues are cleared for", "Modifier les habilitations de vos collègues";
     declare_loss: "Declare a part of your access log as lost", "Déclarer une partie de votre journal des accès comme perdue";
     because: "{} Reason: {}", "{} Motif : {}";
@@ -211,6 +217,17 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
         ActKind::StopRetainingCopy => fill(words.stop_retaining, &[resource]),
         ActKind::CannotComply => fill(words.cannot_comply, &[resource]),
         ActKind::Policy => fill(words.policy, &[parties]),
+        ActKind::Policies => fill(words.policies, &[&act.parties.len().to_string(), parties]),
+        ActKind::Set(kind) => {
+            let text = match kind {
+                SetKind::Table => words.set_table,
+                SetKind::Vote(Choice::Yes) => words.set_yes,
+                SetKind::Vote(Choice::No) => words.set_no,
+                SetKind::Vote(Choice::Abstain) => words.set_abstain,
+                SetKind::Measure => words.set_measures,
+            };
+            fill(text, &[&act.records.to_string()])
+        }
         ActKind::People => words.people.to_owned(),
         ActKind::DeclareLoss => words.declare_loss.to_owned(),
     };
@@ -236,7 +253,8 @@ mod tests {
     #[test]
     fn each_kind_of_approval_is_described_in_both_languages() {
         for name in ActionName::ALL {
-            let kind = ["", "yes", "granted", "retain"].into_iter().find_map(|word| ActKind::from_parts(*name, word));
+            let kind =
+                ["", "yes", "granted", "retain", "table"].into_iter().find_map(|word| ActKind::from_parts(*name, word));
             let act = Act { kind: kind.unwrap(), ..share(None, "X") };
             let [english, french] = Language::ALL.map(|language| sentence(language, &act, PROPOSAL, None));
             assert!(english != french && !english.contains("{}") && !french.contains("{}"), "{english} {french}");

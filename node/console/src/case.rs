@@ -2,11 +2,11 @@
 
 use comity_core::proposal::{IncidentMention, MeasureSought, Proposal, ProposalRead, PublicPart, Source};
 use comity_core::subject::{Identifier, Name, NameKind, NameQuality, SourceRecord, Subject, SubjectKind};
+use comity_core::word_runs::WordRuns;
 
 use crate::language::Language;
 use crate::parts::{Cell, Change, Fact, Row, Run};
 use crate::texts::{fill, texts};
-use crate::word_runs::WordRuns;
 
 texts! { pub(crate) struct Words {
     who: "Who it is", "De qui il s’agit";
@@ -43,6 +43,8 @@ texts! { pub(crate) struct Words {
 #[derive(Debug)]
 pub(crate) struct Case {
     pub(crate) words: &'static Words,
+    /// The level of its headings.
+    pub(crate) level: u8,
     pub(crate) subject: Vec<Fact>,
     pub(crate) statement: Vec<Run>,
     pub(crate) reasons: Vec<Fact>,
@@ -65,6 +67,7 @@ impl Case {
         ];
         Self {
             words,
+            level: 2,
             subject: subject_facts(language, &part.subject),
             statement: Run::of(&part.statement_of_case.replace(Proposal::TO_BE_COMPLETED, words.to_be_completed), &[]),
             reasons: reasons.into_iter().flatten().collect(),

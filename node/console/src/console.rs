@@ -10,6 +10,7 @@ use tokio::sync::mpsc;
 
 use crate::own_user::OwnUserListener;
 use crate::person::{Connections, Person};
+use crate::reviews::Reviews;
 use crate::secrets::Secrets;
 use crate::shared::Shared;
 use crate::sign_in::SignIn;
@@ -54,6 +55,7 @@ impl Console {
             address: listener.local_addr()?.to_string(),
             secrets: Secrets::new().map_err(io::Error::other)?,
             sign_in: SignIn::new(),
+            reviews: Reviews::default(),
             people,
             connections: Connections::default(),
             reading_file: tokio::sync::Mutex::default(),

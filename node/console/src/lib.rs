@@ -1,7 +1,8 @@
 //! The console: pages in which the people of a ministry propose, approve, vote and audit, over their own connection to their node.
 //!
 //! It is a client like the command line, based on `comity-client` and the types of core. It has no rules and no store: the node
-//! decides who may do what. Nothing of a page is kept after it was shown.
+//! decides who may do what. Nothing of a page is kept after it was shown, except which items of a set a person has
+//! opened and struck (`reviews.rs`).
 //!
 //! # How to add a page
 //!
@@ -52,6 +53,7 @@ mod problem;
 mod read_date;
 mod record_words;
 mod refusals;
+mod reviews;
 mod roster;
 mod routes;
 mod saved_table;
@@ -64,7 +66,6 @@ mod terms;
 mod texts;
 mod unverified;
 mod visit;
-mod word_runs;
 
 pub use crate::console::{Console, LinkFiles};
 pub use crate::language::Language;

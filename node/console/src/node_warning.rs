@@ -41,6 +41,7 @@ texts! { struct Words {
     position_unknown: "{}: its node does not report what it has received.", "{} : son nœud n’indique pas ce qu’il a reçu.";
     partner_restored: "{}: its node was restored from a backup, or started empty, on {}.", "{} : son nœud a été restauré à partir d’une sauvegarde, ou a redémarré à vide, le {}.";
     partner_lost: "{}: it has lost records of which your ministry still holds a copy ({}).", "{} : ce partenaire a perdu des documents dont votre ministère détient encore une copie ({}).";
+    policy_undecided: "These joined the group {} after its policy was applied, or were suspended then. Any earlier policy stays in force until two people decide: {}.", "Ceux-ci ont rejoint le groupe {} après l’application de sa politique, ou étaient alors suspendus. Toute politique antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
 } }
 
 pub(crate) fn sentence(language: Language, warning: &NodeWarning) -> String {
@@ -90,6 +91,9 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::KeysReplaced { .. } => (words.keys_replaced, vec![]),
         Warning::NodeReplaced { .. } => (words.node_replaced, vec![]),
         Warning::NotNotified { .. } => (words.not_notified, vec![]),
+        Warning::PolicyUndecided { group, parties } => {
+            (words.policy_undecided, vec![group.to_string(), parties.iter().map(name).collect::<Vec<_>>().join(", ")])
+        }
         Warning::DeletedDataRemains => (words.deleted_data, vec![]),
         Warning::ChangesNotFetched { partner, .. } => (words.not_fetched, vec![name(partner)]),
         Warning::ChangesNotConfirmed { partner, since, .. } => (words.not_confirmed, vec![name(partner), time(since)]),

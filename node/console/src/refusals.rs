@@ -57,6 +57,8 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::ApprovalChanged => ["What this is about has changed since you looked at it. Nothing was approved.", "Ceci a changé depuis que vous l’avez consulté. Rien n’a été approuvé."],
         Reason::ApprovalDecided => ["Somebody has decided this already.", "Quelqu’un en a déjà décidé."],
         Reason::ApprovalExpired => ["This request for approval has expired. Have it requested again.", "Cette demande d’approbation a expiré. Faites-la renouveler."],
+        Reason::ApprovalIsASet => ["This request has several parts, which this console cannot show. Ask your administrator to upgrade the console.", "Cette demande comporte plusieurs parties, que cette console ne peut pas afficher. Demandez à votre administrateur de mettre la console à jour."],
+        Reason::NotAListing => ["Only designations and amendments can be in a set. Answer this ballot on its own page.", "Un lot ne peut contenir que des désignations et des modifications. Répondez à ce scrutin sur sa propre page."],
         Reason::ApprovalUnderway => ["This is being carried out at this moment.", "Ceci est en cours d’exécution."],
         Reason::SamePerson => ["You requested this yourself: another person decides it.", "Vous avez demandé cela vous-même : une autre personne en décide."],
         Reason::NotTheAuthor => ["Only the person who requested this can do that.", "Seule la personne qui l’a demandé peut faire cela."],

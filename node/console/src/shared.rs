@@ -10,6 +10,7 @@ use tokio::sync::mpsc;
 
 use crate::link_file::LinkFile;
 use crate::person::{Connections, Person};
+use crate::reviews::Reviews;
 use crate::secrets::Secrets;
 use crate::sign_in::SignIn;
 
@@ -19,6 +20,7 @@ pub(crate) struct Shared {
     pub(crate) address: String,
     pub(crate) secrets: Secrets,
     pub(crate) sign_in: SignIn,
+    pub(crate) reviews: Reviews,
     pub(crate) people: Vec<Person>,
     pub(crate) connections: Connections,
     /// Held while a file is hashed.

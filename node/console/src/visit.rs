@@ -4,12 +4,14 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_client::Node;
+use comity_core::approval::ApprovalId;
 
 use crate::fields::Fields;
 use crate::language::Language;
 use crate::parts::{Choice, Choices, Field, Form, NextPage, Search};
 use crate::person::Person;
 use crate::problem::Problem;
+use crate::reviews::Review;
 use crate::secrets::FormOf;
 use crate::shared::Shared;
 use crate::sign_in::Session;
@@ -45,6 +47,11 @@ impl Visit {
     /// The connection to the node, as this person and with the request id of the form. Errors of its calls are converted by `?`.
     pub(crate) fn node(&self) -> &Node {
         &self.node
+    }
+
+    /// Reads or changes what this person has opened and struck in a set.
+    pub(crate) fn review<T>(&self, id: &ApprovalId, change: impl FnOnce(&mut Review) -> T) -> T {
+        self.shared.reviews.with(&self.person.id, id, change)
     }
 
     /// A part of the address: `id` of `/approvals/{id}`.

@@ -12,6 +12,8 @@ mod commands;
 mod policies;
 mod recalls;
 mod records;
+mod set;
+mod set_kind;
 
 use serde::{Deserialize, Serialize};
 
@@ -19,9 +21,11 @@ pub use self::about::About;
 pub use self::access_log::LogAction;
 pub use self::act::{Act, ActKind};
 pub use self::commands::{CommandAction, KeySignature};
-pub use self::policies::PolicyAction;
+pub use self::policies::{PolicyAction, SharedPolicy};
 pub use self::recalls::RecallAction;
 pub use self::records::{RecordAction, SharedVersion};
+pub use self::set::{InvalidSet, SetAction};
+pub use self::set_kind::SetKind;
 use crate::record::RecordId;
 
 /// An action that needs two people. Ids and salts are generated when it is requested, so that repeating it after a
@@ -39,6 +43,8 @@ pub enum Action {
     Policy(PolicyAction),
     /// Concerns this node's access log.
     Log(LogAction),
+    /// Becomes a command for each of its items.
+    Set(SetAction),
 }
 
 impl From<CommandAction> for Action {
@@ -71,7 +77,22 @@ impl From<LogAction> for Action {
     }
 }
 
+impl From<SetAction> for Action {
+    fn from(action: SetAction) -> Self {
+        Self::Set(action)
+    }
+}
+
 impl Action {
+    /// Its one command, or the items of a set. Empty for other actions.
+    pub fn commands(&self) -> &[CommandAction] {
+        match self {
+            Self::Command(command) => std::slice::from_ref(command),
+            Self::Set(set) => set.items(),
+            Self::Record(_) | Self::Recall(_) | Self::Policy(_) | Self::Log(_) => &[],
+        }
+    }
+
     /// The one thing that it is about, or a word for several.
     pub fn resource(&self) -> String {
         self.about().resource
@@ -89,6 +110,7 @@ impl Action {
             Self::Recall(action) => action.about(),
             Self::Policy(action) => action.about(),
             Self::Log(action) => action.about(),
+            Self::Set(action) => action.about(),
         }
     }
 
@@ -100,6 +122,7 @@ impl Action {
             Self::Recall(action) => action.act(),
             Self::Policy(action) => action.act(),
             Self::Log(action) => action.act(),
+            Self::Set(action) => action.act(),
         }
     }
 }
@@ -210,7 +233,17 @@ mod tests {
             ActionName::Policy => {
                 (ApprovalKind::Policy, "policy/DE", r#"{"policy":{"party":"DE","text":""}}"#.to_owned())
             }
+            ActionName::Policies => (
+                ApprovalKind::Policy,
+                "policies",
+                r#"{"policies":{"text":"","replaces":{"CA":0,"DE":2},"groups":{"@eu":["DE"]}}}"#.to_owned(),
+            ),
             ActionName::People => (ApprovalKind::Policy, "people", r#"{"people":{"document":"{}"}}"#.to_owned()),
+            ActionName::Set => {
+                let item = stored(ActionName::AttachMeasure).2;
+                let fields = format!(r#""items":[{item}],"entry_texts":{{"{entry}":"{hex}"}}"#);
+                (ApprovalKind::Measure, "set", format!(r#"{{"set":{{{fields}}}}}"#))
+            }
             ActionName::DeclareLoss => {
                 (ApprovalKind::Restore, "access-log", r#"{"declare_loss":{"lost":[],"reason":"r"}}"#.to_owned())
             }

@@ -43,8 +43,10 @@ action_names! {
     HoldCopy = "hold_copy",
     CannotComply = "cannot_comply",
     Policy = "policy",
+    Policies = "policies",
     People = "people",
     DeclareLoss = "declare_loss",
+    Set = "set",
 }
 
 impl ActionName {

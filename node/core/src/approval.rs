@@ -1,13 +1,17 @@
 //! What a node and its clients share of an approval: its id, its kind, and what the approver sees.
 
+mod attention;
 mod details;
+mod items;
 
 use std::fmt;
 use std::str::FromStr;
 
 use serde::Serialize;
 
+pub use self::attention::Attention;
 pub use self::details::{Change, Details, RecordDetails};
+pub use self::items::{InvalidItemState, ItemState, LeftOut, SetCounts};
 pub use crate::approval_kind::ApprovalKind;
 use crate::member::MemberId;
 

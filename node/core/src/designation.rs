@@ -1,5 +1,7 @@
 //! Designations: subjects on the official lists of states and international bodies. Ballots of the members do not change them.
 
+mod legal_basis;
+
 use serde::{Deserialize, Serialize};
 
 use crate::canonical;
@@ -23,7 +25,8 @@ pub struct Designation {
     /// When the authority removed it from its list, if the source has such records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub delisted_on: Option<PartialDate>,
-    /// The legal acts, as written: `Commission Implementing Regulation (EU) 2019/84`.
+    /// The legal acts, as written: `Commission Implementing Regulation (EU) 2019/84`. Some lists have remarks here, so publish only
+    /// [`Designation::legal_act`].
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub legal_basis: Vec<String>,
     /// The statement of reasons, in each language of the source.
@@ -53,6 +56,16 @@ impl Designation {
             reasons: Vec::new(),
             imposes: Vec::new(),
         }
+    }
+
+    /// The first act that its legal basis cites. A remark or the name of a regime is no act.
+    pub fn legal_act(&self) -> Option<String> {
+        self.legal_basis.iter().find_map(|text| legal_basis::cited_act(text))
+    }
+
+    /// When it was first listed, also if only a remark in its legal basis says so.
+    pub fn first_listed_on(&self) -> Option<PartialDate> {
+        self.listed_on.or_else(|| self.legal_basis.iter().filter_map(|text| legal_basis::listing_day(text)).min())
     }
 
     /// Removes the ids that it may have had in its own list. They serve to recognise the subject, and do not belong into a text.

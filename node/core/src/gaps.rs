@@ -7,9 +7,12 @@
 mod detail;
 mod draft;
 mod gap;
+mod listed_measure;
 mod missing_detail;
 mod normal;
+mod passage;
 mod quote;
+mod statement;
 mod survey;
 mod union;
 
@@ -18,7 +21,9 @@ use std::collections::BTreeSet;
 pub use self::detail::missing_details;
 pub use self::draft::{amend, draft};
 pub use self::gap::{Gap, GapId, GapKind, InvalidGapId, InvalidGapKind};
+pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
 pub use self::missing_detail::MissingDetail;
+pub use self::statement::{common_grounds, with_statement};
 pub use self::survey::{Contributor, Survey};
 
 /// The open gaps, and those that people have dismissed.

@@ -15,6 +15,7 @@ pub mod canonical;
 pub mod checkpoint;
 pub mod clearance;
 pub mod code;
+pub mod common_words;
 pub mod contact;
 mod count;
 pub mod csv;
@@ -37,8 +38,10 @@ pub mod member;
 pub mod merkle;
 pub mod obstacle;
 pub mod outcome;
+pub mod party_group;
 pub mod peer_problem;
 mod phrases;
+pub mod policy_preview;
 pub mod proposal;
 pub mod reached;
 pub mod reason;
@@ -53,6 +56,7 @@ pub mod same_subject;
 pub mod scope;
 pub mod spiffe;
 pub mod subject;
+pub mod tabled_together;
 #[cfg(any(test, feature = "testing"))]
 pub mod testing;
 pub mod timestamp;
@@ -60,6 +64,7 @@ pub mod unicode;
 pub mod view;
 pub mod violation;
 pub mod warning;
+pub mod word_runs;
 
 #[cfg(test)]
 mod hostile_tests;

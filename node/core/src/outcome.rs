@@ -62,6 +62,8 @@ crate::code::codes! {
         Reviewed = "REVIEWED" { entry: EntryId },
         /// `leaf` is the command's place in the members' log.
         KeysChanged = "KEYS_CHANGED" { leaf: u64 },
+        /// Each item has an outcome of its own.
+        SetCarriedOut = "SET_CARRIED_OUT" { done: usize, not_done: usize, struck: usize },
 
         Recalled = "RECALLED" { record: RecordId, parties: usize, recall: RecordId },
         LostRecordsRecalled = "LOST_RECORDS_RECALLED" { count: usize, has_more: bool },
@@ -71,6 +73,7 @@ crate::code::codes! {
 
         /// `is_copy_written` is about the officer's copy in `policy_dir`.
         PolicyApplied = "POLICY_APPLIED" { party: MemberId, version: u64, is_copy_written: bool },
+        PoliciesApplied = "POLICIES_APPLIED" { parties: Vec<MemberId>, are_copies_written: bool },
         ClearancesApplied = "CLEARANCES_APPLIED" { version: u64 },
         LossDeclared = "LOSS_DECLARED" { leaf: u64, incarnation: u64, node: NodeAfterLoss },
     }

@@ -139,6 +139,8 @@ impl Proposal {
     pub const PROSE_MAX_CHARS: usize = 20_000;
     /// The most measures, incidents or sources.
     pub const MAX_ITEMS: usize = 100;
+    /// The most drafts that are named or saved in one call.
+    pub const MAX_DRAFTS: usize = 1_000;
     /// The largest document, as JSON.
     pub const MAX_BYTES: usize = 512 * 1024;
     /// The beginning of a sentence in a draft that says what the author must still write. A proposal that contains it cannot be tabled.

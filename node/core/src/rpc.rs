@@ -7,6 +7,8 @@ use crate::Role;
 
 /// Long, because the client parses the list while it sends it.
 const IMPORT_DEADLINE_MS: u64 = 600_000;
+/// For calls with up to 1,000 items.
+const SET_DEADLINE_MS: u64 = 120_000;
 
 const READERS: &[Role] = &[Role::Operator, Role::Approver];
 const OPERATORS: &[Role] = &[Role::Operator];
@@ -28,6 +30,9 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("RecordService/AddCustodyEvent", OPERATORS, ["recorded a handover of its material", "consignation d’une remise de son matériel"]).repeatable(),
     Rpc::for_people("RecordService/GetRecord", READERS, ["opened it", "ouverture"]),
     Rpc::for_people("RecordService/ListRecords", READERS, ["saw it in a list", "consultation dans une liste"]),
+    Rpc::for_people("RecordService/ListDrafts", OPERATORS, ["read it together with other drafts", "lecture avec d’autres projets"]),
+    Rpc::for_people("RecordService/ExportDrafts", OPERATORS, ["exported it to a spreadsheet", "exportation vers un tableur"]),
+    Rpc::for_people("RecordService/SaveDrafts", OPERATORS, ["checked or saved it together with other drafts", "vérification ou enregistrement avec d’autres projets"]).repeatable().within_ms(120_000),
     Rpc::for_people("RecordService/PreviewShare", OPERATORS, ["previewed who would see it", "aperçu de qui le verrait"]),
     Rpc::for_people("RecordService/ShareRecords", OPERATORS, ["requested to share it with partners", "demande de partage avec des partenaires"]).repeatable(),
     Rpc::for_people("RecordService/GiveOpinion", OPERATORS, ["requested to give an opinion on it", "demande d’avis à son sujet"]).repeatable(),
@@ -59,7 +64,7 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("MatchService/ListMatchDecisions", READERS, ["viewed decisions on duplicates", "consultation des décisions sur les doublons"]).needs_list(),
 
     Rpc::for_people("GapService/ListGaps", READERS, ["viewed gaps in the agreed list", "consultation des lacunes de la liste commune"]).needs_list().reads_list().stream(),
-    Rpc::for_people("GapService/DraftGaps", OPERATORS, ["generated drafts for gaps", "rédaction automatique de projets pour les lacunes"]).needs_list().reads_list().repeatable(),
+    Rpc::for_people("GapService/DraftGaps", OPERATORS, ["generated drafts for gaps", "rédaction automatique de projets pour les lacunes"]).needs_list().reads_list().repeatable().within_ms(SET_DEADLINE_MS),
     Rpc::for_people("GapService/DismissGap", OPERATORS, ["dismissed or reopened a gap", "rejet ou réouverture d’une lacune"]).needs_list().reads_list().repeatable(),
     Rpc::for_people("GapService/ListDismissedGaps", READERS, ["viewed dismissed gaps", "consultation des lacunes rejetées"]).needs_list(),
     Rpc::for_people("GapService/GetScope", READERS, ["viewed the scope", "consultation du périmètre"]).needs_list(),
@@ -71,6 +76,12 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("ApprovalService/DecideApproval", APPROVERS, ["decided on it", "décision"]).before_serving().repeatable(),
     Rpc::for_people("ApprovalService/SignApproval", SIGNERS, ["signed their own request", "signature de sa propre demande"]).repeatable(),
     Rpc::for_people("ApprovalService/WithdrawApproval", ASKERS, ["withdrew their own request", "retrait de sa propre demande"]).repeatable(),
+
+    Rpc::for_people("SetService/TableProposals", OPERATORS, ["requested to table it in a set", "demande de dépôt dans un ensemble"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/CastVotes", OPERATORS, ["requested a set of votes", "demande d’un ensemble de votes"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/AttachMeasures", OPERATORS, ["requested a set of measures", "demande d’un ensemble de mesures"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/AcknowledgeBallots", OPERATORS, ["acknowledged a set of ballots", "accusé de réception d’un ensemble de scrutins"]).needs_list().repeatable().within_ms(SET_DEADLINE_MS),
+    Rpc::for_people("SetService/ListApprovalItems", READERS, ["read it in the approval of a set", "lecture dans l’approbation d’un ensemble"]).needs_list(),
 
     Rpc::for_people("BallotService/ListBallots", READERS, ["saw it in the list of ballots", "consultation dans la liste des scrutins"]).needs_list().reads_list(),
     Rpc::for_people("BallotService/GetBallot", READERS, ["opened the ballot", "ouverture du scrutin"]).needs_list().reads_list(),
@@ -107,6 +118,13 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("PolicyService/ExplainRelease", EXPLAINERS, ["asked why a partner sees it or not", "question sur l’accès d’un partenaire"]),
     Rpc::for_people("PolicyService/SimulatePolicy", OFFICERS, ["simulated a policy", "simulation d’une politique de partage"]),
     Rpc::for_people("PolicyService/ApplyPolicy", OFFICERS, ["requested a change of policy", "demande de modification d’une politique de partage"]).repeatable(),
+    Rpc::for_people("PolicyService/PreviewPolicies", OFFICERS, ["simulated a policy for several partners", "simulation d’une politique de partage pour plusieurs partenaires"]),
+    Rpc::for_people("PolicyService/ApplyPolicies", OFFICERS, ["requested a policy for several partners", "demande d’une politique de partage pour plusieurs partenaires"]).repeatable(),
+    Rpc::for_people("PolicyService/ListPartyGroups", EVERYBODY, ["viewed the groups of partners", "consultation des groupes de partenaires"]),
+    Rpc::for_people("PolicyService/SetPartyGroup", OFFICERS, ["set the members of a group of partners", "définition des membres d’un groupe de partenaires"]).repeatable(),
+    Rpc::for_people("PolicyService/DeletePartyGroup", OFFICERS, ["deleted a group of partners", "suppression d’un groupe de partenaires"]).repeatable(),
+    Rpc::for_people("PolicyService/ExtendGroupPolicy", OFFICERS, ["requested a group’s policy for its new members", "demande d’étendre la politique d’un groupe à ses nouveaux membres"]).repeatable(),
+    Rpc::for_people("PolicyService/DeclineGroupPolicy", OFFICERS, ["declined a group’s policy for its new members", "refus d’étendre la politique d’un groupe à ses nouveaux membres"]).repeatable(),
     Rpc::for_people("PolicyService/GetPolicy", POLICY_READERS, ["viewed the policy", "consultation de la politique de partage"]),
     Rpc::for_people("PolicyService/ListPolicies", POLICY_READERS, ["viewed all policies", "consultation de toutes les politiques de partage"]),
     Rpc::for_people("PolicyService/ListPolicyVersions", POLICY_READERS, ["viewed earlier policies", "consultation des politiques de partage antérieures"]),

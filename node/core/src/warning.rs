@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::dsse::KeyId;
 use crate::member::MemberId;
+use crate::party_group::GroupName;
 use crate::timestamp::Timestamp;
 
 /// How many days before an expiry the first and the second warning are given.
@@ -72,6 +73,8 @@ crate::code::codes! {
         PartnerRestored = "PARTNER_RESTORED" { partner: MemberId, at: Timestamp },
         /// This node holds records of a partner that the partner has lost.
         PartnerLostRecords = "PARTNER_LOST_RECORDS" { partner: MemberId, count: u64 },
+        /// These parties joined a group after a policy was applied to it.
+        PolicyUndecided = "POLICY_UNDECIDED" { group: GroupName, parties: Vec<MemberId> },
     }
 }
 

@@ -75,8 +75,14 @@ impl Policies {
     /// A copy with one file added or replaced.
     #[must_use]
     pub fn with(&self, file: PartnerPolicy) -> Self {
+        self.with_all([file])
+    }
+
+    /// Like [`Self::with`], for several partners.
+    #[must_use]
+    pub fn with_all(&self, files: impl IntoIterator<Item = PartnerPolicy>) -> Self {
         let mut partners = BTreeMap::clone(&self.partners);
-        partners.insert(file.party(), Arc::new(file));
+        partners.extend(files.into_iter().map(|file| (file.party(), Arc::new(file))));
         Self::of(partners)
     }
 

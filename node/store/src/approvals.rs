@@ -4,6 +4,7 @@
 //! out. Carrying out an action twice has the same effect as once. So if a crash interrupts one, it becomes `pending` again when the store
 //! is opened, and a second approval completes it.
 
+mod items;
 mod outcome;
 mod types;
 
@@ -11,7 +12,9 @@ use comity_core::outcome::Outcome;
 use comity_core::{SpiffeId, Timestamp};
 
 pub use outcome::StoredOutcome;
-pub use types::{Approval, ApprovalError, ApprovalSignature, ApprovalState, InvalidApprovalState, NewApproval};
+pub use types::{
+    Approval, ApprovalError, ApprovalSignature, ApprovalState, InvalidApprovalState, ItemResult, NewApproval,
+};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
@@ -109,20 +112,7 @@ impl Approvals {
     pub async fn claim(&self, id: &str, approver: &SpiffeId, at: Timestamp) -> Result<Approval, ApprovalError> {
         let (id, approver, sealer) = (id.to_owned(), approver.clone(), self.sealer.clone());
         self.database
-            .write(move |connection| {
-                Box::pin(async move {
-                    let found = require_pending(connection, &sealer, &id).await?;
-                    if at >= found.expires {
-                        return Err(ApprovalError::Expired { id, expired: found.expires });
-                    }
-                    // INVARIANT: nobody can approve their own action, whichever role they use.
-                    if found.author.is_same_person(&approver) {
-                        return Err(ApprovalError::SamePerson { id });
-                    }
-                    decide(connection, &sealer, &id, ApprovalState::Running, Some((&approver, at)), None).await?;
-                    require(connection, &sealer, &id).await
-                })
-            })
+            .write(move |connection| Box::pin(async move { claim(connection, &sealer, id, &approver, at).await }))
             .await
     }
 
@@ -166,16 +156,7 @@ impl Approvals {
             .bind(sql_limit(columns::PAGE_MAX_ROWS))
             .fetch_all(&mut self.database.read().await?)
             .await?;
-        let read = |row: &Row| {
-            let sig = columns::bytes(row, "sig")?.try_into().map_err(|_| StoreError::Corrupt { column: "sig" })?;
-            Ok(ApprovalSignature {
-                person: columns::text(row, "person")?,
-                keyid: columns::parsed(row, "keyid")?,
-                sig,
-                at: columns::instant(row, "at")?,
-            })
-        };
-        rows.iter().map(read).collect()
+        rows.iter().map(read_signature).collect()
     }
 
     /// Stores how a running action ended: what it did, or why it failed.
@@ -184,7 +165,8 @@ impl Approvals {
     /// There is no such approval, it is not running, or the database failed.
     #[boxed]
     pub async fn finish(&self, id: &str, outcome: Outcome) -> Result<Approval, ApprovalError> {
-        let state = if matches!(outcome, Outcome::Failed { .. }) { ApprovalState::Failed } else { ApprovalState::Done };
+        let has_failed = matches!(outcome, Outcome::Failed { .. } | Outcome::SetCarriedOut { done: 0, .. });
+        let state = if has_failed { ApprovalState::Failed } else { ApprovalState::Done };
         self.end_running(id, state, Some(outcome)).await
     }
 
@@ -297,6 +279,25 @@ async fn create(connection: &mut Connection, sealer: &Sealer, new: NewApproval) 
     require(connection, sealer, &new.id).await
 }
 
+async fn claim(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    id: String,
+    approver: &SpiffeId,
+    at: Timestamp,
+) -> Result<Approval, ApprovalError> {
+    let found = require_pending(connection, sealer, &id).await?;
+    if found.has_expired(at) {
+        return Err(ApprovalError::Expired { id, expired: found.expires });
+    }
+    // INVARIANT: nobody can approve their own action, whichever role they use.
+    if found.author.is_same_person(approver) {
+        return Err(ApprovalError::SamePerson { id });
+    }
+    decide(connection, sealer, &id, ApprovalState::Running, Some((approver, at)), None).await?;
+    require(connection, sealer, &id).await
+}
+
 async fn decide(
     connection: &mut Connection,
     sealer: &Sealer,
@@ -342,6 +343,16 @@ async fn load(connection: &mut Connection, sealer: &Sealer, id: &str) -> Result<
 async fn key_of(connection: &mut Connection, sealer: &Sealer, id: &str) -> Result<RecordKey, StoreError> {
     let row = query("SELECT seal_key FROM approval WHERE id = $1").bind(id).fetch_one(connection).await?;
     sealer.key(id, &columns::bytes(&row, "seal_key")?)
+}
+
+fn read_signature(row: &Row) -> Result<ApprovalSignature, StoreError> {
+    let sig = columns::bytes(row, "sig")?.try_into().map_err(|_| StoreError::Corrupt { column: "sig" })?;
+    Ok(ApprovalSignature {
+        person: columns::text(row, "person")?,
+        keyid: columns::parsed(row, "keyid")?,
+        sig,
+        at: columns::instant(row, "at")?,
+    })
 }
 
 fn read(row: &Row, sealer: &Sealer) -> Result<Approval, StoreError> {

@@ -164,3 +164,41 @@ async fn an_approval_and_the_request_that_made_it_are_kept_together() {
     assert!(approvals.create_for(waiting(2), Some(request(2))).await.is_err());
     assert_eq!(approvals.get(&waiting(2).id).await.unwrap(), None, "neither is kept");
 }
+
+#[tokio::test]
+async fn items_keep_their_state_when_a_set_is_approved_again() {
+    use comity_core::approval::ItemState::{Done, NotDone, Struck, Submitted};
+
+    let test = TestStore::new().await;
+    let (approvals, approver) = (test.store.approvals(), person("approver", "desk-8"));
+    let id = approvals.create(waiting(1)).await.unwrap().id;
+    let signature = ApprovalSignature {
+        person: "desk-7".to_owned(),
+        keyid: "ab".repeat(8).parse().unwrap(),
+        sig: [1; 64],
+        at: at(1),
+    };
+    for _ in 0..2 {
+        approvals.sign_items(&id, (1..=1_000).map(|number| (number, signature.clone())).collect()).await.unwrap();
+    }
+    assert_eq!(approvals.item_signatures(&id).await.unwrap()[&1_000], [signature]);
+    assert_eq!(approvals.item_signers(&id).await.unwrap(), ["desk-7"]);
+
+    approvals.claim_set(&id, &approver, [1].into(), at(1)).await.unwrap();
+    approvals.mark_submitted(&id, vec![2, 3, 4]).await.unwrap();
+    let tabled = Outcome::Tabled { ballot: Hex32([1; 32]) };
+    let results = vec![ItemResult { number: 2, outcome: tabled.clone() }, ItemResult { number: 3, outcome: failure() }];
+    approvals.finish_items(&id, results).await.unwrap();
+    approvals.put_back(&id, Some(Outcome::Submitted)).await.unwrap();
+    for underway in [2, 4] {
+        let refused = approvals.claim_set(&id, &approver, [underway, 6].into(), at(2)).await;
+        assert!(
+            matches!(refused, Err(ApprovalError::ItemUnderway { number, .. }) if number == underway),
+            "{refused:?}"
+        );
+    }
+    approvals.claim_set(&id, &approver, [3, 5].into(), at(2)).await.unwrap();
+    let states = approvals.item_states(&id).await.unwrap();
+    assert_eq!(states, [(1, Struck), (2, Done), (3, NotDone), (4, Submitted), (5, Struck)].into());
+    assert_eq!(approvals.item_outcomes(&id).await.unwrap()[&2], StoredOutcome::from(&tabled));
+}

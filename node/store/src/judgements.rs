@@ -1,11 +1,13 @@
 //! People's decisions about official lists, each with author, time and reason: which records are the same subject, what concerns the
 //! coalition, and which gaps are dismissed. No decision is ever changed. The last one about a matter counts.
 
+use std::collections::BTreeMap;
+
 use comity_core::{SpiffeId, Timestamp};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
-use crate::database::Database;
+use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::seal::Sealer;
 use crate::sql::{Row, query};
@@ -64,25 +66,26 @@ impl Judgements {
         self.database
             .write(move |connection| {
                 Box::pin(async move {
+                    let row = query("SELECT COALESCE(MAX(position), 0) AS position FROM judgement");
+                    let mut position = columns::count(&row.fetch_one(&mut *connection).await?, "position")?;
+                    // Counting reads all matters of a kind, so it is done once.
+                    let mut matters: BTreeMap<&'static str, u64> = BTreeMap::new();
                     for judgement in new {
-                        let row = query(
-                            "SELECT COUNT(DISTINCT matter) AS matters,
-                                 COALESCE(MAX(CASE WHEN matter = $2 THEN position END), 0) AS last,
-                                 (SELECT COALESCE(MAX(position), 0) FROM judgement) AS position
-                             FROM judgement WHERE kind = $1",
-                        )
-                        .bind(judgement.kind)
-                        .bind(judgement.matter.as_str())
-                        .fetch_one(&mut *connection)
-                        .await?;
-                        let last = columns::count(&row, "last")?;
+                        let last = last_position(connection, judgement.kind, &judgement.matter).await?;
                         if expected.is_some_and(|expected| expected != last) {
                             return Err(JudgementError::Conflict);
                         }
-                        if last == 0 && columns::count(&row, "matters")? >= MATTERS_MAX as u64 {
-                            return Err(JudgementError::TooMany);
+                        if last == 0 {
+                            let before = match matters.get(judgement.kind) {
+                                Some(before) => *before,
+                                None => count_matters(connection, judgement.kind).await?,
+                            };
+                            if before >= MATTERS_MAX as u64 {
+                                return Err(JudgementError::TooMany);
+                            }
+                            matters.insert(judgement.kind, before + 1);
                         }
-                        let position = columns::count(&row, "position")? + 1;
+                        position += 1;
                         let id = format!("judgement/{position}");
                         let (key, wrapped) = sealer.new_key(&id)?;
                         query(
@@ -152,6 +155,17 @@ impl Judgements {
             at: columns::instant(row, "at")?,
         })
     }
+}
+
+/// The position of the last decision about a matter; 0 if there is none.
+async fn last_position(connection: &mut Connection, kind: &'static str, matter: &str) -> Result<u64, StoreError> {
+    let last = query("SELECT COALESCE(MAX(position), 0) AS last FROM judgement WHERE kind = $1 AND matter = $2");
+    columns::count(&last.bind(kind).bind(matter).fetch_one(connection).await?, "last")
+}
+
+async fn count_matters(connection: &mut Connection, kind: &'static str) -> Result<u64, StoreError> {
+    let count = query("SELECT COUNT(DISTINCT matter) AS matters FROM judgement WHERE kind = $1");
+    columns::count(&count.bind(kind).fetch_one(connection).await?, "matters")
 }
 
 #[cfg(test)]

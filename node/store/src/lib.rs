@@ -21,6 +21,7 @@ pub mod lost;
 pub mod notes;
 pub mod official;
 pub mod outbox;
+pub mod party_groups;
 pub mod policies;
 pub mod recalls;
 pub mod records;

@@ -25,6 +25,7 @@ use crate::notes::Notes;
 use crate::official::OfficialLists;
 use crate::open_error::{OpenError, RotationError};
 use crate::outbox::Outbox;
+use crate::party_groups::PartyGroups;
 use crate::policies::Policies;
 use crate::recalls::{Recalls, ReceivedRecalls, received};
 use crate::records::Records;
@@ -53,6 +54,7 @@ struct Inner {
     received_recalls: ReceivedRecalls,
     approvals: Approvals,
     notes: Notes,
+    party_groups: PartyGroups,
     policies: Policies,
     official_lists: OfficialLists,
     judgements: Judgements,
@@ -104,6 +106,7 @@ impl NationalStore {
             received_recalls: ReceivedRecalls::new(database.clone(), erasures),
             approvals: Approvals::new(database.clone(), sealer.clone()),
             notes: Notes::new(database.clone()),
+            party_groups: PartyGroups::new(database.clone()),
             policies: Policies::new(database.clone()),
             official_lists: OfficialLists::new(database.clone()),
             judgements: Judgements::new(database.clone(), sealer.clone()),
@@ -175,6 +178,10 @@ impl NationalStore {
 
     pub fn policies(&self) -> &Policies {
         &self.inner.policies
+    }
+
+    pub fn party_groups(&self) -> &PartyGroups {
+        &self.inner.party_groups
     }
 
     pub fn official_lists(&self) -> &OfficialLists {

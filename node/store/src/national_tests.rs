@@ -46,12 +46,12 @@ async fn a_newer_schema_is_refused() {
     let future = if test.is_on_sqlite() { "1, x'00'" } else { "true, '\\x00'" };
     let sql = format!(
         "INSERT INTO _sqlx_migrations (version, description, success, checksum, execution_time)
-         VALUES (10, 'from the future', {future}, 0)"
+         VALUES (1000, 'from the future', {future}, 0)"
     );
     test.tamper(sql.leak()).await;
     test.store.close().await;
     let refused = test.open_again(FEDERATION).await;
-    assert!(matches!(refused, Err(OpenError::NewerSchema { found: 10, known: 1..10 })), "{refused:?}");
+    assert!(matches!(refused, Err(OpenError::NewerSchema { found: 1000, known: 1..1000 })), "{refused:?}");
 }
 
 #[tokio::test]

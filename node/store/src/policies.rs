@@ -5,9 +5,10 @@ use comity_core::{MemberId, SpiffeId, Timestamp, sha256};
 
 use crate::boxed::boxed;
 use crate::columns::{self, sql_int, sql_limit};
-use crate::database::Database;
+use crate::database::{Connection, Database};
 use crate::error::StoreError;
 use crate::outbox::queue;
+use crate::party_groups::{self, StoredGroup};
 use crate::sql::{Row, query};
 
 #[derive(Debug, Clone)]
@@ -50,46 +51,47 @@ impl Policies {
     /// A caller that keeps policies in memory must replace them before it decides on anything else.
     #[boxed]
     pub async fn apply(&self, new: NewPolicy) -> Result<PolicyVersion, StoreError> {
+        let applied = self.database.write(move |connection| Box::pin(insert(connection, new))).await?;
+        self.database.notify_queued();
+        Ok(applied)
+    }
+
+    /// Like [`Self::apply`] for each policy, and stores the groups whose policy this changes.
+    ///
+    /// INVARIANT: all of it is stored, or nothing.
+    #[boxed]
+    pub async fn apply_all(
+        &self,
+        new: Vec<NewPolicy>,
+        groups: Vec<StoredGroup>,
+    ) -> Result<Vec<PolicyVersion>, StoreError> {
         let applied = self
             .database
             .write(move |connection| {
                 Box::pin(async move {
-                    let row = query("SELECT * FROM policy_version WHERE party = $1 ORDER BY ordinal DESC LIMIT 1")
-                        .bind(new.party.as_str())
-                        .fetch_optional(&mut *connection)
-                        .await?;
-                    let current = row.map(|row| read(&row)).transpose()?;
-                    if let Some(current) = &current
-                        && (&current.text, &current.author, &current.approver)
-                            == (&new.text, &new.author, &new.approver)
-                    {
-                        return Ok(current.clone());
+                    let mut applied = Vec::with_capacity(new.len());
+                    for policy in new {
+                        applied.push(insert(connection, policy).await?);
                     }
-                    let NewPolicy { party, text, author, approver, at } = new;
-                    let ordinal = current.map_or(0, |current| current.ordinal) + 1;
-                    let sha256 = Hex32(sha256(text.as_bytes()));
-                    let applied = PolicyVersion { party, ordinal, text, sha256, author, approver, at };
-                    query(
-                        "INSERT INTO policy_version (party, ordinal, text, sha256, author, approver, at)
-                         VALUES ($1, $2, $3, $4, $5, $6, $7)",
-                    )
-                    .bind(applied.party.as_str())
-                    .bind(sql_int(applied.ordinal))
-                    .bind(applied.text.clone())
-                    .bind(applied.sha256.0.to_vec())
-                    .bind(applied.author.to_string())
-                    .bind(applied.approver.to_string())
-                    .bind(applied.at.as_micros())
-                    .execute(&mut *connection)
-                    .await?;
-                    // INVARIANT: a new policy and the queued decisions that it changes are stored together.
-                    queue::enqueue_everything(connection, applied.party).await?;
+                    for group in groups {
+                        party_groups::write(connection, group).await?;
+                    }
                     Ok::<_, StoreError>(applied)
                 })
             })
             .await?;
         self.database.notify_queued();
         Ok(applied)
+    }
+
+    /// The text with this digest, if it ever was in force for anybody.
+    #[boxed]
+    pub async fn text(&self, sha256: Hex32) -> Result<Option<String>, StoreError> {
+        let row = query("SELECT text FROM policy_version WHERE sha256 = $1 LIMIT 1")
+            .bind(sha256.0.to_vec())
+            .fetch_optional(&mut self.database.read().await?)
+            .await?;
+        row.map(|row| columns::text(&row, "text")).transpose()
     }
 
     /// The policy in force for a partner.
@@ -132,6 +134,39 @@ impl Policies {
                 .await?;
         rows.iter().map(read).collect()
     }
+}
+
+async fn insert(connection: &mut Connection, new: NewPolicy) -> Result<PolicyVersion, StoreError> {
+    let row = query("SELECT * FROM policy_version WHERE party = $1 ORDER BY ordinal DESC LIMIT 1")
+        .bind(new.party.as_str())
+        .fetch_optional(&mut *connection)
+        .await?;
+    let current = row.map(|row| read(&row)).transpose()?;
+    if let Some(current) = &current
+        && (&current.text, &current.author, &current.approver) == (&new.text, &new.author, &new.approver)
+    {
+        return Ok(current.clone());
+    }
+    let NewPolicy { party, text, author, approver, at } = new;
+    let ordinal = current.map_or(0, |current| current.ordinal) + 1;
+    let sha256 = Hex32(sha256(text.as_bytes()));
+    let applied = PolicyVersion { party, ordinal, text, sha256, author, approver, at };
+    query(
+        "INSERT INTO policy_version (party, ordinal, text, sha256, author, approver, at)
+                         VALUES ($1, $2, $3, $4, $5, $6, $7)",
+    )
+    .bind(applied.party.as_str())
+    .bind(sql_int(applied.ordinal))
+    .bind(applied.text.clone())
+    .bind(applied.sha256.0.to_vec())
+    .bind(applied.author.to_string())
+    .bind(applied.approver.to_string())
+    .bind(applied.at.as_micros())
+    .execute(&mut *connection)
+    .await?;
+    // INVARIANT: a new policy and the queued decisions that it changes are stored together.
+    queue::enqueue_everything(connection, applied.party).await?;
+    Ok(applied)
 }
 
 fn read(row: &Row) -> Result<PolicyVersion, StoreError> {

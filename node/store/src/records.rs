@@ -1,6 +1,7 @@
 //! This member's own records with all their versions, and the parties that two people decided to share them with.
 
 pub(crate) mod rows;
+mod sets;
 pub(crate) mod types;
 
 use std::collections::BTreeSet;
@@ -71,6 +72,25 @@ impl Records {
         self.database.write(move |c| Box::pin(async move { create_all(c, &sealer, new).await })).await
     }
 
+    /// Stores new drafts and new versions, each after the version that is named, in one transaction: all of them or none.
+    ///
+    /// # Errors
+    /// As [`Records::create`] and [`Records::revise`], for the first one that cannot be stored.
+    #[boxed]
+    pub async fn save_all(
+        &self,
+        new: Vec<NewRecord>,
+        revised: Vec<(RecordId, VersionId, Revision)>,
+    ) -> Result<(), RecordError> {
+        new.iter().try_for_each(|new| self.ensure_ours(new))?;
+        let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
+        let result = self
+            .database
+            .write(move |c| Box::pin(async move { save_all(c, &sealer, &erasures, new, revised).await }))
+            .await;
+        self.notified(result)
+    }
+
     fn ensure_ours(&self, new: &NewRecord) -> Result<(), RecordError> {
         if new.id.originator() != self.member {
             return Err(RecordError::NotOurs { id: new.id, member: self.member });
@@ -121,6 +141,12 @@ impl Records {
     #[boxed]
     pub async fn get(&self, id: RecordId) -> Result<Option<StoredRecord>, StoreError> {
         rows::load(&mut self.database.read().await?, &self.sealer, id).await
+    }
+
+    /// Those of these records that exist.
+    #[boxed]
+    pub async fn get_many(&self, ids: &[RecordId]) -> Result<Vec<StoredRecord>, StoreError> {
+        rows::load_all(&mut self.database.read().await?, &self.sealer, ids).await
     }
 
     /// Records of one base kind or of all, newest first, from below position `below` on. New records do not change the following pages. At
@@ -291,6 +317,24 @@ async fn create_all(connection: &mut Connection, sealer: &Sealer, new: Vec<NewRe
     Ok(())
 }
 
+async fn save_all(
+    connection: &mut Connection,
+    sealer: &Sealer,
+    erasures: &Erasures,
+    new: Vec<NewRecord>,
+    revised: Vec<(RecordId, VersionId, Revision)>,
+) -> Result<(), RecordError> {
+    // A rollback does not undo the note that a shared version is taken back, so all versions are compared first.
+    for (id, expected, _) in &revised {
+        rows::require(connection, sealer, *id).await?.expect_revisable(*expected)?;
+    }
+    create_all(connection, sealer, new).await?;
+    for (id, expected, revision) in revised {
+        revise(connection, sealer, erasures, id, expected, revision, &BTreeSet::new()).await?;
+    }
+    Ok(())
+}
+
 /// Stores and shares what one decision asks for, all of it or nothing. A record that already exists with the same content was stored by
 /// the same decision before.
 async fn create_and_share(
@@ -332,8 +376,7 @@ async fn revise(
     kept: &BTreeSet<MemberId>,
 ) -> Result<StoredRecord, RecordError> {
     let found = rows::require(connection, sealer, id).await?;
-    found.expect_state(&[RecordState::Draft, RecordState::Shared])?;
-    found.expect_version(expected)?;
+    found.expect_revisable(expected)?;
     if found.document.kind() != revision.document.kind() {
         return Err(RecordError::Kind { id, kind: revision.document.kind() });
     }

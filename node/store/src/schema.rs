@@ -23,6 +23,8 @@ fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(7, "received recalls by time", include_str!("../migrations/0007_received_recalls_by_time.sql")),
         step(8, "sources of lists", include_str!("../migrations/0008_sources_of_lists.sql")),
         step(9, "document versions", include_str!("../migrations/0009_document_versions.sql")),
+        step(10, "approval items", include_str!("../migrations/0010_approval_items.sql")),
+        step(11, "party groups", include_str!("../migrations/0011_party_groups.sql")),
     ]
 }
 

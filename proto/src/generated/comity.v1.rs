@@ -115,6 +115,49 @@ pub struct Approval {
     /// For each item of `reaches` in `details`, in the same order: the codes of its `missing`. Only from GetApproval.
     #[prost(message, repeated, tag = "22")]
     pub obstacles: ::prost::alloc::vec::Vec<ApprovalObstacles>,
+    /// Only if it is a set. Its texts and commands then come from ListApprovalItems, `to_sign` is unset, and `signed_by` has those who
+    /// have signed any item.
+    #[prost(message, optional, tag = "23")]
+    pub set: ::core::option::Option<ApprovalSet>,
+}
+/// Several tablings, votes or measures under one approval.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApprovalSet {
+    #[prost(uint32, tag = "1")]
+    pub items: u32,
+    /// How many items need attention. Only while it waits, and only from GetApproval and the call that requested it.
+    #[prost(uint32, tag = "2")]
+    pub attention: u32,
+    /// These grow while it is running.
+    #[prost(uint32, tag = "3")]
+    pub done: u32,
+    #[prost(uint32, tag = "4")]
+    pub not_done: u32,
+    #[prost(uint32, tag = "5")]
+    pub struck: u32,
+    /// The ids of the proposals, ballots or entries whose items have no result yet and are not struck. Only while it waits or runs.
+    #[prost(string, repeated, tag = "6")]
+    pub resources: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A person's signature over the command of one item of a set.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ItemSignature {
+    /// The first item has number 1.
+    #[prost(uint32, tag = "1")]
+    pub number: u32,
+    #[prost(message, optional, tag = "2")]
+    pub signature: ::core::option::Option<PersonalSignature>,
+}
+/// How a set is approved.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SetDecision {
+    /// The numbers of the items that are not to be done. Items that were struck before stay struck. An item that may have been submitted
+    /// cannot be struck, and neither can all items: refuse the set instead.
+    #[prost(uint32, repeated, tag = "1")]
+    pub struck: ::prost::alloc::vec::Vec<u32>,
+    /// If the member requires personal signatures: one for each item that has a command to sign and is not struck.
+    #[prost(message, repeated, tag = "2")]
+    pub signatures: ::prost::alloc::vec::Vec<ItemSignature>,
 }
 /// Why a partner would see nothing of a record.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -161,15 +204,17 @@ pub struct ApprovalAct {
     #[prost(string, tag = "4")]
     pub entry: ::prost::alloc::string::String,
     /// For a vote: yes, no or abstain. For a grant: granted or refused. For a measure: its legal act.
+    /// For a set: table, vote_yes, vote_no, vote_abstain or measure.
     #[prost(string, tag = "5")]
     pub word: ::prost::alloc::string::String,
     /// The motion of the ballot that is tabled or acted on, JSON.
     #[prost(bytes = "vec", tag = "6")]
     pub motion: ::prost::alloc::vec::Vec<u8>,
-    /// How many records it is about.
+    /// How many records it is about, or how many items a set has.
     #[prost(int32, tag = "7")]
     pub records: i32,
-    /// The marking of the one record that it is about, as a banner line; empty where it is about none or several.
+    /// The marking of the one record that it is about, as a banner line; empty where it is about none or several. Outside lists, a set has
+    /// one that covers all its records.
     #[prost(string, tag = "8")]
     pub banner: ::prost::alloc::string::String,
     /// For a request or grant of an onward release: lead or proceedings, if it names its use.
@@ -179,7 +224,7 @@ pub struct ApprovalAct {
     #[prost(message, optional, tag = "10")]
     pub title_code: ::core::option::Option<Code>,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SignApprovalRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
@@ -188,6 +233,9 @@ pub struct SignApprovalRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
+    /// For a set, instead of `signature`.
+    #[prost(message, repeated, tag = "4")]
+    pub item_signatures: ::prost::alloc::vec::Vec<ItemSignature>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct WithdrawApprovalRequest {
@@ -206,7 +254,7 @@ pub struct ListApprovalsRequest {
     /// Also those that were decided.
     #[prost(bool, tag = "3")]
     pub all: bool,
-    /// Only those about the record, ballot, entry or party with this id. Not used if empty.
+    /// Only those about the record, ballot, entry or party with this id, also as an item of a set. Not used if empty.
     #[prost(string, tag = "4")]
     pub about: ::prost::alloc::string::String,
 }
@@ -222,7 +270,7 @@ pub struct GetApprovalRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
 }
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DecideApprovalRequest {
     #[prost(string, tag = "1")]
     pub id: ::prost::alloc::string::String,
@@ -240,6 +288,9 @@ pub struct DecideApprovalRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "6")]
     pub request_id: ::prost::alloc::string::String,
+    /// Required to approve a set, even if it is empty, so that a client that cannot show the items cannot approve them.
+    #[prost(message, optional, tag = "7")]
+    pub set: ::core::option::Option<SetDecision>,
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -419,7 +470,8 @@ pub mod approval_service_client {
                 .insert(GrpcMethod::new("comity.v1.ApprovalService", "GetApproval"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role.
+        /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role. A set that takes more than two seconds
+        /// is answered as running and goes on: call GetApproval until it has another state. If it is pending again, approve it again.
         pub async fn decide_approval(
             &mut self,
             request: impl tonic::IntoRequest<super::DecideApprovalRequest>,
@@ -513,7 +565,8 @@ pub mod approval_service_server {
             &self,
             request: tonic::Request<super::GetApprovalRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role.
+        /// Approves an action and carries it out, or refuses it. Its author cannot do this, in any role. A set that takes more than two seconds
+        /// is answered as running and goes on: call GetApproval until it has another state. If it is pending again, approve it again.
         async fn decide_approval(
             &self,
             request: tonic::Request<super::DecideApprovalRequest>,
@@ -2222,6 +2275,9 @@ pub struct ListBallotsRequest {
     /// Only ballots on one of these proposals, at most 200. Empty for all. Older nodes ignore it.
     #[prost(string, repeated, tag = "7")]
     pub proposals: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Also `public_part`, `motion_json` and `tabled`, as GetBallot has them. A page then ends at about 2 MiB. Older nodes ignore it.
+    #[prost(bool, tag = "8")]
+    pub with_texts: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListBallotsResponse {
@@ -5602,6 +5658,26 @@ pub struct DraftGapsRequest {
     /// The same request with the same id is done once. At most 64 characters.
     #[prost(string, tag = "3")]
     pub request_id: ::prost::alloc::string::String,
+    /// Requests one approval for all measures, instead of one for each. Leave `marking` empty then: nodes up to 0.2.0 do not know this field,
+    /// and refuse the empty marking.
+    #[prost(message, optional, tag = "4")]
+    pub together: ::core::option::Option<DraftTogether>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DraftTogether {
+    /// The marking for proposals, JSON. If it is empty, only measures are drafted.
+    #[prost(bytes = "vec", tag = "1")]
+    pub marking: ::prost::alloc::vec::Vec<u8>,
+    /// For the measures whose list does not give them. Each may be empty.
+    #[prost(string, tag = "2")]
+    pub legal_act: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "4")]
+    pub imposes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Use these three even if the list gives others.
+    #[prost(bool, tag = "5")]
+    pub overwrite: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct DraftGapsResponse {
@@ -5613,6 +5689,38 @@ pub struct DraftGapsResponse {
     /// Gaps with an earlier draft that is not decided yet.
     #[prost(uint64, tag = "3")]
     pub drafted_before: u64,
+    /// Of `left`: gaps beyond the limit of one call. Call again for them.
+    #[prost(uint64, tag = "4")]
+    pub more: u64,
+    /// Of `left`: this member's measures that lack a part. At most 5000 are named.
+    #[prost(uint64, tag = "5")]
+    pub incomplete_count: u64,
+    #[prost(message, repeated, tag = "6")]
+    pub incomplete: ::prost::alloc::vec::Vec<IncompleteMeasure>,
+    /// With `together`: the approval of all measures in `drafts`. It is a set if there are several.
+    #[prost(message, optional, tag = "7")]
+    pub approval: ::core::option::Option<Approval>,
+}
+/// A measure that was not drafted, because neither its list nor the request gives all parts.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct IncompleteMeasure {
+    #[prost(string, tag = "1")]
+    pub gap: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub subject: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub entry: ::prost::alloc::string::String,
+    /// The record that it would be based on, and the codes of its programmes.
+    #[prost(string, tag = "4")]
+    pub record: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "5")]
+    pub programmes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(bool, tag = "6")]
+    pub lacks_legal_act: bool,
+    #[prost(bool, tag = "7")]
+    pub lacks_from: bool,
+    #[prost(bool, tag = "8")]
+    pub lacks_imposes: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GapDraft {
@@ -5627,8 +5735,14 @@ pub struct GapDraft {
     /// The proposal. Empty if an approval was made instead.
     #[prost(string, tag = "4")]
     pub proposal: ::prost::alloc::string::String,
+    /// Missing with `together`: see `DraftGapsResponse.approval`.
     #[prost(message, optional, tag = "5")]
     pub approval: ::core::option::Option<Approval>,
+    /// Only for a measure.
+    #[prost(string, tag = "6")]
+    pub legal_act: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub from: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct DismissGapRequest {
@@ -5902,8 +6016,9 @@ pub mod gap_service_client {
                 .insert(GrpcMethod::new("comity.v1.GapService", "ListGaps"));
             self.inner.server_streaming(req, path, codec).await
         }
-        /// Drafts what closes gaps: a proposal for each subject without an entry, one for each entry that lacks details, and an approval for each
-        /// national measure of this member. Does not draft anything twice.
+        /// Drafts what closes gaps: a proposal for each subject without an entry, one for each entry that lacks details, and approvals for the
+        /// national measures of this member. Does not draft anything twice. One call makes at most 500 proposals and 500 measures; with
+        /// `together`, 1000 of each.
         pub async fn draft_gaps(
             &mut self,
             request: impl tonic::IntoRequest<super::DraftGapsRequest>,
@@ -6068,8 +6183,9 @@ pub mod gap_service_server {
             &self,
             request: tonic::Request<super::ListGapsRequest>,
         ) -> std::result::Result<tonic::Response<Self::ListGapsStream>, tonic::Status>;
-        /// Drafts what closes gaps: a proposal for each subject without an entry, one for each entry that lacks details, and an approval for each
-        /// national measure of this member. Does not draft anything twice.
+        /// Drafts what closes gaps: a proposal for each subject without an entry, one for each entry that lacks details, and approvals for the
+        /// national measures of this member. Does not draft anything twice. One call makes at most 500 proposals and 500 measures; with
+        /// `together`, 1000 of each.
         async fn draft_gaps(
             &self,
             request: tonic::Request<super::DraftGapsRequest>,
@@ -12110,6 +12226,130 @@ pub struct ApplyPolicyRequest {
     pub etag: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PreviewPoliciesRequest {
+    /// Codes such as DE, and groups such as @all.
+    #[prost(string, repeated, tag = "1")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Cedar. For more than one partner it cannot name a party.
+    #[prost(string, tag = "2")]
+    pub text: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PreviewPoliciesResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub previews: ::prost::alloc::vec::Vec<PolicyPreview>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PolicyPreview {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    /// The version in force, and its digest. 0 and empty if there is none.
+    #[prost(uint64, tag = "2")]
+    pub replaces: u64,
+    #[prost(string, tag = "3")]
+    pub sha256: ::prost::alloc::string::String,
+    /// It has this text already.
+    #[prost(bool, tag = "4")]
+    pub unchanged: bool,
+    /// Of how many records it would see more, and less.
+    #[prost(uint64, tag = "5")]
+    pub gained: u64,
+    #[prost(uint64, tag = "6")]
+    pub lost: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ApplyPoliciesRequest {
+    /// As in PreviewPoliciesRequest. Groups are expanded now, not at the approval.
+    #[prost(string, repeated, tag = "1")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "2")]
+    pub text: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct PartyGroup {
+    /// Such as @eu. Requests may leave out the @.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The active partners that it stands for.
+    #[prost(string, repeated, tag = "2")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// Its members that are left out: the suspended ones, and those that are not in the federation.
+    #[prost(string, repeated, tag = "3")]
+    pub suspended: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "4")]
+    pub outside: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The policy that was last applied to it. Empty if there is none.
+    #[prost(string, tag = "5")]
+    pub policy_sha256: ::prost::alloc::string::String,
+    /// The parties that joined after that, and on which nobody has decided.
+    #[prost(string, repeated, tag = "6")]
+    pub undecided: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListPartyGroupsRequest {
+    /// At most 1000. If 0, everything.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    /// The token from the page before. Empty for the first page.
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListPartyGroupsResponse {
+    /// `all` first, then by name.
+    #[prost(message, repeated, tag = "1")]
+    pub groups: ::prost::alloc::vec::Vec<PartyGroup>,
+    /// Empty after the last page.
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SetPartyGroupRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// 1 to 256 codes. They need not be in the federation yet.
+    #[prost(string, repeated, tag = "2")]
+    pub members: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeletePartyGroupRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeletePartyGroupResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExtendGroupPolicyRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// Some of the group's undecided parties. If empty, all of them.
+    #[prost(string, repeated, tag = "2")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DeclineGroupPolicyRequest {
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    /// At least one of the group's undecided parties.
+    #[prost(string, repeated, tag = "2")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetPolicyRequest {
     #[prost(string, tag = "1")]
     pub party: ::prost::alloc::string::String,
@@ -12379,6 +12619,172 @@ pub mod policy_service_client {
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "ApplyPolicy"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// What one policy would replace and change for each of several partners. Does not apply it.
+        pub async fn preview_policies(
+            &mut self,
+            request: impl tonic::IntoRequest<super::PreviewPoliciesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PreviewPoliciesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/PreviewPolicies",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "PreviewPolicies"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that one policy be applied to several partners, all or none. It is refused at the approval if one of their policies has
+        /// changed since.
+        pub async fn apply_policies(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ApplyPoliciesRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/ApplyPolicies",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "ApplyPolicies"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// @all, and this member's named groups of partners. At most 101.
+        pub async fn list_party_groups(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListPartyGroupsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListPartyGroupsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/ListPartyGroups",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "ListPartyGroups"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Creates a named group, or replaces its members. No policy, marking or share changes.
+        pub async fn set_party_group(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SetPartyGroupRequest>,
+        ) -> std::result::Result<tonic::Response<super::PartyGroup>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/SetPartyGroup",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "SetPartyGroup"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Deletes a named group. No policy, marking or share changes.
+        pub async fn delete_party_group(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DeletePartyGroupRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DeletePartyGroupResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/DeletePartyGroup",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "DeletePartyGroup"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that a group's policy be applied to parties that joined the group later. Waits for another person.
+        pub async fn extend_group_policy(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExtendGroupPolicyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/ExtendGroupPolicy",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "ExtendGroupPolicy"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Notes that parties that joined a group later are not to get its policy.
+        pub async fn decline_group_policy(
+            &mut self,
+            request: impl tonic::IntoRequest<super::DeclineGroupPolicyRequest>,
+        ) -> std::result::Result<tonic::Response<super::PartyGroup>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/DeclineGroupPolicy",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.PolicyService", "DeclineGroupPolicy"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         pub async fn get_policy(
             &mut self,
             request: impl tonic::IntoRequest<super::GetPolicyRequest>,
@@ -12547,6 +12953,51 @@ pub mod policy_service_server {
             &self,
             request: tonic::Request<super::ApplyPolicyRequest>,
         ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// What one policy would replace and change for each of several partners. Does not apply it.
+        async fn preview_policies(
+            &self,
+            request: tonic::Request<super::PreviewPoliciesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PreviewPoliciesResponse>,
+            tonic::Status,
+        >;
+        /// Asks that one policy be applied to several partners, all or none. It is refused at the approval if one of their policies has
+        /// changed since.
+        async fn apply_policies(
+            &self,
+            request: tonic::Request<super::ApplyPoliciesRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// @all, and this member's named groups of partners. At most 101.
+        async fn list_party_groups(
+            &self,
+            request: tonic::Request<super::ListPartyGroupsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListPartyGroupsResponse>,
+            tonic::Status,
+        >;
+        /// Creates a named group, or replaces its members. No policy, marking or share changes.
+        async fn set_party_group(
+            &self,
+            request: tonic::Request<super::SetPartyGroupRequest>,
+        ) -> std::result::Result<tonic::Response<super::PartyGroup>, tonic::Status>;
+        /// Deletes a named group. No policy, marking or share changes.
+        async fn delete_party_group(
+            &self,
+            request: tonic::Request<super::DeletePartyGroupRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::DeletePartyGroupResponse>,
+            tonic::Status,
+        >;
+        /// Asks that a group's policy be applied to parties that joined the group later. Waits for another person.
+        async fn extend_group_policy(
+            &self,
+            request: tonic::Request<super::ExtendGroupPolicyRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Notes that parties that joined a group later are not to get its policy.
+        async fn decline_group_policy(
+            &self,
+            request: tonic::Request<super::DeclineGroupPolicyRequest>,
+        ) -> std::result::Result<tonic::Response<super::PartyGroup>, tonic::Status>;
         async fn get_policy(
             &self,
             request: tonic::Request<super::GetPolicyRequest>,
@@ -12864,6 +13315,326 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ApplyPolicySvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/PreviewPolicies" => {
+                    #[allow(non_camel_case_types)]
+                    struct PreviewPoliciesSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::PreviewPoliciesRequest>
+                    for PreviewPoliciesSvc<T> {
+                        type Response = super::PreviewPoliciesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::PreviewPoliciesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::preview_policies(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PreviewPoliciesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/ApplyPolicies" => {
+                    #[allow(non_camel_case_types)]
+                    struct ApplyPoliciesSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::ApplyPoliciesRequest>
+                    for ApplyPoliciesSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ApplyPoliciesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::apply_policies(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ApplyPoliciesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/ListPartyGroups" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListPartyGroupsSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::ListPartyGroupsRequest>
+                    for ListPartyGroupsSvc<T> {
+                        type Response = super::ListPartyGroupsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListPartyGroupsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::list_party_groups(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListPartyGroupsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/SetPartyGroup" => {
+                    #[allow(non_camel_case_types)]
+                    struct SetPartyGroupSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::SetPartyGroupRequest>
+                    for SetPartyGroupSvc<T> {
+                        type Response = super::PartyGroup;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SetPartyGroupRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::set_party_group(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SetPartyGroupSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/DeletePartyGroup" => {
+                    #[allow(non_camel_case_types)]
+                    struct DeletePartyGroupSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::DeletePartyGroupRequest>
+                    for DeletePartyGroupSvc<T> {
+                        type Response = super::DeletePartyGroupResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::DeletePartyGroupRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::delete_party_group(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = DeletePartyGroupSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/ExtendGroupPolicy" => {
+                    #[allow(non_camel_case_types)]
+                    struct ExtendGroupPolicySvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::ExtendGroupPolicyRequest>
+                    for ExtendGroupPolicySvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ExtendGroupPolicyRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::extend_group_policy(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ExtendGroupPolicySvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/DeclineGroupPolicy" => {
+                    #[allow(non_camel_case_types)]
+                    struct DeclineGroupPolicySvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::DeclineGroupPolicyRequest>
+                    for DeclineGroupPolicySvc<T> {
+                        type Response = super::PartyGroup;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::DeclineGroupPolicyRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::decline_group_policy(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = DeclineGroupPolicySvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -14225,6 +14996,78 @@ pub struct ListRecordsResponse {
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDraftsRequest {
+    /// At most 1,000 proposals, in any state. Those that do not exist, or that the caller may not see, are left out.
+    /// If empty, all proposals that can be edited: drafts and shared ones.
+    #[prost(string, repeated, tag = "1")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// At most 1000. If 0, 1000. A page of long texts is shorter.
+    #[prost(int32, tag = "3")]
+    pub page_size: i32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListDraftsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub drafts: ::prost::alloc::vec::Vec<Record>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SaveDraftsRequest {
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "1")]
+    pub drafts: ::prost::alloc::vec::Vec<DraftWrite>,
+    /// Check them, and store nothing.
+    #[prost(bool, tag = "2")]
+    pub check_only: bool,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DraftWrite {
+    /// The proposal that is replaced. Empty for a new one. A shared proposal becomes a draft, and partners lose it.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The version that is replaced.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    /// The document, JSON. One that replaces another must have no assessment and no sources: those of the replaced version stay.
+    #[prost(bytes = "vec", tag = "3")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    /// Required for a new one, at most 64 characters. A person gets one draft for each key, and another only after withdrawing it.
+    #[prost(string, tag = "4")]
+    pub key: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SaveDraftsResponse {
+    /// In the order of the request.
+    #[prost(message, repeated, tag = "1")]
+    pub drafts: ::prost::alloc::vec::Vec<DraftWritten>,
+    #[prost(bool, tag = "2")]
+    pub is_stored: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DraftWritten {
+    /// Empty if it is refused, and for a new draft that was not stored.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The new version, if it was stored.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    /// The draft with this id was created for the same key before. It is not changed.
+    #[prost(bool, tag = "3")]
+    pub is_existing: bool,
+    /// The reason, if it is refused.
+    #[prost(message, optional, tag = "4")]
+    pub refusal: ::core::option::Option<Code>,
+    /// The refusal in English.
+    #[prost(string, tag = "5")]
+    pub message: ::prost::alloc::string::String,
+}
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ShareRecordsRequest {
     /// At most 1,000.
@@ -14625,6 +15468,81 @@ pub mod record_service_client {
                 .insert(GrpcMethod::new("comity.v1.RecordService", "ListRecords"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// This member's proposals with their documents, without assessments and sources, the newest first.
+        pub async fn list_drafts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDraftsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/ListDrafts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "ListDrafts"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The same for a client that writes them to a file. The access log records it as an export.
+        pub async fn export_drafts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDraftsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/ExportDrafts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "ExportDrafts"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Creates and replaces up to 1,000 of this member's proposals: all of them, or none if one is refused.
+        pub async fn save_drafts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SaveDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SaveDraftsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/SaveDrafts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "SaveDrafts"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
         pub async fn preview_share(
             &mut self,
@@ -14786,6 +15704,30 @@ pub mod record_service_server {
             request: tonic::Request<super::ListRecordsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListRecordsResponse>,
+            tonic::Status,
+        >;
+        /// This member's proposals with their documents, without assessments and sources, the newest first.
+        async fn list_drafts(
+            &self,
+            request: tonic::Request<super::ListDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDraftsResponse>,
+            tonic::Status,
+        >;
+        /// The same for a client that writes them to a file. The access log records it as an export.
+        async fn export_drafts(
+            &self,
+            request: tonic::Request<super::ListDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDraftsResponse>,
+            tonic::Status,
+        >;
+        /// Creates and replaces up to 1,000 of this member's proposals: all of them, or none if one is refused.
+        async fn save_drafts(
+            &self,
+            request: tonic::Request<super::SaveDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SaveDraftsResponse>,
             tonic::Status,
         >;
         /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
@@ -15109,6 +16051,141 @@ pub mod record_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = ListRecordsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/ListDrafts" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListDraftsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ListDraftsRequest>
+                    for ListDraftsSvc<T> {
+                        type Response = super::ListDraftsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListDraftsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::list_drafts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListDraftsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/ExportDrafts" => {
+                    #[allow(non_camel_case_types)]
+                    struct ExportDraftsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ListDraftsRequest>
+                    for ExportDraftsSvc<T> {
+                        type Response = super::ListDraftsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListDraftsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::export_drafts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ExportDraftsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/SaveDrafts" => {
+                    #[allow(non_camel_case_types)]
+                    struct SaveDraftsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::SaveDraftsRequest>
+                    for SaveDraftsSvc<T> {
+                        type Response = super::SaveDraftsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SaveDraftsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::save_drafts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SaveDraftsSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -15952,6 +17029,831 @@ pub mod release_service_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "comity.v1.ReleaseService";
     impl<T> tonic::server::NamedService for ReleaseServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RequestedSet {
+    /// Unset if everything was left out.
+    #[prost(message, optional, tag = "1")]
+    pub approval: ::core::option::Option<Approval>,
+    #[prost(message, repeated, tag = "2")]
+    pub left_out: ::prost::alloc::vec::Vec<LeftOut>,
+}
+/// Something that was named in a request and is not in the set.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct LeftOut {
+    /// Of the proposal, ballot or entry.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The subject's name. Empty if there is none, or the caller may not see it.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// The reason with which the call for one item would be refused, or NOT_A_LISTING. It has no arguments.
+    #[prost(message, optional, tag = "3")]
+    pub reason: ::core::option::Option<Code>,
+    /// In English.
+    #[prost(string, tag = "4")]
+    pub message: ::prost::alloc::string::String,
+    /// For FIELD_INVALID: the first problem, for example UNFINISHED.
+    #[prost(message, optional, tag = "5")]
+    pub problem: ::core::option::Option<Code>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct TableProposalsRequest {
+    #[prost(message, repeated, tag = "1")]
+    pub proposals: ::prost::alloc::vec::Vec<ProposalToTable>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ProposalToTable {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The version that the caller saw. Empty for the current one.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    /// The entry that gets the proposal's text. Empty for a new entry.
+    #[prost(string, tag = "3")]
+    pub amends: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CastVotesRequest {
+    /// Ids, or their first digits.
+    #[prost(string, repeated, tag = "1")]
+    pub ballots: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(enumeration = "Choice", tag = "2")]
+    pub choice: i32,
+    /// The reason of each vote.
+    #[prost(string, tag = "3")]
+    pub reason: ::prost::alloc::string::String,
+    /// Replaces this member's earlier votes.
+    #[prost(bool, tag = "4")]
+    pub correct: bool,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "5")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AttachMeasuresRequest {
+    #[prost(message, repeated, tag = "1")]
+    pub measures: ::prost::alloc::vec::Vec<MeasureToAttach>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct MeasureToAttach {
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// Without `member` and `ended`.
+    #[prost(message, optional, tag = "2")]
+    pub measure: ::core::option::Option<Measure>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AcknowledgeBallotsRequest {
+    #[prost(message, repeated, tag = "1")]
+    pub ballots: ::prost::alloc::vec::Vec<BallotToAcknowledge>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BallotToAcknowledge {
+    /// Its id, or the first digits.
+    #[prost(string, tag = "1")]
+    pub ballot: ::prost::alloc::string::String,
+    /// If the member requires personal signatures: the id of the command, and the signature of one registered person over it.
+    #[prost(string, tag = "2")]
+    pub command_id: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub signature: ::core::option::Option<PersonalSignature>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AcknowledgeBallotsResponse {
+    /// Also those that were acknowledged before.
+    #[prost(message, repeated, tag = "1")]
+    pub acknowledged: ::prost::alloc::vec::Vec<AcknowledgedBallot>,
+    #[prost(message, repeated, tag = "2")]
+    pub left_out: ::prost::alloc::vec::Vec<LeftOut>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AcknowledgedBallot {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The subject's name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListApprovalItemsRequest {
+    /// The id of the approval.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// A page also ends at about 2 MiB.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    /// Later pages keep the order of the first one, so that each item comes exactly once.
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Leaves out `details`, `to_sign` and `tabled`.
+    #[prost(bool, tag = "4")]
+    pub without_texts: bool,
+    /// Only the items with these numbers. Empty for all.
+    #[prost(uint32, repeated, tag = "5")]
+    pub numbers: ::prost::alloc::vec::Vec<u32>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListApprovalItemsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub items: ::prost::alloc::vec::Vec<ApprovalItem>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ApprovalItem {
+    /// Its place among the items in the approval's `details`, from 1.
+    #[prost(uint32, tag = "1")]
+    pub number: u32,
+    /// The subject's name.
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    /// Of the proposal, ballot or entry.
+    #[prost(string, tag = "3")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(enumeration = "ItemState", tag = "4")]
+    pub state: i32,
+    /// JSON, as the `details` of an approval of this one action.
+    #[prost(bytes = "vec", tag = "5")]
+    pub details: ::prost::alloc::vec::Vec<u8>,
+    /// Only while the set waits.
+    #[prost(message, repeated, tag = "6")]
+    pub attention: ::prost::alloc::vec::Vec<ItemAttention>,
+    /// The exact command, if the member requires personal signatures, the set waits, and the item can still be done.
+    #[prost(message, optional, tag = "7")]
+    pub to_sign: ::core::option::Option<SignedCommand>,
+    /// What `to_sign` tables, or what its ballot decides.
+    #[prost(message, optional, tag = "8")]
+    pub tabled: ::core::option::Option<Tabled>,
+    /// The pseudonyms of those who have signed it.
+    #[prost(string, repeated, tag = "9")]
+    pub signed_by: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// What it did or why it was not done, in English and as a code, as an approval of this one action has them.
+    #[prost(string, tag = "10")]
+    pub outcome: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "11")]
+    pub outcome_code: ::core::option::Option<Code>,
+}
+/// Why an approver should look at an item.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ItemAttention {
+    /// LISTED_ALREADY (entry, name), TABLED_ALREADY (ballot, name), SAME_SUBJECT (item, name), SECRET_WORDS (words), VOTE_ADOPTS or
+    /// VOTE_REJECTS, CHANGED_AND_SUBMITTED.
+    /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
+    #[prost(message, optional, tag = "1")]
+    pub code: ::core::option::Option<Code>,
+    /// In English.
+    #[prost(string, tag = "2")]
+    pub message: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum ItemState {
+    Unspecified = 0,
+    Waiting = 1,
+    /// It was approved and may have been submitted, so it cannot be struck. Its result is not known yet.
+    Submitted = 2,
+    Done = 3,
+    NotDone = 4,
+    Struck = 5,
+}
+impl ItemState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "ITEM_STATE_UNSPECIFIED",
+            Self::Waiting => "ITEM_STATE_WAITING",
+            Self::Submitted => "ITEM_STATE_SUBMITTED",
+            Self::Done => "ITEM_STATE_DONE",
+            Self::NotDone => "ITEM_STATE_NOT_DONE",
+            Self::Struck => "ITEM_STATE_STRUCK",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "ITEM_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "ITEM_STATE_WAITING" => Some(Self::Waiting),
+            "ITEM_STATE_SUBMITTED" => Some(Self::Submitted),
+            "ITEM_STATE_DONE" => Some(Self::Done),
+            "ITEM_STATE_NOT_DONE" => Some(Self::NotDone),
+            "ITEM_STATE_STRUCK" => Some(Self::Struck),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod set_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Up to 1,000 tablings, votes, measures or acknowledgements at once. Each item is checked as the call for one item checks it, and
+    /// becomes a command of its own. Duplicates count once. Operator port.
+    #[derive(Debug, Clone)]
+    pub struct SetServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl SetServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> SetServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> SetServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            SetServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Asks that proposals be tabled. Waits for another person.
+        pub async fn table_proposals(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TableProposalsRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/TableProposals",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "TableProposals"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that this member vote on listings and amendments. Other ballots are left out. Waits for another person.
+        pub async fn cast_votes(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CastVotesRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/CastVotes",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "CastVotes"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that measures of this member be attached to entries. Waits for another person.
+        pub async fn attach_measures(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AttachMeasuresRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/AttachMeasures",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "AttachMeasures"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Acknowledges listings and amendments. Other ballots are left out. Done immediately.
+        pub async fn acknowledge_ballots(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AcknowledgeBallotsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AcknowledgeBallotsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/AcknowledgeBallots",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "AcknowledgeBallots"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The items of a set: first those that need attention, then the others, each by their number.
+        pub async fn list_approval_items(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListApprovalItemsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListApprovalItemsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.SetService/ListApprovalItems",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.SetService", "ListApprovalItems"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod set_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with SetServiceServer.
+    #[async_trait]
+    pub trait SetService: std::marker::Send + std::marker::Sync + 'static {
+        /// Asks that proposals be tabled. Waits for another person.
+        async fn table_proposals(
+            &self,
+            request: tonic::Request<super::TableProposalsRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
+        /// Asks that this member vote on listings and amendments. Other ballots are left out. Waits for another person.
+        async fn cast_votes(
+            &self,
+            request: tonic::Request<super::CastVotesRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
+        /// Asks that measures of this member be attached to entries. Waits for another person.
+        async fn attach_measures(
+            &self,
+            request: tonic::Request<super::AttachMeasuresRequest>,
+        ) -> std::result::Result<tonic::Response<super::RequestedSet>, tonic::Status>;
+        /// Acknowledges listings and amendments. Other ballots are left out. Done immediately.
+        async fn acknowledge_ballots(
+            &self,
+            request: tonic::Request<super::AcknowledgeBallotsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AcknowledgeBallotsResponse>,
+            tonic::Status,
+        >;
+        /// The items of a set: first those that need attention, then the others, each by their number.
+        async fn list_approval_items(
+            &self,
+            request: tonic::Request<super::ListApprovalItemsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListApprovalItemsResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Up to 1,000 tablings, votes, measures or acknowledgements at once. Each item is checked as the call for one item checks it, and
+    /// becomes a command of its own. Duplicates count once. Operator port.
+    #[derive(Debug)]
+    pub struct SetServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> SetServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for SetServiceServer<T>
+    where
+        T: SetService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/comity.v1.SetService/TableProposals" => {
+                    #[allow(non_camel_case_types)]
+                    struct TableProposalsSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::TableProposalsRequest>
+                    for TableProposalsSvc<T> {
+                        type Response = super::RequestedSet;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TableProposalsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::table_proposals(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TableProposalsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/CastVotes" => {
+                    #[allow(non_camel_case_types)]
+                    struct CastVotesSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::CastVotesRequest>
+                    for CastVotesSvc<T> {
+                        type Response = super::RequestedSet;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CastVotesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::cast_votes(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CastVotesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/AttachMeasures" => {
+                    #[allow(non_camel_case_types)]
+                    struct AttachMeasuresSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::AttachMeasuresRequest>
+                    for AttachMeasuresSvc<T> {
+                        type Response = super::RequestedSet;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AttachMeasuresRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::attach_measures(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AttachMeasuresSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/AcknowledgeBallots" => {
+                    #[allow(non_camel_case_types)]
+                    struct AcknowledgeBallotsSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::AcknowledgeBallotsRequest>
+                    for AcknowledgeBallotsSvc<T> {
+                        type Response = super::AcknowledgeBallotsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AcknowledgeBallotsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::acknowledge_ballots(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AcknowledgeBallotsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.SetService/ListApprovalItems" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListApprovalItemsSvc<T: SetService>(pub Arc<T>);
+                    impl<
+                        T: SetService,
+                    > tonic::server::UnaryService<super::ListApprovalItemsRequest>
+                    for ListApprovalItemsSvc<T> {
+                        type Response = super::ListApprovalItemsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListApprovalItemsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as SetService>::list_approval_items(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListApprovalItemsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for SetServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "comity.v1.SetService";
+    impl<T> tonic::server::NamedService for SetServiceServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

@@ -27,6 +27,8 @@ pub enum Need<'a> {
     Root,
     /// The test may mount a tmpfs. The text is empty.
     Mount,
+    /// The thorough run, for a test that is too slow for every run. The text is empty.
+    Thorough,
 }
 
 /// The path or URL of what a test needs. If it is missing, this prints that the test is skipped and returns `None`.
@@ -34,7 +36,8 @@ pub enum Need<'a> {
 /// # Panics
 ///
 /// If it is missing and required. Data is required wherever `../shared` exists, and nowhere else. Everything else is
-/// required by `COMITY_REQUIRE_TOOLS=1`, but privileges only of root, because they cannot be installed.
+/// required by `COMITY_REQUIRE_TOOLS=1`, but privileges only of root, because they cannot be installed. The thorough
+/// run is never required.
 #[must_use]
 #[track_caller]
 pub fn need(what: Need<'_>) -> Option<String> {
@@ -87,6 +90,7 @@ impl Machine {
             Need::Python => variable("COMITY_TEST_PYTHON"),
             Need::FollowTheMoney => variable("COMITY_TEST_FOLLOWTHEMONEY"),
             Need::Axe => variable("COMITY_TEST_AXE"),
+            Need::Thorough => variable("COMITY_THOROUGH").filter(|value| value == "1").map(|_| String::new()),
             Need::Root => self.is_root.then(String::new),
             Need::Mount => (self.is_root && *CAN_MOUNT).then(String::new),
         }
@@ -96,6 +100,7 @@ impl Machine {
         match what {
             Need::Shared(_) => self.shared.is_dir(),
             Need::Root | Need::Mount => self.requires_tools && self.is_root,
+            Need::Thorough => false,
             _ => self.requires_tools,
         }
     }
@@ -120,6 +125,7 @@ impl Need<'_> {
                 "FollowTheMoney (pip install followthemoney, and set COMITY_TEST_FOLLOWTHEMONEY to that python)"
             }
             Self::Axe => "axe-core (npm install axe-core, and set COMITY_TEST_AXE to its axe.min.js)",
+            Self::Thorough => "the thorough run (set COMITY_THOROUGH=1)",
             Self::Root => "to be root (run the tests as root)",
             Self::Mount => "to mount a tmpfs (run the tests as root, in a container with CAP_SYS_ADMIN)",
         };

@@ -9,7 +9,7 @@ use comity_core::Role::{Approver, Operator};
 use comity_core::designation::Designation;
 use comity_import::{Format, Progress};
 use comity_testkit::{Need, need};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "AU"];
 
@@ -88,7 +88,8 @@ async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
     // At first the list has only the centre, imported from one state's list.
     let record = [&us[..5], &["--record", "10", "--tier", "official", "--draft"]].concat();
     let draft = setup.ok("FR", Operator, &record).await;
-    let draft = serde_json::json!({ "proposal": draft["id"], "next": format!("comity proposal table {}", draft["id"].as_str().unwrap()) });
+    let draft =
+        json!({ "proposal": draft["id"], "next": format!("comity proposal table {}", draft["id"].as_str().unwrap()) });
     adopt(&setup, &draft).await;
 
     // A person links records that share no number, and includes a subject that no rule finds.
@@ -134,14 +135,23 @@ async fn gaps_are_reported_drafted_and_voted_on_or_dismissed() {
         adopt(&setup, draft).await;
     }
 
-    // Australia attaches the measures that its own list has.
-    let measures = setup.ok("AU", Operator, &apply).await;
-    let asked: Vec<&str> =
-        measures["drafts"].as_array().unwrap().iter().filter_map(|d| d["approval"].as_str()).collect();
-    assert_eq!(asked.len(), 2, "{measures}");
-    for approval in asked {
-        setup.ok("AU", Approver, &["approve", "yes", approval]).await;
-    }
+    // Australia's list cites no legal act, so its measures are named and not drafted.
+    let named = setup.ok("AU", Operator, &["gaps", "draft"]).await;
+    assert_eq!((&named["drafts"], &named["left"]), (&json!([]), &json!(2)), "{named}");
+    assert_eq!(named["incomplete"][1]["missing"], json!(["legal_act"]), "{named}");
+
+    // With an act they are one set, which is not drafted twice. The dates are those of the list.
+    let draft = ["gaps", "draft", "--programme", "SYR", "--legal-act", "Regulations 2011", "--from", "2026"];
+    let set = setup.ok("AU", Operator, &draft).await;
+    assert_eq!((&set["drafts"][0]["from"], &set["drafts"][1]["from"]), (&json!("2011-05-13"), &json!("2012-02-24")));
+    assert_eq!(set["approvals"], json!([set["drafts"][1]["approval"]]), "{set}");
+    assert_eq!(setup.ok("AU", Operator, &draft).await["drafted_before"], 2);
+
+    // A struck measure is a gap again.
+    setup.ok("AU", Approver, &["approve", "yes", set["approvals"][0].as_str().unwrap(), "--strike", "2"]).await;
+    let struck = setup.ok("AU", Operator, &draft).await;
+    assert_eq!(struck["drafts"].as_array().unwrap().len(), 1, "{struck}");
+    setup.ok("AU", Approver, &["approve", "yes", struck["approvals"][0].as_str().unwrap()]).await;
 
     // The remaining gaps are dismissed with a reason. Then none is left.
     let fr = setup.context("FR", Operator);
@@ -285,10 +295,13 @@ async fn the_official_lists_show_what_the_present_list_misses() {
 
     // Australia and Canada attach the measures that their own lists have.
     for member in ["AU", "CA"] {
+        // Where the list cites the act, each measure can have its own approval, as released commands expect.
         let apply = ["gaps", "--apply", "drafts", "--kind", "missing_measure", "--tier", "official"];
-        let asked = setup.ok(member, Operator, &apply).await;
-        for draft in asked["drafts"].as_array().unwrap() {
-            setup.ok(member, Approver, &["approve", "yes", draft["approval"].as_str().unwrap()]).await;
+        let singly = setup.ok(member, Operator, &apply).await;
+        assert_eq!(singly["approvals"].as_array().unwrap().len(), singly["drafts"].as_array().unwrap().len());
+        let rest = setup.ok(member, Operator, &["gaps", "draft", "--legal-act", "Regulations 2011"]).await;
+        for approval in [singly, rest].iter().flat_map(|asked| asked["approvals"].as_array().unwrap()) {
+            setup.ok(member, Approver, &["approve", "yes", approval.as_str().unwrap()]).await;
         }
     }
     let fr = setup.context("FR", Operator);

@@ -137,12 +137,10 @@ async fn people_are_notified_once_and_without_details() {
     let second = table("DOE, Ada").await;
     until_notified(&tell, "Quelque chose", 2).await;
     setup.ok("FR", Approver, &["approve", "yes", &second]).await;
-    until_notified(&tell, operator, 2).await;
-    // When somebody else is notified of a third item, the node has completed another check.
+    // Both ballots count as tabled together. When somebody else is notified of a third item, the node has completed another check.
     table("ROE, Max").await;
     until_notified(&tell, "Quelque chose", 3).await;
-    assert_eq!(messages_for(&tell, operator).len(), 2);
-    until_notified(&send, "", 2).await;
+    assert_eq!(messages_for(&tell, operator).len(), 1);
     // Nobody can approve their own request, so they are not notified of it.
     assert_eq!(messages_for(&tell, "approver/desk-1").len(), 0);
 }

@@ -6,7 +6,9 @@ use comity_core::Role::{Admin, Approver, Operator};
 use comity_core::list::Choice;
 use comity_core::rule::BallotKind;
 use comity_tests::commands::{Authors, commit};
+use comity_tests::drafts::draft_many;
 use comity_tests::seed::SeededRandom;
+use comity_tests::staff::Staff;
 use serde_json::Value;
 
 const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
@@ -136,6 +138,8 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
     let seen = desk_1.asks(&setup, &acknowledge).await;
     assert_eq!(seen["silence"]["acknowledged"].as_array().unwrap().len(), 2, "{seen}");
 
+    sets_are_signed_item_by_item(&setup, &desk_1, &desk_2).await;
+
     // A vote signed only with the member's decision key is committed and then refused by every node. An accepted `no`
     // would end the ballot.
     let authors = Authors::of(&setup.federation).unwrap();
@@ -159,4 +163,31 @@ async fn decisions_need_two_signatures_and_acknowledgements_one() {
     let last = ["approve", "yes", revoke["id"].as_str().unwrap()];
     desk_2.is_refused(&setup, Exit::Conflict, &last, &["TOO_FEW_PEOPLE"]).await;
     setup.verified("DE").await;
+}
+
+/// Every node checks the personal signatures of each command, so an item that is done had them.
+async fn sets_are_signed_item_by_item(setup: &Setup, desk_1: &Signer, desk_2: &Signer) {
+    let drafts = async |member: &str, count| {
+        draft_many(&Staff::of(&setup.federation, member.parse().unwrap()).unwrap(), count).await.unwrap()
+    };
+    let own = drafts("FR", 3).await;
+    let unsigned = setup.ok("FR", Operator, &["proposal", "table", &own[0], &own[1], &own[2]]).await;
+    let id = unsigned["id"].as_str().unwrap();
+    let approve = ["approve", "yes", id, "--strike", "2"];
+    setup.refused(Exit::Error, "FR", Approver, &approve, &["--signing-key"]).await;
+    desk_2.is_refused(setup, Exit::Conflict, &approve, &["SIGNATURE_MISSING"]).await;
+    desk_1.asks(setup, &["approve", "sign", id]).await;
+    let tabled = desk_2.asks(setup, &approve).await;
+    assert_eq!([&tabled["set"]["done"], &tabled["set"]["struck"]], [2, 1], "{tabled}");
+
+    let other = drafts("CA", 2).await;
+    setup.approved("CA", Operator, &["proposal", "table", &other[0], &other[1]]).await;
+    let acknowledge = ["ballot", "acknowledge", "--all-open", "--from", "CA"];
+    setup.refused(Exit::Conflict, "FR", Operator, &acknowledge, &["SIGNATURE_MISSING"]).await;
+    let acknowledged = desk_1.asks(setup, &acknowledge).await;
+    assert_eq!(acknowledged["acknowledged"].as_array().unwrap().len(), 2, "{acknowledged}");
+    let votes = desk_1.asks(setup, &["ballot", "vote", "--all-open", "yes", "--from", "CA"]).await;
+    assert_eq!(votes["signed_by"], serde_json::json!(["desk-1"]));
+    let voted = desk_2.asks(setup, &["approve", "yes", votes["id"].as_str().unwrap()]).await;
+    assert_eq!(voted["set"]["done"], 2, "{voted}");
 }

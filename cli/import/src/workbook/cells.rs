@@ -10,7 +10,7 @@ use crate::error::ImportError;
 use crate::text::without_entities;
 
 /// A workbook that is read sheet by sheet, and each row by row.
-pub(super) trait Rows {
+pub(crate) trait Rows {
     /// Goes to the next sheet, and returns its name. `None` at the end.
     fn next_sheet(&mut self) -> Result<Option<String>, ImportError>;
 

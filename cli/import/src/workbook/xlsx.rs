@@ -81,6 +81,8 @@ impl Xlsx {
     fn cell(&self, cell: &Element) -> Result<Option<Cell>, ImportError> {
         let value = cell.child_text("v");
         let text = match cell.attribute("t").unwrap_or("n") {
+            // A formula that was never calculated is not an empty cell.
+            "n" if value.is_none() && cell.child("f").is_some() => Some("#N/A".to_owned()),
             "n" => {
                 let format = cell.attribute("s").and_then(|format| format.parse().ok());
                 return Ok(value.map(|number| self.widths.shown(format, Cell::of_number(number))));

@@ -2,9 +2,10 @@
 
 use std::str::FromStr;
 
-use comity_app::{ApprovalView, PolicyView, Tabled, ToSign};
+use comity_app::{ApprovalView, PolicyView, SetView, Tabled, ToSign};
 use comity_core::access::{AccessRecord, ArchivedSegment};
 use comity_core::action::Act;
+use comity_core::approval::SetCounts;
 use comity_core::code::Code as _;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
@@ -83,7 +84,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
     };
     let (to_sign, tabled) = command.map(sign).unzip();
     let state = match a.state {
-        ApprovalState::Pending if a.expires <= now => v1::ApprovalState::Expired,
+        ApprovalState::Pending if a.has_expired(now) => v1::ApprovalState::Expired,
         ApprovalState::Pending => v1::ApprovalState::Pending,
         ApprovalState::Running => v1::ApprovalState::Running,
         ApprovalState::Done => v1::ApprovalState::Done,
@@ -114,11 +115,28 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         tabled: tabled.flatten(),
         act: Some(act),
         listed_already: Vec::new(),
+        set: view.set.map(set),
         warnings: Some(v1::ApprovalWarnings {
             use_not_named: view.warnings.use_not_named,
             lose_earlier: view.warnings.lose_earlier.iter().map(ToString::to_string).collect(),
         }),
     }
+}
+
+fn set(SetView { counts, resources, .. }: SetView) -> v1::ApprovalSet {
+    let SetCounts { items, done, not_done, struck } = counts;
+    v1::ApprovalSet {
+        items: item_count(items),
+        attention: 0,
+        done: item_count(done),
+        not_done: item_count(not_done),
+        struck: item_count(struck),
+        resources,
+    }
+}
+
+pub(super) fn item_count(count: usize) -> u32 {
+    u32::try_from(count).unwrap_or(u32::MAX)
 }
 
 fn act(act: Act, banner: String) -> v1::ApprovalAct {

@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::str::FromStr;
 
-use comity_app::{Drafted, GapDraft, GapFilter, GapJudged, ScopeVersion};
-use comity_core::gaps::Gap;
+use comity_app::{Drafted, Drafting, GapDraft, GapDrafts, GapFilter, GapJudged, IncompleteMeasure, ScopeVersion};
+use comity_core::gaps::{Gap, GivenParts};
+use comity_core::marking::Marking;
 use comity_core::same_subject::NameSearch;
 use comity_core::scope::{Preview, RulePreview};
-use comity_core::{FieldProblem, Timestamp, canonical};
+use comity_core::{FieldProblem, Timestamp, Violations, canonical};
 use comity_proto::v1;
 use tonic::Status;
 
@@ -18,6 +19,7 @@ use crate::status;
 
 /// The most values in one field of a filter.
 const WORDS_MAX: usize = 1_000;
+const INCOMPLETE_NAMED_MAX: usize = 5_000;
 
 fn all<T: FromStr + Ord>(field: &str, texts: &[String]) -> Result<BTreeSet<T>, Status>
 where
@@ -58,17 +60,71 @@ pub(crate) fn gap((gap, drafted): (Gap, Option<String>)) -> v1::Gap {
     }
 }
 
-pub(crate) fn gap_draft(draft: GapDraft, now: Timestamp) -> v1::GapDraft {
-    let (proposal, asked) = match draft.what {
-        Drafted::Proposal(id) => (id.to_string(), None),
-        Drafted::Measure(asked) => (String::new(), Some(approval(*asked, true, now))),
+pub(crate) fn drafting(marking: &[u8], together: Option<v1::DraftTogether>) -> Result<Drafting, Status> {
+    let Some(v1::DraftTogether { marking, legal_act, from, imposes, overwrite }) = together else {
+        return Ok(Drafting::Singly(checked_marking("marking", marking)?));
     };
-    v1::GapDraft {
+    let given = GivenParts {
+        legal_act: Some(legal_act).filter(|act| !act.is_empty()),
+        from: (!from.is_empty()).then(|| parse("together.from", &from)).transpose()?,
+        imposes: all("together.imposes", &imposes)?.into_iter().collect(),
+        overwrite,
+    };
+    let marking = (!marking.is_empty()).then(|| checked_marking("together.marking", &marking)).transpose()?;
+    Ok(Drafting::Together { marking, given })
+}
+
+fn checked_marking(field: &str, json: &[u8]) -> Result<Marking, Status> {
+    let marking: Marking = canonical::from_slice(json)
+        .map_err(|e| status::field(&format!("{field}.{}", e.path), FieldProblem::Invalid.explained(e.problem)))?;
+    let mut violations = Violations::default();
+    marking.check(field, &mut violations);
+    violations.into_result().map_err(|violations| status::of(violations.into()))?;
+    Ok(marking)
+}
+
+pub(crate) fn gap_drafts(made: GapDrafts, now: Timestamp) -> v1::DraftGapsResponse {
+    v1::DraftGapsResponse {
+        drafts: made.drafts.into_iter().map(|draft| gap_draft(draft, now)).collect(),
+        left: made.left as u64,
+        drafted_before: made.drafted_before as u64,
+        more: made.more as u64,
+        incomplete_count: made.incomplete.len() as u64,
+        incomplete: made.incomplete.into_iter().take(INCOMPLETE_NAMED_MAX).map(incomplete_measure).collect(),
+        approval: made.approval.map(|asked| approval(asked, true, now)),
+    }
+}
+
+fn gap_draft(draft: GapDraft, now: Timestamp) -> v1::GapDraft {
+    let common = v1::GapDraft {
         gaps: draft.gaps.iter().map(ToString::to_string).collect(),
         subject: draft.subject,
         entry: draft.entry.map(|entry| entry.to_string()).unwrap_or_default(),
-        proposal,
-        approval: asked,
+        ..Default::default()
+    };
+    match draft.what {
+        Drafted::Proposal(id) => v1::GapDraft { proposal: id.to_string(), ..common },
+        Drafted::Measure { measure, approval: asked } => v1::GapDraft {
+            approval: asked.map(|asked| approval(*asked, true, now)),
+            from: measure.from.to_string(),
+            legal_act: measure.legal_act,
+            ..common
+        },
+    }
+}
+
+fn incomplete_measure(
+    IncompleteMeasure { gap, subject, entry, listed, missing }: IncompleteMeasure,
+) -> v1::IncompleteMeasure {
+    v1::IncompleteMeasure {
+        gap: gap.to_string(),
+        subject,
+        entry: entry.to_string(),
+        record: listed.record.to_string(),
+        programmes: listed.programmes,
+        lacks_legal_act: missing.legal_act,
+        lacks_from: missing.from,
+        lacks_imposes: missing.imposes,
     }
 }
 

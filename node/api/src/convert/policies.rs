@@ -1,11 +1,13 @@
 //! The results of testing, explaining and simulating policies.
 
 use comity_app::Simulation;
+use comity_core::party_group::PartyGroup;
+use comity_core::policy_preview::PolicyPreview;
 use comity_policy::{CaseOutcome, Explanation, PolicyState};
 use comity_proto::v1;
 
 use crate::convert::codes::code;
-use crate::convert::fields::time;
+use crate::convert::fields::{names, time};
 
 pub(crate) fn case_outcome(outcome: CaseOutcome) -> v1::CaseOutcome {
     let found = outcome.found.as_ref().map(|found| CaseOutcome::word(found.action).to_owned());
@@ -55,6 +57,28 @@ fn policy_state(state: PolicyState) -> v1::PolicyState {
         applies: state.applies.as_str().to_owned(),
         end_time: state.ended.and_then(time),
         conditions: conditions.collect(),
+    }
+}
+
+pub(crate) fn party_group(group: PartyGroup) -> v1::PartyGroup {
+    v1::PartyGroup {
+        name: group.name.to_string(),
+        parties: names(group.parties),
+        suspended: names(group.suspended),
+        outside: names(group.outside),
+        policy_sha256: group.policy_sha256.map(|digest| digest.to_string()).unwrap_or_default(),
+        undecided: names(group.undecided),
+    }
+}
+
+pub(crate) fn policy_preview(preview: PolicyPreview) -> v1::PolicyPreview {
+    v1::PolicyPreview {
+        party: preview.party.to_string(),
+        replaces: preview.replaces,
+        sha256: preview.sha256.map(|digest| digest.to_string()).unwrap_or_default(),
+        unchanged: preview.is_unchanged,
+        gained: preview.gained,
+        lost: preview.lost,
     }
 }
 

@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use comity_app::{ApprovalDetails, Decided, ListedAlready, Node, ServingState};
+use comity_app::{ApprovalDetails, ApprovalView, Decided, ListedAlready, Node, ServingState};
 use comity_core::access::Touched;
+use comity_core::action::{Action, PolicyAction};
 use comity_core::approval::{ApprovalId, ApprovalKind};
 use comity_core::canonical;
 use comity_core::list::Motion;
@@ -22,7 +23,7 @@ use crate::table::Listener;
 
 service!(Approvals);
 
-fn approval_id(text: &str, scope: &AccessScope) -> Result<String, Status> {
+pub(super) fn approval_id(text: &str, scope: &AccessScope) -> Result<String, Status> {
     let id = convert::parse::<ApprovalId>("id", text)?.to_string();
     scope.touch(Touched::resource(&id));
     Ok(id)
@@ -35,6 +36,27 @@ fn listed_already(ListedAlready { id, is_entry, name }: ListedAlready) -> v1::Li
 
 fn obstacles(reached: Reached) -> v1::ApprovalObstacles {
     v1::ApprovalObstacles { codes: reached.missing_codes.into_iter().map(convert::raw_code).collect() }
+}
+
+/// What a decision is about, each with the state of the approval. The items of an approved set have their own results, which
+/// may not be known yet, so they are recorded as approved or struck.
+fn touched_by_decision(done: &ApprovalView, is_approved: bool) -> Vec<Touched> {
+    let state = done.approval.state.as_str();
+    let mut resources = vec![done.approval.resource.clone()];
+    match &done.action {
+        Action::Set(set) => {
+            let is_struck = |number| done.set.as_ref().is_some_and(|set| set.struck.contains(&number));
+            let others = if is_approved { "approved" } else { state };
+            let by = |number| if is_struck(number) { "struck" } else { others };
+            return set
+                .numbered()
+                .map(|(number, item)| Touched::resource(item.about().resource).by(by(number)))
+                .collect();
+        }
+        Action::Policy(action @ PolicyAction::Policies(_)) => resources.extend(action.resources()),
+        _ => {}
+    }
+    resources.into_iter().map(|resource| Touched::resource(resource).by(state)).collect()
 }
 
 fn now() -> Timestamp {
@@ -64,14 +86,17 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let found = self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?;
         let ApprovalDetails { details, etag } =
             self.node.approvals.approval_details(&caller.peer.id, &found.action).await.map_err(status::of)?;
-        // The documents that it is about are shown whole.
-        scope.touch_all(found.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
+        // The documents that it is about are shown whole. Those of a set come with its items, and are recorded then.
+        if found.set.is_none() {
+            scope.touch_all(found.action.records().into_iter().map(|id| Touched::record(id, None).by("approval")));
+        }
+        let attention = self.node.approvals.attention_count(&found).await.map_err(status::of)?;
         let already = self.node.approvals.listed_already(&found).await.map_err(status::of)?;
         // An approval about a ballot shows what was tabled.
         let tabled =
             found.act.motion.as_ref().and_then(Motion::proposal).filter(|id| !found.action.records().contains(id));
         scope.touch_all(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
-        let mut answer = convert::approval(found, true, now());
+        let mut answer = convert::with_attention(convert::approval(found, true, now()), attention);
         answer.listed_already = already.into_iter().map(listed_already).collect();
         answer.etag = etag;
         answer.details = canonical::to_vec(&details);
@@ -87,11 +112,12 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
         let request = request.into_inner();
         let id = approval_id(&request.id, &scope)?;
-        let decided = if request.approve {
-            Decided::Yes(request.signature.map(|s| convert::signature("signature", s)).transpose()?)
-        } else {
-            Decided::No(request.reason)
+        let decided = match (request.approve, request.signature, request.set) {
+            (false, ..) => Decided::No(request.reason),
+            (true, None, Some(set)) => Decided::YesToSet(convert::set_decision(set)?),
+            (true, signature, _) => Decided::Yes(signature.map(|s| convert::signature("signature", s)).transpose()?),
         };
+        let is_approved = request.approve;
         // A node that does not serve only decides approvals that restore its access log.
         let state = self.node.confirmation.serving_state();
         if state != ServingState::Serving {
@@ -116,7 +142,7 @@ impl v1::approval_service_server::ApprovalService for Approvals {
             Err(_) => self.node.approvals.approval(&caller.peer.id, &id).await.map_err(status::of)?,
         };
         // Record the decision, too: a refused policy changes nothing.
-        scope.touch(Touched::resource(&done.approval.resource).by(done.approval.state.as_str()));
+        scope.touch_all(touched_by_decision(&done, is_approved));
         Ok(Response::new(convert::approval(done, true, now())))
     }
 
@@ -128,10 +154,19 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let missing = || {
             status::field("signature", FieldProblem::Required.explained("is missing: sign `to_sign` with your own key"))
         };
-        let signature = convert::signature("signature", request.signature.ok_or_else(missing)?)?;
+        let of_items = convert::item_signatures("item_signatures", request.item_signatures)?;
+        let signature = if of_items.is_empty() {
+            Some(convert::signature("signature", request.signature.ok_or_else(missing)?)?)
+        } else {
+            None
+        };
         let approval = id.clone();
         let sign = move |node: Arc<Node>, author| async move {
-            node.approvals.sign_approval(&author, &approval, &signature).await.map_err(status::of)?;
+            let signed = match signature {
+                Some(signature) => node.approvals.sign_approval(&author, &approval, &signature).await,
+                None => node.approvals.sign_items(&author, &approval, &of_items).await,
+            };
+            signed.map_err(status::of)?;
             Ok(v1::GetApprovalRequest { id: approval })
         };
         call.answer_once(sign).await?;

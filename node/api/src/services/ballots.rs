@@ -21,6 +21,8 @@ service!(Ballots);
 
 /// The most proposals whose ballots one request asks for.
 const PROPOSALS_MAX: usize = 200;
+/// A page ends once its texts have this size. Each is sent twice.
+const PAGE_TEXTS_MAX_BYTES: usize = 1024 * 1024;
 
 /// Notes a new approval and its resource for the access record, and returns it.
 fn asked(view: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
@@ -34,6 +36,29 @@ fn whole_ballot(view: BallotView, scope: &AccessScope) -> Response<v1::Ballot> {
     scope.touch(Touched::resource(view.ballot.id.to_string()));
     scope.touch_all(view.ballot.motion.proposal().map(|proposal| Touched::record(proposal, None).by("public_part")));
     Response::new(convert::ballot(view, true))
+}
+
+impl Ballots {
+    /// A page of ballots as `GetBallot` answers each. `next` is the leaf below which the next page begins.
+    async fn with_texts(
+        &self,
+        found: Vec<BallotView>,
+        mut next: Option<u64>,
+        scope: &AccessScope,
+    ) -> Result<v1::ListBallotsResponse, Status> {
+        let (mut ballots, mut bytes, mut last) = (Vec::new(), 0, None);
+        for view in found {
+            if bytes >= PAGE_TEXTS_MAX_BYTES {
+                next = last;
+                break;
+            }
+            bytes += view.text.len();
+            last = Some(view.ballot.leaf);
+            let whole = self.node.ballots.ballot_view(&view.ballot.id.to_string()).await.map_err(status::of)?;
+            ballots.push(whole_ballot(whole, scope).into_inner());
+        }
+        Ok(v1::ListBallotsResponse { ballots, next_page_token: next.map(|last| last.to_string()).unwrap_or_default() })
+    }
 }
 
 #[tonic::async_trait]
@@ -68,6 +93,9 @@ impl v1::ballot_service_server::BallotService for Ballots {
         };
         let read = |below, count| self.node.ballots.ballots(open_only, below, count);
         let (found, next) = wanted(size, below, read, |view| view.ballot.leaf, is_wanted).await.map_err(status::of)?;
+        if request.with_texts {
+            return Ok(Response::new(self.with_texts(found, next, &scope).await?));
+        }
         let ballots: Vec<v1::Ballot> = found.into_iter().map(|view| convert::ballot(view, false)).collect();
         scope.touch_all(ballots.iter().map(|ballot| Touched::resource(&ballot.id)));
         let next_page_token = next.map(|last| last.to_string()).unwrap_or_default();

@@ -6,8 +6,7 @@ use std::sync::Arc;
 use comity_app::{GapJudged, Node};
 use comity_core::access::Touched;
 use comity_core::gaps::{Gap, GapId, GapKind};
-use comity_core::marking::Marking;
-use comity_core::{FieldProblem, Timestamp, Violations, canonical};
+use comity_core::{Timestamp, canonical};
 use comity_proto::v1;
 use futures::stream::iter;
 use tonic::{Request, Response, Status};
@@ -62,28 +61,16 @@ impl v1::gap_service_server::GapService for Gaps {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource(GAPS).by("drafts"));
         let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
-        let v1::DraftGapsRequest { filter, marking, .. } = request.into_inner();
-        let filter = convert::gap_filter(filter)?;
-        let marking: Marking = canonical::from_slice(&marking)
-            .map_err(|e| status::field(&format!("marking.{}", e.path), FieldProblem::Invalid.explained(e.problem)))?;
-        let mut violations = Violations::default();
-        marking.check("marking", &mut violations);
-        violations.into_result().map_err(|violations| status::of(violations.into()))?;
+        let v1::DraftGapsRequest { filter, marking, together, .. } = request.into_inner();
+        let (filter, drafting) = (convert::gap_filter(filter)?, convert::drafting(&marking, together)?);
         let draft = move |node: Arc<Node>, author| async move {
-            let made = node.official_lists.draft_gaps(&author, &filter, &marking).await.map_err(status::of)?;
-            let now = Timestamp::from_jiff(jiff::Timestamp::now());
-            Ok(v1::DraftGapsResponse {
-                drafts: made.drafts.into_iter().map(|draft| convert::gap_draft(draft, now)).collect(),
-                left: made.left as u64,
-                drafted_before: made.drafted_before as u64,
-            })
+            let made = node.official_lists.draft_gaps(&author, &filter, &drafting).await.map_err(status::of)?;
+            Ok(convert::gap_drafts(made, Timestamp::from_jiff(jiff::Timestamp::now())))
         };
         let made = call.answer_once(draft).await?;
-        scope.touch_all(
-            made.drafts.iter().map(|draft| {
-                Touched::resource(draft.approval.as_ref().map_or(&draft.proposal, |approval| &approval.id))
-            }),
-        );
+        let ids = made.drafts.iter().map(|draft| draft.approval.as_ref().map_or(&draft.proposal, |it| &it.id));
+        let ids = ids.chain(made.approval.as_ref().map(|approval| &approval.id));
+        scope.touch_all(ids.filter(|id| !id.is_empty()).map(Touched::resource));
         Ok(Response::new(made))
     }
 

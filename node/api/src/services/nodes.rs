@@ -103,8 +103,9 @@ impl v1::node_service_server::NodeService for Nodes {
             code: Some(convert::code(&it)),
         };
         let of_losses = self.node.exchange.loss_warnings(&caller.peer.id).await.map_err(status::of)?;
+        let of_groups = self.node.policies.group_warnings().await.map_err(status::of)?;
         Ok(Response::new(v1::NodeStatus {
-            warnings: self.node.upkeep.warnings().into_iter().chain(of_losses).map(warning).collect(),
+            warnings: self.node.upkeep.warnings().into_iter().chain(of_losses).chain(of_groups).map(warning).collect(),
             quorum: self.node.upkeep.quorum().map(convert::quorum),
             standing: state.as_str().to_owned(),
             witnesses_heard: heard,

@@ -1,7 +1,14 @@
 //! `PolicyService`.
 
+use std::fmt::Display;
+use std::str::FromStr;
+use std::sync::Arc;
+
+use comity_app::{ApprovalView, Node};
 use comity_core::access::Touched;
-use comity_core::{MemberId, Timestamp};
+use comity_core::action::Action;
+use comity_core::party_group::{GroupName, PartyGroup, PartyOrGroup};
+use comity_core::{FieldProblem, MemberId, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -19,6 +26,29 @@ fn party(text: &str, scope: &AccessScope) -> Result<MemberId, Status> {
     let party: MemberId = parse("party", text)?;
     scope.touch(Touched::resource(format!("policy/{party}")));
     Ok(party)
+}
+
+fn group(text: &str, scope: &AccessScope) -> Result<GroupName, Status> {
+    let name: GroupName = parse("name", text)?;
+    scope.touch(Touched::resource(format!("group/{}", name.as_str())));
+    Ok(name)
+}
+
+/// A list of codes, or of codes and groups.
+fn parse_all<T: FromStr<Err: Display>>(field: &str, texts: &[String]) -> Result<Vec<T>, Status> {
+    if texts.len() > PartyGroup::MEMBERS_MAX {
+        return Err(status::field(field, FieldProblem::TooMany { max: PartyGroup::MEMBERS_MAX }));
+    }
+    texts.iter().enumerate().map(|(at, text)| parse(&format!("{field}[{at}]"), text)).collect()
+}
+
+/// The answer to a request for several partners. The access log names each of their policies.
+fn requested(asked: ApprovalView, scope: &AccessScope) -> Response<v1::Approval> {
+    scope.touch(Touched::resource(&asked.approval.id));
+    if let Action::Policy(action) = &asked.action {
+        scope.touch_all(action.resources().into_iter().map(Touched::resource));
+    }
+    Response::new(convert::approval(asked, true, now()))
 }
 
 fn now() -> Timestamp {
@@ -114,6 +144,106 @@ impl v1::policy_service_server::PolicyService for Policies {
             .map_err(status::of)?;
         scope.touch(Touched::resource(&asked.approval.id));
         Ok(Response::new(convert::approval(asked, true, now())))
+    }
+
+    async fn preview_policies(
+        &self,
+        request: Request<v1::PreviewPoliciesRequest>,
+    ) -> Result<Response<v1::PreviewPoliciesResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let request = request.into_inner();
+        let named: Vec<PartyOrGroup> = parse_all("parties", &request.parties)?;
+        let previews =
+            self.node.policies.preview_policies(&caller.peer.id, &named, request.text).await.map_err(status::of)?;
+        scope.touch_all(previews.iter().map(|preview| Touched::resource(format!("policy/{}", preview.party))));
+        Ok(Response::new(v1::PreviewPoliciesResponse {
+            previews: previews.into_iter().map(convert::policy_preview).collect(),
+        }))
+    }
+
+    async fn apply_policies(
+        &self,
+        request: Request<v1::ApplyPoliciesRequest>,
+    ) -> Result<Response<v1::Approval>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let request = request.into_inner();
+        let named: Vec<PartyOrGroup> = parse_all("parties", &request.parties)?;
+        let asked = call.ask_once(self.node.policies.ask_policies(&caller.peer.id, &named, request.text)).await;
+        Ok(requested(asked.map_err(status::of)?, &scope))
+    }
+
+    async fn list_party_groups(
+        &self,
+        request: Request<v1::ListPartyGroupsRequest>,
+    ) -> Result<Response<v1::ListPartyGroupsResponse>, Status> {
+        let v1::ListPartyGroupsRequest { page_size, page_token } = request.into_inner();
+        let all = self.node.policies.groups().await.map_err(status::of)?;
+        let (groups, next_page_token) =
+            page(all, (page_size, &page_token), |group| (!group.name.is_all(), group.name.clone()))?;
+        Ok(Response::new(v1::ListPartyGroupsResponse {
+            groups: groups.into_iter().map(convert::party_group).collect(),
+            next_page_token,
+        }))
+    }
+
+    async fn set_party_group(
+        &self,
+        request: Request<v1::SetPartyGroupRequest>,
+    ) -> Result<Response<v1::PartyGroup>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let request = request.into_inner();
+        let name = group(&request.name, &scope)?;
+        let members: Vec<MemberId> = parse_all("members", &request.members)?;
+        scope.touch_all(members.iter().map(|member| Touched::resource(format!("group/{}/{member}", name.as_str()))));
+        let set = move |node: Arc<Node>, _| async move {
+            let group = node.policies.set_group(name, members.into_iter().collect()).await;
+            group.map(convert::party_group).map_err(status::of)
+        };
+        call.answer_once(set).await.map(Response::new)
+    }
+
+    async fn delete_party_group(
+        &self,
+        request: Request<v1::DeletePartyGroupRequest>,
+    ) -> Result<Response<v1::DeletePartyGroupResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let name = group(&request.get_ref().name, &scope)?;
+        let delete = move |node: Arc<Node>, _| async move {
+            node.policies.delete_group(name).await.map(|()| v1::DeletePartyGroupResponse {}).map_err(status::of)
+        };
+        call.answer_once(delete).await.map(Response::new)
+    }
+
+    async fn extend_group_policy(
+        &self,
+        request: Request<v1::ExtendGroupPolicyRequest>,
+    ) -> Result<Response<v1::Approval>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let request = request.into_inner();
+        let name = group(&request.name, &scope)?;
+        let parties: Vec<MemberId> = parse_all("parties", &request.parties)?;
+        let asked = call.ask_once(self.node.policies.ask_to_extend(&caller.peer.id, name, &parties)).await;
+        Ok(requested(asked.map_err(status::of)?, &scope))
+    }
+
+    async fn decline_group_policy(
+        &self,
+        request: Request<v1::DeclineGroupPolicyRequest>,
+    ) -> Result<Response<v1::PartyGroup>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let request = request.into_inner();
+        let name = group(&request.name, &scope)?;
+        let parties: Vec<MemberId> = parse_all("parties", &request.parties)?;
+        scope.touch_all(parties.iter().map(|party| Touched::resource(format!("policy/{party}"))));
+        let decline = move |node: Arc<Node>, _| async move {
+            node.policies.decline_group_policy(&name, &parties).await.map(convert::party_group).map_err(status::of)
+        };
+        call.answer_once(decline).await.map(Response::new)
     }
 
     async fn get_policy(&self, request: Request<v1::GetPolicyRequest>) -> Result<Response<v1::Policy>, Status> {

@@ -1,5 +1,7 @@
 //! `RecordService`.
 
+mod drafts;
+
 use std::sync::Arc;
 
 use comity_app::{Node, RecordFilter, RecordView, Withdrawal};
@@ -183,6 +185,27 @@ impl v1::record_service_server::RecordService for Records {
         scope.touch_all(page.records.iter().map(seen));
         let records = page.records.into_iter().map(|record| convert::record(record, false)).collect();
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token: page.next }))
+    }
+
+    async fn list_drafts(
+        &self,
+        request: Request<v1::ListDraftsRequest>,
+    ) -> Result<Response<v1::ListDraftsResponse>, Status> {
+        drafts::page(&self.node, request).await.map(Response::new)
+    }
+
+    async fn export_drafts(
+        &self,
+        request: Request<v1::ListDraftsRequest>,
+    ) -> Result<Response<v1::ListDraftsResponse>, Status> {
+        drafts::page(&self.node, request).await.map(Response::new)
+    }
+
+    async fn save_drafts(
+        &self,
+        request: Request<v1::SaveDraftsRequest>,
+    ) -> Result<Response<v1::SaveDraftsResponse>, Status> {
+        drafts::save(&self.node, request).await.map(Response::new)
     }
 
     async fn preview_share(

@@ -1,5 +1,6 @@
 //! Describes an action in separate fields, so that a client can show it in any language.
 
+use comity_core::RecordId;
 use comity_core::action::{Act, Action};
 use comity_core::canonical::Hex32;
 use comity_core::document::{Document, Purpose};
@@ -13,7 +14,8 @@ impl Approvals {
     /// The fields that describe an action, including the names in its summary, and the banner line of its record.
     pub(super) async fn act(&self, action: &Action) -> Result<(Act, String), AppError> {
         let about = action.about();
-        let (entry, records) = (about.entry.clone(), about.records.len());
+        let records = if let Action::Set(set) = action { set.items().len() } else { about.records.len() };
+        let entry = about.entry.clone();
         let mut act = Act { entry, records, ..action.act() };
         let list = self.agreed_list.consensus();
         let ballot = about.ballot.and_then(|id| {
@@ -43,6 +45,13 @@ impl Approvals {
             }
         }
         Ok((act, banner))
+    }
+
+    /// The banner line that covers all these own records; empty if there are none.
+    pub(super) async fn banner_of_all(&self, records: &[RecordId]) -> Result<String, AppError> {
+        let markings = self.store.records().markings(records).await.map_err(InternalError::Store)?;
+        let combined = markings.into_iter().map(|(_, marking, _)| marking).reduce(|all, next| all.combine(&next));
+        Ok(combined.map(|marking| marking.to_string()).unwrap_or_default())
     }
 
     async fn subject_of_text(&self, digest: Hex32) -> Result<String, AppError> {

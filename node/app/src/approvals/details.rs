@@ -1,6 +1,6 @@
 //! Collects the details that an approver sees: the action, the old and the new text, and the partners affected.
 
-use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction};
+use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction, RecordAction, SetKind};
 use comity_core::approval::{Change, Details, RecordDetails};
 use comity_core::canonical;
 use comity_core::document::GrantDecision;
@@ -47,6 +47,10 @@ impl Approvals {
             details.reaches = reaches;
             details.reaches_more = Some(more).filter(|more| *more > 0);
         }
+        if let Action::Policy(PolicyAction::Policies(shared)) = action {
+            (details.policies, details.gained) = self.policies.preview_of(person, shared).await?;
+            details.suspended = self.policies.suspended_outside(shared).await?;
+        }
         Ok(ApprovalDetails { details, etag })
     }
 
@@ -56,7 +60,11 @@ impl Approvals {
     }
 
     #[boxed]
-    async fn details(&self, person: &SpiffeId, action: &Action) -> Result<Details, AppError> {
+    pub(super) async fn details(&self, person: &SpiffeId, action: &Action) -> Result<Details, AppError> {
+        // A set fixes the texts of its items. One that changes fails by itself, so the etag need not change with it.
+        if let Action::Set(_) = action {
+            return Ok(Details { parties: self.parties_of(action).await?, ..Details::new(action.clone()) });
+        }
         let mut details = Details {
             change: self.change(action).await?,
             reaches: self.reaches(action).await?,
@@ -65,10 +73,8 @@ impl Approvals {
             ..Details::new(action.clone())
         };
         let about = action.about();
-        if let Action::Policy(action) = action
-            && self.policies.is_outdated(action).await?
-        {
-            details.changed_since.push(about.resource.clone());
+        if let Action::Policy(action) = action {
+            details.changed_since = self.policies.changed_since(action).await?;
         }
         details.ballot_closed = about.ballot.and_then(|ballot| {
             let closed =
@@ -149,6 +155,9 @@ impl Approvals {
             Action::Policy(PolicyAction::Policy { party, text, .. }) => {
                 let now = self.policies.policy(*party).await.ok().map(|view| Value::from(view.applied.text));
                 (now, Some(Value::from(text.clone())))
+            }
+            Action::Policy(PolicyAction::Policies(shared)) => {
+                (self.policies.common_text(shared).await?.map(Value::from), Some(Value::from(shared.text.clone())))
             }
             Action::Policy(PolicyAction::People { document, .. }) => {
                 let now = self.policies.people.load().as_ref().as_ref().map(canonical::to_vec);
@@ -234,6 +243,7 @@ impl Approvals {
             Action::Command(CommandAction::Table { .. } | CommandAction::Motion { .. }) => {
                 self.members.others_with_list()
             }
+            Action::Set(set) if set.kind() == SetKind::Table => self.members.others_with_list(),
             _ => Vec::new(),
         })
     }

@@ -1,14 +1,17 @@
 //! A repeated request creates only one approval.
 
+use std::collections::BTreeSet;
 use std::future::Future;
 
 use comity_core::SpiffeId;
-use comity_core::approval::ApprovalId;
+use comity_core::approval::{ApprovalId, LeftOut};
 use comity_store::request_id::{RequestId, RequestKind};
 
 use crate::action::Asked;
 use crate::approvals::Approvals;
 use crate::approvals::view::ApprovalView;
+use crate::ballots::set_requests::AskedSet;
+use crate::boxed::boxed;
 use crate::error::AppError;
 use crate::repeated::{Created, create_once};
 
@@ -26,6 +29,36 @@ impl Approvals {
         match create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, create).await? {
             Created::Now(view) => Ok(view),
             Created::Before(id) => self.approval(author, id.as_str()).await,
+        }
+    }
+
+    /// As [`Self::once`], for a set. There is no approval if everything is left out.
+    ///
+    /// # Errors
+    /// As [`Self::once`].
+    #[boxed]
+    pub async fn set_once(
+        &self,
+        author: &SpiffeId,
+        request: Option<RequestId>,
+        set: AskedSet,
+    ) -> Result<(Option<ApprovalView>, Vec<LeftOut>), AppError> {
+        let AskedSet { asked, mut left_out } = set;
+        let create = |request| async move {
+            match asked {
+                Some(asked) => self.ask_as(asked, request).await.map(Some),
+                None => Ok(None),
+            }
+        };
+        match create_once::<_, ApprovalId, _>(&self.store, author, RequestKind::Approval, request, create).await? {
+            Created::Now(view) => Ok((view, left_out)),
+            Created::Before(id) => {
+                let view = self.approval(author, id.as_str()).await?;
+                // Items that were carried out since the first request would be left out now.
+                let items: BTreeSet<String> = view.action.commands().iter().map(|item| item.about().resource).collect();
+                left_out.retain(|left| !items.contains(&left.id));
+                Ok((Some(view), left_out))
+            }
         }
     }
 }

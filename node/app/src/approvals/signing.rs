@@ -3,15 +3,15 @@
 
 use std::collections::BTreeSet;
 
-use comity_core::SpiffeId;
 use comity_core::action::Action;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::reason::Reason;
 use comity_core::roster::Standing;
+use comity_core::{KeyId, SpiffeId};
 use comity_store::approvals::{Approval, ApprovalSignature, ApprovalState};
 
-use crate::approvals::Approvals;
 use crate::approvals::view::{ApprovalView, Signing, ToSign};
+use crate::approvals::{Approvals, is_a_set};
 use crate::ballots::Tabled;
 use crate::ballots::commands::Prepared;
 use crate::boxed::boxed;
@@ -29,10 +29,13 @@ impl Approvals {
         action: &Action,
         whole: bool,
     ) -> Result<Option<Signing>, AppError> {
-        let Action::Command(command) = action else { return Ok(None) };
-        if !self.ballots.needs_personal_signatures() {
+        if action.commands().is_empty() || !self.ballots.needs_personal_signatures() {
             return Ok(None);
         }
+        let Action::Command(command) = action else {
+            let signed_by = self.store.approvals().item_signers(&approval.id).await.map_err(InternalError::Store)?;
+            return Ok(Some(Signing { command: None, needed: SIGNATURES_NEEDED, signed_by }));
+        };
         let kept = self.store.approvals().signatures(&approval.id).await.map_err(InternalError::Store)?;
         let command = if whole && approval.state == ApprovalState::Pending {
             match self.ballots.prepare(command).await {
@@ -48,7 +51,7 @@ impl Approvals {
         Ok(Some(Signing { command, needed: SIGNATURES_NEEDED, signed_by }))
     }
 
-    async fn to_sign(&self, prepared: Prepared) -> Result<ToSign, AppError> {
+    pub(super) async fn to_sign(&self, prepared: Prepared) -> Result<ToSign, AppError> {
         let Prepared { command, text, .. } = prepared;
         let payload = command.to_payload();
         let tabled = match command.ballot() {
@@ -72,6 +75,22 @@ impl Approvals {
         id: &str,
         signature: &EnvelopeSignature,
     ) -> Result<ApprovalView, AppError> {
+        let found = self.own_request(author, id).await?;
+        if matches!(found.action, Action::Set(_)) {
+            return Err(is_a_set(id));
+        }
+        if !matches!(found.action, Action::Command(_)) {
+            return Err(AppError::Precondition {
+                reason: Reason::NothingToSign,
+                problem: "it is done within this member: nobody signs it".into(),
+            });
+        }
+        self.keep_signature(author, &found, signature).await?;
+        self.approval(author, id).await
+    }
+
+    /// An approval that this person requested, and so signs as its author.
+    pub(super) async fn own_request(&self, author: &SpiffeId, id: &str) -> Result<ApprovalView, AppError> {
         let found = self.approval(author, id).await?;
         if found.approval.author != *author {
             return Err(AppError::Forbidden {
@@ -82,14 +101,7 @@ impl Approvals {
                 ),
             });
         }
-        if !matches!(found.action, Action::Command(_)) {
-            return Err(AppError::Precondition {
-                reason: Reason::NothingToSign,
-                problem: "it is done within this member: nobody signs it".into(),
-            });
-        }
-        self.keep_signature(author, &found, signature).await?;
-        self.approval(author, id).await
+        Ok(found)
     }
 
     /// Verifies and stores a person's signature for a pending approval.
@@ -121,17 +133,26 @@ impl Approvals {
         }
         let id = &waiting.approval.id;
         let kept = self.store.approvals().signatures(id).await.map_err(InternalError::Store)?;
-        let enrolled =
-            self.members.roster(|roster| roster.get(self.members.member()).map(enrolled_keys).unwrap_or_default());
+        self.signatures_of([&waiting.approval.author, approver], &kept, &self.enrolled_keys(), "")
+    }
+
+    /// The signature of each of two people among those that are kept. `what` ends the error's message.
+    pub(super) fn signatures_of(
+        &self,
+        people: [&SpiffeId; SIGNATURES_NEEDED],
+        kept: &[ApprovalSignature],
+        enrolled: &BTreeSet<(String, KeyId)>,
+        what: &str,
+    ) -> Result<Vec<EnvelopeSignature>, AppError> {
         let valid: Vec<&ApprovalSignature> =
             kept.iter().filter(|kept| enrolled.contains(&(kept.person.clone(), kept.keyid))).collect();
         let mut signatures = Vec::with_capacity(SIGNATURES_NEEDED);
-        for who in [&waiting.approval.author, approver] {
+        for who in people {
             let signed = valid.iter().find(|kept| kept.person == who.name());
             let signed = signed.ok_or_else(|| AppError::Precondition {
                 reason: Reason::SignatureMissing,
                 problem: format!(
-                    "{} requires two people's signatures, and {} has not signed",
+                    "{} requires two people's signatures, and {} has not signed{what}",
                     self.members.member(),
                     who.name()
                 ),
@@ -140,8 +161,12 @@ impl Approvals {
         }
         Ok(signatures)
     }
-}
 
-fn enrolled_keys(own: &Standing) -> BTreeSet<(String, comity_core::KeyId)> {
-    own.enrolled().map(|person| (person.name.to_string(), comity_core::KeyId::of(&person.key.0))).collect()
+    /// The pseudonyms and keys of this member's enrolled people.
+    pub(super) fn enrolled_keys(&self) -> BTreeSet<(String, KeyId)> {
+        self.members.roster(|roster| {
+            let people = roster.get(self.members.member()).into_iter().flat_map(Standing::enrolled);
+            people.map(|person| (person.name.to_string(), KeyId::of(&person.key.0))).collect()
+        })
+    }
 }

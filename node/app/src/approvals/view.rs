@@ -2,10 +2,11 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::MemberId;
 use comity_core::action::{Act, Action};
+use comity_core::approval::SetCounts;
 use comity_core::dsse::EnvelopeSignature;
 use comity_store::approvals::Approval;
 
@@ -18,12 +19,33 @@ pub struct ApprovalView {
     pub action: Action,
     /// The action in separate fields, with names looked up.
     pub act: Act,
-    /// The marking of the one record that it is about, as a banner line; empty if it is about none or several.
+    /// The marking of the one record that it is about, as a banner line; empty if it is about none or several. Outside
+    /// lists, a set has one that covers all its records.
     pub banner: String,
     /// The command to sign and its signers, if this member requires personal signatures.
     pub signing: Option<Signing>,
     /// Empty in lists, and after the decision.
     pub warnings: ApprovalWarnings,
+    pub set: Option<SetView>,
+}
+
+/// How far a set is.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct SetView {
+    pub counts: SetCounts,
+    /// The numbers of the struck items.
+    pub struck: BTreeSet<usize>,
+    /// The ids of what its open items are about. Empty unless it waits or runs.
+    pub resources: Vec<String>,
+}
+
+/// How a set is approved.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct SetDecision {
+    /// The numbers of the items that are not to be done.
+    pub struck: BTreeSet<usize>,
+    /// The approver's signatures by the numbers of their items, if this member requires them.
+    pub signatures: BTreeMap<usize, EnvelopeSignature>,
 }
 
 /// What does not prevent an action, but may not be intended.
@@ -40,6 +62,8 @@ pub struct ApprovalWarnings {
 pub enum Decided {
     /// Approved, with the approver's signature if this member requires it.
     Yes(Option<EnvelopeSignature>),
+    /// Approved with a client that shows the items of a set.
+    YesToSet(SetDecision),
     /// Refused, with the reason.
     No(String),
 }

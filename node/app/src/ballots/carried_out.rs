@@ -7,6 +7,7 @@ use comity_core::dsse::EnvelopeSignature;
 use comity_core::list::{BallotId, Measure, MeasureStanding, Refusal};
 use comity_core::outcome::{BallotAfter, NotInForce, Outcome};
 use comity_core::{RecordId, VersionId, sha256};
+use futures::future::try_join_all;
 
 use crate::ballots::Ballots;
 use crate::error::{AppError, InternalError};
@@ -24,7 +25,7 @@ impl Ballots {
         let ballot = Hex32(sha256(&prepared.command.to_payload()));
         if let CommandAction::Table { proposal, version, .. } = action {
             self.ensure_can_be_tabled(*proposal, ballot).await?;
-            self.record_tabled(*proposal, *version, ballot).await?;
+            self.record_tabled(&[(*proposal, *version, ballot)]).await?;
         }
         let leaf = self.submit(prepared, people).await?;
         match action {
@@ -53,19 +54,27 @@ impl Ballots {
         }
     }
 
-    /// Records that every member gets a proposal's public part. INVARIANT: this is recorded before the text is sent.
-    async fn record_tabled(&self, proposal: RecordId, version: VersionId, ballot: BallotId) -> Result<(), AppError> {
+    /// Records that every member gets the public parts of these proposals. INVARIANT: this is recorded before the texts are sent.
+    pub(super) async fn record_tabled(&self, tabled: &[(RecordId, VersionId, BallotId)]) -> Result<(), AppError> {
+        let touch = |&(proposal, version, ballot): &(RecordId, VersionId, BallotId)| Touched {
+            because: vec![ballot.to_string()],
+            ..Touched::record(proposal, Some(version)).by("public_part")
+        };
+        let touched: Vec<Touched> = tabled.iter().map(touch).collect();
+        let mut writes = Vec::new();
         for member in self.members.others_with_list() {
-            let touched = Touched {
-                because: vec![ballot.to_string()],
-                ..Touched::record(proposal, Some(version)).by("public_part")
-            };
-            self.access_log.record_own(TABLED, "the members' list".to_owned(), Some(member), vec![touched]).await?;
+            writes.push(self.access_log.record_own(
+                TABLED,
+                "the members' list".to_owned(),
+                Some(member),
+                touched.clone(),
+            ));
         }
+        try_join_all(writes).await?;
         Ok(())
     }
 
-    fn outcome_of(&self, action: &CommandAction, tabled: BallotId, leaf: u64) -> Outcome {
+    pub(super) fn outcome_of(&self, action: &CommandAction, tabled: BallotId, leaf: u64) -> Outcome {
         let after =
             |id: BallotId| BallotAfter { id, outcome: self.consensus.read(|list| list.ballot(&id)?.state.outcome()) };
         match action.clone() {

@@ -1,18 +1,20 @@
 //! The only place where an action becomes a command, so that the same command is shown, signed and submitted.
 
 use comity_core::action::{CommandAction, KeySignature};
+use comity_core::canonical::Hex32;
 use comity_core::document::DocumentVersion;
 use comity_core::dsse::{Envelope, EnvelopeSignature};
 use comity_core::list::{
-    Accepted, AttachMeasure, Command, CommandId, EndMeasure, ExtendHold, Hold, LiftHold, Motion, Object, PublicText,
-    Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
+    Accepted, AttachMeasure, Command, CommandId, EndMeasure, EntryId, ExtendHold, Hold, LiftHold, Motion, Object,
+    PublicText, Refusal, Review, Statement, Submission, Table, Vote, Withdraw, check_submission,
 };
 use comity_core::reason::Reason;
-use comity_core::view::commitment;
-use comity_core::{FieldProblem, KeyId, Violations};
+use comity_core::view::{Views, commitment};
+use comity_core::{FieldProblem, KeyId, VersionId, Violations};
+use comity_store::records::StoredRecord;
 
 use crate::ballots::Ballots;
-use crate::ballots::tabling::proposal_of;
+use crate::ballots::tabling::{motion_of, proposal_of};
 use crate::error::{AppError, InternalError};
 use crate::records::changed;
 
@@ -53,23 +55,8 @@ impl Ballots {
             CommandAction::Table { proposal, version, amends, command_id, salt } => {
                 let row = self.store.records().get(proposal).await.map_err(InternalError::Store)?;
                 let row = row.ok_or(AppError::NotFound("record"))?;
-                if row.version != version {
-                    return Err(changed(proposal));
-                }
                 let mut views = self.store.outbox().views(&[proposal]).await.map_err(InternalError::Store)?;
-                let views = views.remove(&proposal).filter(|views| views.version == version);
-                let views = views.ok_or_else(|| changed(proposal))?;
-                let public_part = proposal_of(&row)?.public_part();
-                let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&public_part) };
-                let motion = match amends {
-                    None => Motion::List { proposal },
-                    Some(entry) => Motion::Amend { entry, proposal },
-                };
-                let commitments = vec![
-                    commitment(views.read_salt, &views.read),
-                    commitment(views.read_sources_salt, &views.read_sources),
-                ];
-                return Ok(self.tabling(motion, (text, public_part.document_version()), commitments, command_id));
+                return self.prepare_tabling(&row, views.remove(&proposal), version, amends, (command_id, salt));
             }
             CommandAction::Motion { motion, statement, command_id, salt } => {
                 let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&Statement { statement }) };
@@ -109,11 +96,29 @@ impl Ballots {
         Ok(command.into())
     }
 
+    /// Builds the command that tables this version of a proposal.
+    pub(super) fn prepare_tabling(
+        &self,
+        row: &StoredRecord,
+        views: Option<Views>,
+        version: VersionId,
+        amends: Option<EntryId>,
+        (command_id, salt): (CommandId, Hex32),
+    ) -> Result<Prepared, AppError> {
+        let views = views.filter(|views| views.version == version && row.version == version);
+        let views = views.ok_or_else(|| changed(row.id))?;
+        let public_part = proposal_of(row)?.public_part();
+        let text = PublicText { salt, bytes: comity_core::canonical::to_vec(&public_part) };
+        let commitments =
+            vec![commitment(views.read_salt, &views.read), commitment(views.read_sources_salt, &views.read_sources)];
+        Ok(self.tabling(motion_of(row.id, amends), (text, public_part.document_version()), commitments, command_id))
+    }
+
     fn tabling(
         &self,
         motion: Motion,
         (text, version): (PublicText, DocumentVersion),
-        commitments: Vec<comity_core::canonical::Hex32>,
+        commitments: Vec<Hex32>,
         command_id: CommandId,
     ) -> Prepared {
         let command = Command::Table(Table {
@@ -175,7 +180,7 @@ impl Ballots {
     }
 
     /// After a rotation the node needs the new key before it can decide anything.
-    fn ensure_decision_key(&self) -> Result<(), AppError> {
+    pub(crate) fn ensure_decision_key(&self) -> Result<(), AppError> {
         let held = KeyId::of(&self.members.keys.decision.verifying_key());
         let expected = self
             .members

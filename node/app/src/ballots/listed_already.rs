@@ -34,7 +34,7 @@ impl fmt::Display for ListedAlready {
 }
 
 /// An identifier for matching a proposal or ballot, which is on no list.
-fn record(list: &str, id: String) -> Result<SourceRecord, AppError> {
+pub(super) fn record(list: &str, id: String) -> Result<SourceRecord, AppError> {
     let list: Slug =
         list.parse().map_err(|_| InternalError::Corrupt { what: "name of a list", problem: list.to_owned() })?;
     Ok(SourceRecord { list, id })

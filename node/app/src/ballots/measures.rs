@@ -37,19 +37,23 @@ impl Ballots {
         entry: EntryId,
         measure: Measure,
     ) -> Result<Asked, AppError> {
-        let listed = self.listed_entry(&entry)?;
+        let summary =
+            format!("attach measure {} ({}) to {entry}{}", measure.id, measure.legal_act, unless_in_force(&measure));
+        Ok(Asked::new(author, self.check_measure(&entry, measure)?, summary, None))
+    }
+
+    /// The action that attaches a measure, alone or in a set.
+    pub(crate) fn check_measure(&self, entry: &EntryId, measure: Measure) -> Result<CommandAction, AppError> {
+        self.listed_entry(entry)?;
         let mut violations = Violations::default();
         measure.check_new("measure", &mut violations);
         violations.into_result()?;
-        let used = |known: &AttachedMeasure| known.member == self.members.member() && known.measure.id == measure.id;
-        if listed.measures.iter().any(used) {
-            return Err(Refusal::MeasureIdUsed { member: self.members.member(), id: measure.id }.into());
+        let member = self.members.member();
+        if self.consensus.read(|list| list.is_measure_id_used(member, &measure.id)) {
+            return Err(Refusal::MeasureIdUsed { member, id: measure.id }.into());
         }
-        let summary =
-            format!("attach measure {} ({}) to {entry}{}", measure.id, measure.legal_act, unless_in_force(&measure));
-        let action =
-            CommandAction::AttachMeasure { entry, measure: Box::new(measure), command_id: fresh::command_id()? };
-        Ok(Asked::new(author, action, summary, None))
+        let (entry, measure) = (entry.clone(), Box::new(measure));
+        Ok(CommandAction::AttachMeasure { entry, measure, command_id: fresh::command_id()? })
     }
 
     /// Asks that this member end a measure of its own.

@@ -33,20 +33,44 @@ impl Ballots {
         ballot: &str,
         signed: Option<(CommandId, EnvelopeSignature)>,
     ) -> Result<BallotView, AppError> {
-        let ballot = self.silent_ballot(ballot)?;
-        let silence = silence(&ballot)?;
+        let ballot = self.open_ballot(ballot)?;
+        if self.lacks_acknowledgement(&ballot)? {
+            self.ensure_text(&ballot).await?;
+            let (command, people) = self.acknowledgement(who, &ballot, signed)?;
+            match self.submit(Prepared::from(command), people).await {
+                // Another person was faster.
+                Ok(_) | Err(AppError::Refused(Refusal::Acknowledged(_))) => {}
+                Err(error) => return Err(error),
+            }
+        }
+        self.ballot_view(&ballot.id.to_string()).await
+    }
+
+    /// Whether this member has yet to acknowledge an open ballot. An error if it cannot.
+    pub(super) fn lacks_acknowledgement(&self, ballot: &Ballot) -> Result<bool, AppError> {
+        self.ensure_elector(ballot)?;
+        let silence = silence(ballot)?;
         if silence.acknowledged.contains_key(&self.members.member()) {
-            return self.ballot_view(&ballot.id.to_string()).await;
+            return Ok(false);
         }
         if silence.notice_over {
             return Err(Refusal::NoticeOver(silence.notice_until).into());
         }
-        self.ensure_text(&ballot).await?;
+        Ok(true)
+    }
+
+    /// The command that acknowledges a ballot, and the person's signature if it is required.
+    pub(super) fn acknowledgement(
+        &self,
+        who: &SpiffeId,
+        ballot: &Ballot,
+        signed: Option<(CommandId, EnvelopeSignature)>,
+    ) -> Result<(Command, Vec<EnvelopeSignature>), AppError> {
         let command = |command_id| {
             let (federation, member) = (self.members.genesis.federation(), self.members.member());
             Command::Acknowledge(Acknowledge { federation, command_id, member, ballot: ballot.id })
         };
-        let (command, people) = match (self.needs_personal_signatures(), signed) {
+        Ok(match (self.needs_personal_signatures(), signed) {
             (false, _) => (command(fresh::command_id()?), Vec::new()),
             (true, Some((command_id, signature))) => {
                 let command = command(command_id);
@@ -62,13 +86,7 @@ impl Ballots {
                     ),
                 });
             }
-        };
-        match self.submit(Prepared::from(command), people).await {
-            // Another person was faster.
-            Ok(_) | Err(AppError::Refused(Refusal::Acknowledged(_))) => {}
-            Err(error) => return Err(error),
-        }
-        self.ballot_view(&ballot.id.to_string()).await
+        })
     }
 
     /// Asks that this member place a hold.

@@ -2,7 +2,7 @@
 
 use comity_core::action::CommandAction;
 use comity_core::document::Document;
-use comity_core::list::{EntryId, Motion};
+use comity_core::list::{EntryId, Motion, Refusal};
 use comity_core::proposal::Proposal;
 use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations};
 use comity_store::records::StoredRecord;
@@ -29,17 +29,8 @@ impl Ballots {
         amends: Option<EntryId>,
     ) -> Result<Asked, AppError> {
         let row = self.records.current(author, id, expected).await?;
-        ensure_not_taken_back(&row)?;
+        self.check_tabling(&row, amends.clone())?;
         let proposal = proposal_of(&row)?;
-        if let Some(ballot) = self.records.ballot_of(row.id) {
-            return Err(comity_core::list::Refusal::AlreadyTabled(ballot).into());
-        }
-        proposal.public_part().check_case()?;
-        let motion = match amends.clone() {
-            None => Motion::List { proposal: id },
-            Some(entry) => Motion::Amend { entry, proposal: id },
-        };
-        self.consensus.read(|list| list.enactable(&motion))?;
         let name = proposal.subject.primary_name();
         let aim = amends.as_ref().map_or("list it".to_owned(), |entry| format!("amend {entry}"));
         let mut summary = format!("table the public part of {id} ({name}), to {aim}");
@@ -55,6 +46,25 @@ impl Ballots {
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
         let action = CommandAction::Table { proposal: id, version: row.version, amends, command_id, salt };
         Ok(Asked::new(author, action, summary, Some(row.version)))
+    }
+
+    /// Checks that a proposal can be tabled now.
+    pub(super) fn check_tabling(&self, row: &StoredRecord, amends: Option<EntryId>) -> Result<(), AppError> {
+        ensure_not_taken_back(row)?;
+        let proposal = proposal_of(row)?;
+        if let Some(ballot) = self.records.ballot_of(row.id) {
+            return Err(Refusal::AlreadyTabled(ballot).into());
+        }
+        proposal.public_part().check_case()?;
+        let motion = motion_of(row.id, amends);
+        Ok(self.consensus.read(|list| list.enactable(&motion))?)
+    }
+}
+
+pub(super) fn motion_of(proposal: RecordId, amends: Option<EntryId>) -> Motion {
+    match amends {
+        None => Motion::List { proposal },
+        Some(entry) => Motion::Amend { entry, proposal },
     }
 }
 

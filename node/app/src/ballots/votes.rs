@@ -2,7 +2,7 @@
 
 use comity_core::SpiffeId;
 use comity_core::action::CommandAction;
-use comity_core::list::Choice;
+use comity_core::list::{Ballot, Choice, CommandId};
 use comity_core::reason::Reason;
 
 use crate::action::Asked;
@@ -26,9 +26,22 @@ impl Ballots {
         correct: bool,
     ) -> Result<Asked, AppError> {
         let ballot = self.open_ballot(ballot)?;
-        self.ensure_elector(&ballot)?;
+        let replaces = self.vote_to_replace(&ballot, correct)?;
+        // An abstention also counts as acknowledgement, so it can lead to adoption by silence.
+        if choice != Choice::No {
+            self.ensure_text(&ballot).await?;
+        }
+        let summary = format!("vote {choice} to {}", self.about(&ballot).await?);
+        let action =
+            CommandAction::Vote { ballot: ballot.id, choice, reason, replaces, command_id: fresh::command_id()? };
+        Ok(Asked::new(author, action, summary, None))
+    }
+
+    /// Checks that this member can vote on an open ballot, and returns the vote that a correction replaces.
+    pub(super) fn vote_to_replace(&self, ballot: &Ballot, correct: bool) -> Result<Option<CommandId>, AppError> {
+        self.ensure_elector(ballot)?;
         let standing = ballot.votes.get(&self.members.member());
-        let replaces = match (standing, correct) {
+        Ok(match (standing, correct) {
             (Some(vote), true) => Some(vote.command),
             (Some(vote), false) => {
                 return Err(AppError::Precondition {
@@ -43,14 +56,6 @@ impl Ballots {
                 });
             }
             (None, false) => None,
-        };
-        // An abstention also counts as acknowledgement, so it can lead to adoption by silence.
-        if choice != Choice::No {
-            self.ensure_text(&ballot).await?;
-        }
-        let summary = format!("vote {choice} to {}", self.about(&ballot).await?);
-        let action =
-            CommandAction::Vote { ballot: ballot.id, choice, reason, replaces, command_id: fresh::command_id()? };
-        Ok(Asked::new(author, action, summary, None))
+        })
     }
 }

@@ -1,7 +1,7 @@
 //! The gap report: the gaps that a person asks for, each with its open draft.
 
 use comity_core::SpiffeId;
-use comity_core::gaps::{Gap, GapKind};
+use comity_core::gaps::Gap;
 
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -32,9 +32,7 @@ impl OfficialLists {
             let gaps = found.gaps.iter().map(|gap| (gap.clone(), drafted.of(gap).map(str::to_owned))).collect();
             return Ok(GapReport { gaps, dismissed: found.dismissed, idle_rules: found.idle_rules.clone() });
         }
-        // Comparing details reads every entry, so do it only if they are asked for.
-        let wants_details = filter.kinds.is_empty() || filter.kinds.contains(&GapKind::MissingDetail);
-        let surveyed = self.survey_of(wants_details).await?;
+        let surveyed = self.survey_of(filter.wants_details()).await?;
         let gaps = surveyed.wanted(&surveyed.report.gaps, filter).into_iter();
         let gaps = gaps.map(|gap| (gap.clone(), drafted.of(gap).map(str::to_owned))).collect();
         let dismissed = surveyed.wanted(&surveyed.report.dismissed, filter).len();

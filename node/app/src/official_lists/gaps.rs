@@ -44,6 +44,11 @@ impl GapFilter {
         Self { kinds: BTreeSet::from([GapKind::MissingEntry]), ..Self::default() }
     }
 
+    /// Whether missing details can match. Finding them reads every entry.
+    pub(super) fn wants_details(&self) -> bool {
+        self.kinds.is_empty() || self.kinds.contains(&GapKind::MissingDetail)
+    }
+
     /// Whether the filter selects exactly all missing entries.
     pub(super) fn is_missing_entries(&self) -> bool {
         let Self { ids, kinds, members, entries, programmes, name } = self;
@@ -286,6 +291,8 @@ impl SurveyResult {
     }
 
     pub(crate) fn entry(&self, id: &EntryId) -> Option<&EntryView> {
-        self.subjects.entries.iter().find(|view| view.entry.id == *id)
+        // The agreed list is in the order of ids.
+        let entries = &self.subjects.entries;
+        entries.get(entries.binary_search_by(|view| view.entry.id.cmp(id)).ok()?)
     }
 }

@@ -5,6 +5,7 @@ use comity_core::same_subject::Decision;
 use comity_core::{Marking, Tier};
 use serde_json::json;
 
+use crate::official_lists::gap_drafts::Drafting;
 use crate::official_lists::gap_report::GapReport;
 use crate::official_lists::gaps::GapFilter;
 use crate::official_lists::{ImportOptions, ListImport};
@@ -63,10 +64,11 @@ async fn a_subject_in_the_scope_is_a_gap_until_it_is_dismissed() {
 #[tokio::test]
 async fn a_gap_gets_only_one_draft() {
     let node = node_with_a_gap().await;
-    let (author, filter, marking) = (operator(), missing_entries(), Marking::originator_only(Tier::Restricted));
-    let first = node.official_lists.draft_gaps(&author, &filter, &marking).await.unwrap();
+    let (author, filter) = (operator(), missing_entries());
+    let drafting = Drafting::Singly(Marking::originator_only(Tier::Restricted));
+    let first = node.official_lists.draft_gaps(&author, &filter, &drafting).await.unwrap();
     assert_eq!((first.drafts.len(), first.drafted_before), (1, 0));
-    let second = node.official_lists.draft_gaps(&author, &filter, &marking).await.unwrap();
+    let second = node.official_lists.draft_gaps(&author, &filter, &drafting).await.unwrap();
     assert_eq!((second.drafts.len(), second.drafted_before), (0, 1));
     assert!(report(&node).await.gaps[0].1.is_some());
 }

@@ -53,7 +53,16 @@ impl Records {
         if self.amended(proposal).await?.as_ref() == Some(entry) {
             return Ok(());
         }
-        let note = Judgement {
+        self.note_all_amended(author, &[(proposal, entry.clone())]).await
+    }
+
+    /// Stores for each proposal which entry it amends, in one transaction.
+    pub(crate) async fn note_all_amended(
+        &self,
+        author: &SpiffeId,
+        new: &[(RecordId, EntryId)],
+    ) -> Result<(), AppError> {
+        let note = |(proposal, entry): &(RecordId, EntryId)| Judgement {
             position: 0,
             kind: KIND,
             matter: proposal.to_string(),
@@ -61,7 +70,7 @@ impl Records {
             author: author.clone(),
             at: fresh::now(),
         };
-        Ok(self.store.judgements().add(vec![note], None).await?)
+        Ok(self.store.judgements().add(new.iter().map(note).collect(), None).await?)
     }
 
     /// The entry that a proposal was drafted to amend. The caller must check first that the person may know of the

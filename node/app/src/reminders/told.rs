@@ -10,6 +10,10 @@ use crate::reminders::waiting::Waiting;
 
 /// How many hexadecimal digits of a digest identify an item.
 const DIGEST_DIGITS: usize = 16;
+/// How long a reminder also counts for ballots of the same group that arrive after it.
+const ARRIVAL_MAX_SECONDS: i64 = 15 * 60;
+/// How much later than the first deadline of a group a deadline may be, to share its second reminder.
+const DEADLINES_APART_MAX_SECONDS: i64 = 86_400;
 
 /// Sent reminders, by person and then by item. Items that are no longer pending are removed.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,14 +47,43 @@ impl SentReminders {
         self.0.retain(|person, _| people.contains(person));
     }
 
+    /// Counts new ballots as reminded of, if the person has just been reminded of others of their group. Returns whether there were any.
+    pub(super) fn add_late_arrivals(&mut self, person: &str, waiting: &[Waiting], now: Timestamp) -> bool {
+        let Some(known) = self.0.get_mut(person) else { return false };
+        let grouped: Vec<_> = waiting.iter().filter_map(|it| Some((it.group?, digest(&it.what)))).collect();
+        let is_recent = |times: &&Times| now.as_seconds() - times.first.as_seconds() <= ARRIVAL_MAX_SECONDS;
+        let recent: BTreeMap<usize, Timestamp> = grouped
+            .iter()
+            .filter_map(|(group, what)| Some((*group, known.get(what).filter(is_recent)?.first)))
+            .collect();
+        let before = known.len();
+        for (group, what) in grouped {
+            if let Some(&first) = recent.get(&group) {
+                known.entry(what).or_insert(Times { first, again: false });
+            }
+        }
+        known.len() > before
+    }
+
     /// The items to remind a person of now. Also forgets those that are no longer pending.
     pub(super) fn due_items(&mut self, person: &str, waiting: &[Waiting], now: Timestamp) -> DueItems {
         let waiting: BTreeMap<String, &Waiting> = waiting.iter().map(|it| (digest(&it.what), it)).collect();
         let known = self.0.entry(person.to_owned()).or_default();
         known.retain(|what, _| waiting.contains_key(what));
+        let is_due_again = |it: &Waiting, times: &Times| !times.again && is_time_to_remind(it, times.first, now);
+        // For each group: a deadline of which the person is reminded now.
+        let deadlines: BTreeMap<usize, Timestamp> = waiting
+            .iter()
+            .filter(|(what, it)| known.get(*what).is_some_and(|times| is_due_again(it, times)))
+            .filter_map(|(_, it)| it.group.zip(it.until))
+            .collect();
+        let is_with_group = |it: &Waiting| {
+            let both = it.until.zip(it.group.and_then(|group| deadlines.get(&group)));
+            both.is_some_and(|(own, other)| own.as_seconds() - other.as_seconds() <= DEADLINES_APART_MAX_SECONDS)
+        };
         let due_items = waiting.into_iter().filter_map(|(what, it)| match known.get(&what) {
             None => Some((what, Times { first: now, again: false })),
-            Some(times) if !times.again && is_time_to_remind(it, times.first, now) => {
+            Some(times) if is_due_again(it, times) || (!times.again && is_with_group(it)) => {
                 Some((what, Times { again: true, ..*times }))
             }
             Some(_) => None,
@@ -87,11 +120,12 @@ mod tests {
     }
 
     fn pending(what: &str, until: Option<&str>) -> Waiting {
-        Waiting { what: what.to_owned(), until: until.map(at), again_days: 2 }
+        Waiting { what: what.to_owned(), until: until.map(at), again_days: 2, group: None }
     }
 
     /// How many items are due at `now`. Marks them as sent, and reloads the state from its JSON.
     fn tell(told: &mut SentReminders, waiting: &[Waiting], now: &str) -> usize {
+        told.add_late_arrivals(PERSON, waiting, at(now));
         let due_items = told.due_items(PERSON, waiting, at(now));
         let count = due_items.len();
         told.add(PERSON, due_items);
@@ -111,6 +145,25 @@ mod tests {
         let more = [&one[..], &[pending("ballot/1", None), pending("ballot/2", None)]].concat();
         assert_eq!(tell(&mut told, &more, "2027-03-14T12:01:00Z"), 2);
         assert_eq!(tell(&mut told, &more, "2029-03-14T12:01:00Z"), 0);
+    }
+
+    #[test]
+    fn ballots_that_were_tabled_together_share_both_reminders() {
+        let ballot = |what, group, until| Waiting { group: Some(group), ..pending(what, Some(until)) };
+        let all = [
+            ballot("ballot/1", 0, "2027-03-15T12:00:00Z"),
+            ballot("ballot/2", 0, "2027-03-15T12:05:00Z"),
+            ballot("ballot/3", 1, "2027-03-15T12:05:00Z"),
+            ballot("ballot/4", 0, "2027-03-25T12:00:00Z"),
+        ];
+        let mut told = SentReminders::default();
+        assert_eq!(tell(&mut told, &all[..1], "2027-03-01T12:00:00Z"), 1);
+        assert_eq!(tell(&mut told, &all[..2], "2027-03-01T12:01:00Z"), 0);
+        assert_eq!(tell(&mut told, &all[..3], "2027-03-01T12:02:00Z"), 1, "of another group");
+        assert_eq!(tell(&mut told, &all, "2027-03-01T12:16:00Z"), 1, "long after the reminder");
+        assert_eq!(tell(&mut told, &all, "2027-03-13T12:00:00Z"), 2);
+        assert_eq!(tell(&mut told, &all, "2027-03-13T12:05:00Z"), 1, "of the other group");
+        assert_eq!(tell(&mut told, &all, "2027-03-23T12:00:00Z"), 1, "with a much later deadline");
     }
 
     #[test]

@@ -27,16 +27,18 @@ pub(super) struct Waiting {
     pub(super) until: Option<Timestamp>,
     /// How long before the deadline the second reminder is sent.
     pub(super) again_days: i64,
+    /// Ballots that were tabled together have the same number.
+    pub(super) group: Option<usize>,
 }
 
 impl Waiting {
     fn new(kind: &str, id: impl std::fmt::Display, until: Option<Timestamp>) -> Self {
-        Self { what: format!("{kind}/{id}"), until, again_days: AGAIN_DAYS }
+        Self { what: format!("{kind}/{id}"), until, again_days: AGAIN_DAYS, group: None }
     }
 
     fn end(kind: &str, id: impl std::fmt::Display, at: Timestamp) -> Self {
         // The key includes the expiry time, so a renewed one is a new item.
-        Self { what: format!("{kind}/{id}/{at}"), until: Some(at), again_days: EXPIRY_AGAIN_DAYS }
+        Self { what: format!("{kind}/{id}/{at}"), until: Some(at), again_days: EXPIRY_AGAIN_DAYS, group: None }
     }
 }
 
@@ -61,7 +63,12 @@ impl Rooms {
             Role::Operator => self.for_operator(person, now).await?,
             Role::Policy => {
                 let ends = self.policies.ends_until(now, days_from(now, NEW_DAYS));
-                ends.into_iter().map(|(party, at)| Waiting::end("policy", party, at)).collect()
+                let ends = ends.into_iter().map(|(party, at)| Waiting::end("policy", party, at));
+                let groups = self.policies.groups().await?;
+                let undecided = groups.iter().flat_map(|group| {
+                    group.undecided.iter().map(|party| Waiting::new("group", format!("{}/{party}", group.name), None))
+                });
+                ends.chain(undecided).collect()
             }
             Role::Admin => {
                 let ends = self.upkeep.own_ends_until(days_from(now, NEW_DAYS));
@@ -73,8 +80,11 @@ impl Rooms {
 
     async fn for_operator(&self, person: &SpiffeId, now: Timestamp) -> Result<Vec<Waiting>, AppError> {
         let since = days_from(now, -NEW_DAYS);
-        let ballots =
-            self.ballots.unanswered().into_iter().map(|(ballot, until)| Waiting::new("ballot", ballot, until));
+        let ballots = self.ballots.unanswered().into_iter().enumerate().flat_map(|(group, ballots)| {
+            ballots
+                .into_iter()
+                .map(move |(id, until)| Waiting { group: Some(group), ..Waiting::new("ballot", id, until) })
+        });
         let asked = self.records.asked_since(person, since).await?;
         let recalls = self.recalls.destroyed_since(person, since).await?;
         let delistings = self.records.delistings_to_answer(person).await?;

@@ -1,6 +1,7 @@
 //! Actions that need a second person.
 
 mod calls;
+mod counts;
 
 use comity_core::action::{Act, ActKind};
 use comity_core::action_name::ActionName;
@@ -16,6 +17,7 @@ use jiff::Timestamp;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
+pub use self::counts::ApprovalSet;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -73,6 +75,9 @@ pub struct Approval {
     pub signatures_needed: i32,
     /// The pseudonyms of those who have signed.
     pub signed_by: Vec<String>,
+    /// Only for a set. Its texts and commands are those of its items.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub set: Option<ApprovalSet>,
     /// The content of `summary` in separate fields. `None` from older nodes, and if this client cannot read all of them.
     #[serde(skip)]
     pub act: Option<Act>,
@@ -131,10 +136,10 @@ impl Approval {
     }
 
     pub fn needs_signature(&self) -> bool {
-        self.to_sign.is_some()
+        self.to_sign.is_some() || (self.set.is_some() && self.signatures_needed > 0)
     }
 
-    /// The command that people must sign, after checking it. `None` if no signature is required.
+    /// The command that people must sign, after checking it. `None` if no signature is required, and for a set.
     pub fn to_sign(&self, node: &Node) -> Result<Option<ToSign>, InvalidToSign> {
         self.to_sign.as_ref().map(|to_sign| signing::read(node, to_sign, self.tabled.as_ref())).transpose()
     }
@@ -209,6 +214,7 @@ impl TryFrom<v1::Approval> for Approval {
             command: approval.to_sign.as_ref().and_then(|to_sign| embedded(&to_sign.payload)),
             signatures_needed: approval.signatures_needed,
             signed_by: approval.signed_by,
+            set: approval.set.map(Into::into),
             banner: approval.act.as_ref().map(|act| act.banner.clone()).unwrap_or_default(),
             act: approval.act.and_then(read_act).map(|act| with_title(act, details.as_ref())),
             details,

@@ -7,6 +7,7 @@ mod outcome;
 mod tests;
 
 use comity_core::list::{BallotId, BallotOutcome, Choice, CommandId, EntryId};
+use comity_core::tabled_together::Tabling;
 use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
@@ -264,6 +265,12 @@ impl Ballot {
             && self.proposer == tabled.member()
             && self.motion_json == embedded(&canonical::to_vec(tabled.motion()));
         if is_described { Ok(tabled) } else { Err(WrongBallot::OtherThing { ballot: self.id }) }
+    }
+
+    /// What decides whether it was tabled together with others. `None` for a kind that this client does not know.
+    pub fn tabling(&self) -> Option<Tabling> {
+        let at = comity_core::Timestamp::from_jiff(self.table_time?);
+        Some(Tabling { proposer: self.proposer, kind: self.kind.as_str().parse().ok()?, at })
     }
 
     pub fn is_open(&self) -> bool {

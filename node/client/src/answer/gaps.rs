@@ -4,7 +4,6 @@ use comity_core::approval::ApprovalId;
 use comity_core::canonical::{self, InvalidJson};
 use comity_core::gaps::{GapId, GapKind, MissingDetail};
 use comity_core::list::EntryId;
-use comity_core::marking::Marking;
 use comity_core::scope::{Preview, RulePreview, Scope};
 use comity_core::subject::SourceRecord;
 use comity_core::{MemberId, RecordId, SpiffeId};
@@ -12,7 +11,6 @@ use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
 
-use super::approval::Approval;
 use super::matching::as_text;
 use crate::coded::Coded;
 use crate::connection::Node;
@@ -37,7 +35,7 @@ pub struct GapFilter {
 }
 
 impl GapFilter {
-    fn to_wire(&self) -> v1::GapFilter {
+    pub(super) fn to_wire(&self) -> v1::GapFilter {
         fn texts(items: &[impl ToString]) -> Vec<String> {
             items.iter().map(ToString::to_string).collect()
         }
@@ -143,59 +141,6 @@ impl Gap {
 pub enum Drafted {
     Proposal(RecordId),
     Approval(ApprovalId),
-}
-
-/// The result of drafting what closes gaps.
-#[derive(Debug, Clone)]
-pub struct GapDrafts {
-    pub drafts: Vec<GapDraft>,
-    /// How many gaps this member cannot close with a draft.
-    pub left: u64,
-    /// How many gaps have an earlier draft that is not decided yet.
-    pub drafted_before: u64,
-}
-
-impl GapDrafts {
-    /// Drafts proposals with this marking, and requests approval for this member's measures. Nothing is drafted twice.
-    pub async fn create(node: &Node, filter: &GapFilter, marking: &Marking) -> Result<Self, CallError> {
-        let request = v1::DraftGapsRequest {
-            filter: Some(filter.to_wire()),
-            marking: canonical::to_vec(marking),
-            request_id: node.request_id(),
-        };
-        let v1::DraftGapsResponse { drafts, left, drafted_before } =
-            node.gaps().draft_gaps(request).await?.into_inner();
-        Ok(Self { drafts: drafts.into_iter().map(GapDraft::read).collect::<Result<_, _>>()?, left, drafted_before })
-    }
-}
-
-/// A proposal or an approval that the node has just drafted to close gaps.
-#[derive(Debug, Clone)]
-pub struct GapDraft {
-    /// The gaps that it closes.
-    pub gaps: Vec<GapId>,
-    pub subject: String,
-    /// The entry that it changes. `None` if the subject has no entry.
-    pub entry: Option<EntryId>,
-    pub what: NewDraft,
-}
-
-#[derive(Debug, Clone)]
-pub enum NewDraft {
-    Proposal(RecordId),
-    /// A measure of this member, which waits for approval.
-    Measure(Box<Approval>),
-}
-
-impl GapDraft {
-    fn read(draft: v1::GapDraft) -> Result<Self, CallError> {
-        let what = match draft.approval {
-            Some(approval) => NewDraft::Measure(Box::new(approval.try_into()?)),
-            None => NewDraft::Proposal(wire::parse("proposal", &draft.proposal)?),
-        };
-        let (gaps, entry) = (wire::parse_all("gaps", &draft.gaps)?, wire::parse_optional("entry", &draft.entry)?);
-        Ok(Self { gaps, subject: draft.subject, entry, what })
-    }
 }
 
 /// A gap that a person dismissed or reopened, as it was at that time.

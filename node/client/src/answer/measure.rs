@@ -1,5 +1,7 @@
 //! A member's national sanction on an entry.
 
+use std::collections::BTreeMap;
+
 use comity_core::edtf::PartialDate;
 use comity_core::list::{self, EntryId, MeasureId, MeasureStanding};
 use comity_core::subject::Slug;
@@ -8,6 +10,7 @@ use comity_proto::v1;
 use serde::{Serialize, Serializer};
 
 use super::approval::Approval;
+use super::set::RequestedSet;
 use crate::connection::Node;
 use crate::refusal::CallError;
 use crate::wire::{or_empty, parse, parse_all, parse_optional, text_or_empty};
@@ -48,18 +51,23 @@ impl Measure {
 
     /// Requests approval for attaching a measure of this member to an entry.
     pub async fn attach(node: &Node, entry: &EntryId, measure: &list::Measure) -> Result<Approval, CallError> {
-        let measure = Some(v1::Measure {
-            id: measure.id.to_string(),
-            programme: measure.programme.clone(),
-            legal_act: measure.legal_act.clone(),
-            reference: measure.reference.clone().unwrap_or_default(),
-            imposes: measure.imposes.iter().map(ToString::to_string).collect(),
-            from: measure.from.to_string(),
-            until: text_or_empty(measure.until),
-            ..Default::default()
-        });
+        let measure = Some(to_wire(measure));
         let request = v1::AttachMeasureRequest { entry: entry.to_string(), measure, request_id: node.request_id() };
         Approval::try_from(node.list().attach_measure(request).await?.into_inner())
+    }
+
+    /// Requests one approval for attaching these measures, each to its entry.
+    pub async fn attach_all(
+        node: &Node,
+        measures: &BTreeMap<EntryId, list::Measure>,
+    ) -> Result<RequestedSet, CallError> {
+        let item = |(entry, measure): (&EntryId, &list::Measure)| v1::MeasureToAttach {
+            entry: entry.to_string(),
+            measure: Some(to_wire(measure)),
+        };
+        let request =
+            v1::AttachMeasuresRequest { measures: measures.iter().map(item).collect(), request_id: node.request_id() };
+        RequestedSet::read(node.sets().attach_measures(request).await?.into_inner())
     }
 
     /// Requests approval for ending a measure of this member.
@@ -88,6 +96,19 @@ impl Measure {
             until: parse_optional("measures.until", &wire.until)?,
         };
         Ok(Self::of(parse("measures.member", &wire.member)?, &measure, parse_optional("measures.ended", &wire.ended)?))
+    }
+}
+
+fn to_wire(measure: &list::Measure) -> v1::Measure {
+    v1::Measure {
+        id: measure.id.to_string(),
+        programme: measure.programme.clone(),
+        legal_act: measure.legal_act.clone(),
+        reference: measure.reference.clone().unwrap_or_default(),
+        imposes: measure.imposes.iter().map(ToString::to_string).collect(),
+        from: measure.from.to_string(),
+        until: text_or_empty(measure.until),
+        ..Default::default()
     }
 }
 

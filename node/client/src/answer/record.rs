@@ -1,6 +1,7 @@
 //! A record of this member, or what a partner released of one.
 
 pub(super) mod calls;
+pub(super) mod drafts;
 
 use comity_core::document::{Document, IntendedUse, Purpose, ReadBody, SourcesBody, Stance, Title};
 use comity_core::list::{BallotId, EntryId};

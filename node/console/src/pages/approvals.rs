@@ -1,13 +1,23 @@
 //! Requests that need the approval of a second person.
 
+mod about;
+mod attention;
 mod consequence;
+mod content;
 mod decide;
+mod decision;
 mod documents;
+mod items;
 pub(super) mod outcome;
+mod policies;
+mod set;
+mod set_decision;
 mod show;
 mod stated;
 pub(super) mod status;
 mod words;
+
+use std::collections::HashMap;
 
 use askama::Template;
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
@@ -19,7 +29,7 @@ use jiff::Timestamp;
 
 use self::status::state;
 use self::words::Words;
-use super::ballots::open_ballots;
+use super::ballots::open::open_ballots;
 use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
@@ -44,6 +54,13 @@ const PAGES: &[Page] = &[
         show: |visit| Box::pin(show::show(visit)),
         send: Some(|visit| Box::pin(decide::decide(visit))),
     },
+    Page {
+        path: "/approvals/{id}/items",
+        call: Rpc::named("SetService/ListApprovalItems"),
+        in_navigation: None,
+        show: |visit| Box::pin(items::show(visit)),
+        send: Some(|visit| Box::pin(items::strike(visit))),
+    },
 ];
 
 /// How many the start page shows. A list has the others.
@@ -58,30 +75,35 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     // Nobody approves their own requests.
     approvals.retain(|approval| approval.state == ApprovalState::Pending && !approval.is_by(visit.node().caller()));
     // Approvals are shown even if too few nodes answer for the ballots to be read.
-    let ballots = match approvals.iter().any(|approval| approval.ballot().is_some()) {
+    let ballots = match approvals.iter().any(|approval| ballots_of(approval).next().is_some()) {
         true => open_ballots(visit, "").await.unwrap_or_default().0,
         false => Vec::new(),
     };
     let titles = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
-    let deadlines: Vec<_> = ballots.iter().map(|ballot| (ballot.id, ballot.due_time)).collect();
+    let deadlines = ballots.iter().filter_map(|ballot| Some((ballot.id, ballot.due_time?))).collect();
     let task = |(approval, text): (Approval, String)| Task {
         to: format!("/approvals/{}", approval.id),
         note: visit.language.person(&approval.author.to_string()),
-        due: due(approval.ballot(), approval.expire_time, &deadlines),
+        due: due(ballots_of(&approval), approval.expire_time, &deadlines),
         text,
         banner: approval.banner,
     };
     Ok(approvals.into_iter().zip(titles).map(task).collect())
 }
 
+/// The ballot that it acts on, or those of a set.
+fn ballots_of(approval: &Approval) -> impl Iterator<Item = BallotId> {
+    let in_set = approval.set.iter().flat_map(|set| &set.resources).filter_map(|id| id.parse().ok());
+    approval.ballot().into_iter().chain(in_set)
+}
+
 /// An answer to a ballot is due by the ballot's next deadline, which may come long before the approval expires.
 fn due(
-    ballot: Option<BallotId>,
+    ballots: impl IntoIterator<Item = BallotId>,
     expires: Option<Timestamp>,
-    deadlines: &[(BallotId, Option<Timestamp>)],
+    deadlines: &HashMap<BallotId, Timestamp>,
 ) -> Option<Timestamp> {
-    let deadline = deadlines.iter().find(|(id, _)| Some(*id) == ballot).and_then(|(_, deadline)| *deadline);
-    deadline.into_iter().chain(expires).min()
+    ballots.into_iter().filter_map(|ballot| deadlines.get(&ballot).copied()).chain(expires).min()
 }
 
 #[derive(Template)]
@@ -118,7 +140,9 @@ mod tests {
     fn an_objection_is_due_before_its_ballot_ends() {
         let at = |second| Timestamp::from_second(second).ok();
         let [own, other] = [6, 7].map(|byte| comity_core::canonical::Hex32([byte; 32]));
-        assert_eq!(due(Some(own), at(14), &[(other, at(1)), (own, at(2))]), at(2));
-        assert_eq!(due(Some(own), at(14), &[(own, None)]), at(14));
+        let deadlines = HashMap::from([(other, at(1).unwrap()), (own, at(2).unwrap())]);
+        assert_eq!(due([own], at(14), &deadlines), at(2));
+        assert_eq!(due([own, other], at(14), &deadlines), at(1));
+        assert_eq!(due([own], at(14), &HashMap::new()), at(14));
     }
 }

@@ -1,5 +1,6 @@
 //! Pending and unsuccessful approvals, shown so that people do not ask twice or wait for a request that has ended.
 
+use std::collections::HashSet;
 use std::fmt::Display;
 
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
@@ -36,7 +37,8 @@ const ENDED_SHOWN: SignedDuration = SignedDuration::from_hours(7 * 24);
 pub(super) struct Asked(Vec<Approval>);
 
 impl Asked {
-    /// The ministry's pending approvals, and an operator's own unsuccessful ones that were not requested again.
+    /// The ministry's pending approvals, and an operator's own unsuccessful ones. Those that were requested again are left out,
+    /// except sets.
     pub(super) async fn of_person(visit: &Visit) -> Result<Self, Problem> {
         let (mut ended, pending) = match visit.person.role {
             Role::Operator => futures::try_join!(Self::ended(visit), Self::pending(visit, None))?,
@@ -47,7 +49,7 @@ impl Asked {
         Ok(ended)
     }
 
-    async fn pending(visit: &Visit, about: Option<String>) -> Result<Self, Problem> {
+    pub(super) async fn pending(visit: &Visit, about: Option<String>) -> Result<Self, Problem> {
         let (mut approvals, _) =
             Approval::list(visit.node(), &ApprovalFilter { decided: false, about }, PENDING_MAX).await?;
         approvals.retain(|approval| approval.state == ApprovalState::Pending);
@@ -57,11 +59,11 @@ impl Asked {
     async fn ended(visit: &Visit) -> Result<Self, Problem> {
         let filter = ApprovalFilter { decided: true, about: None };
         let mut asked = Self(Approval::list(visit.node(), &filter, NEWEST_MAX).await?.0);
-        let (now, mut seen) = (Timestamp::now(), std::collections::HashSet::new());
+        let (now, mut seen) = (Timestamp::now(), HashSet::new());
         asked.0.retain(|approval| {
-            let is_newest = seen.insert((approval.kind, approval.resource.clone()));
+            let is_newest = seen.insert((approval.kind, approval.resource.clone())) || approval.set.is_some();
             is_newest
-                && is_unsuccessful(approval.state)
+                && (is_unsuccessful(approval.state) || is_incomplete_set(approval))
                 && approval.is_by(visit.node().caller())
                 && !approval.is_withdrawn()
                 && approval.decide_time.or(approval.expire_time).is_some_and(|at| now.duration_since(at) < ENDED_SHOWN)
@@ -69,17 +71,18 @@ impl Asked {
         Ok(asked)
     }
 
-    /// Whether a task only needs its approval.
-    pub(super) fn covers(&self, task: &Task) -> bool {
-        self.0.iter().filter(|approval| approval.state == ApprovalState::Pending).any(|approval| {
-            let page = match approval.kind {
-                Some(ApprovalKind::Share | ApprovalKind::Table) => "/proposals/",
-                // A task with a deadline is shown until the vote is cast.
-                Some(ApprovalKind::Vote) if task.due.is_none() => "/ballots/",
-                _ => return false,
+    pub(super) fn covered(&self) -> Covered {
+        let mut covered = Covered::default();
+        for approval in self.0.iter().filter(|approval| approval.state == ApprovalState::Pending) {
+            let ids = match approval.kind {
+                Some(ApprovalKind::Share | ApprovalKind::Table) => &mut covered.proposals,
+                Some(ApprovalKind::Vote) => &mut covered.ballots,
+                _ => continue,
             };
-            task.to.strip_prefix(page) == Some(approval.resource.as_str())
-        })
+            ids.insert(approval.resource.clone());
+            ids.extend(approval.set.iter().flat_map(|set| set.resources.iter().cloned()));
+        }
+        covered
     }
 
     pub(super) fn marking(&self) -> HighestMarking {
@@ -97,15 +100,35 @@ impl Asked {
         let rows = self.0.iter().zip(links).map(|(approval, link)| {
             let note = match approval.state {
                 ApprovalState::Pending => words.second.to_owned(),
-                ApprovalState::Refused | ApprovalState::Failed => outcome::of(language, approval).unwrap_or_default(),
-                ApprovalState::Running | ApprovalState::Done | ApprovalState::Expired | ApprovalState::Unknown => {
-                    String::new()
+                ApprovalState::Refused | ApprovalState::Failed | ApprovalState::Done => {
+                    outcome::of(language, approval).unwrap_or_default()
                 }
+                ApprovalState::Running | ApprovalState::Expired | ApprovalState::Unknown => String::new(),
             };
             vec![link.note(language.person(&approval.author.to_string())), state(language, approval).note(note)]
         });
         Table::new(language, words.title, &[words.what, words.state], rows.collect())
     }
+}
+
+/// The ids of the proposals and ballots whose tasks only need an approval.
+#[derive(Default)]
+pub(super) struct Covered {
+    proposals: HashSet<String>,
+    ballots: HashSet<String>,
+}
+
+impl Covered {
+    pub(super) fn contains(&self, task: &Task) -> bool {
+        let has = |ids: &HashSet<String>, page: &str| task.to.strip_prefix(page).is_some_and(|id| ids.contains(id));
+        // A task with a deadline is shown until the vote is cast.
+        has(&self.proposals, "/proposals/") || (task.due.is_none() && has(&self.ballots, "/ballots/"))
+    }
+}
+
+/// Whether it is a set that was carried out without some of its items.
+fn is_incomplete_set(approval: &Approval) -> bool {
+    approval.state == ApprovalState::Done && approval.set.as_ref().is_some_and(|set| set.done < set.items)
 }
 
 const fn is_unsuccessful(state: ApprovalState) -> bool {

@@ -3,9 +3,12 @@
 mod acknowledge;
 mod answer;
 mod next;
+pub(super) mod open;
 mod position;
 mod read;
+mod row;
 mod show;
+mod together;
 mod words;
 
 use askama::Template;
@@ -13,13 +16,14 @@ use comity_client::answer::{Ballot, BallotFilter};
 use comity_core::Role;
 use comity_core::rpc::Rpc;
 
-use self::words::{Words, title};
+use self::open::{groups, open_ballots};
+use self::words::Words;
+use super::asked::Asked;
 use super::subject::{Subject, Task};
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
 use crate::parts::{Cell, NextPage, Search, Table};
 use crate::problem::Problem;
-use crate::texts::fill;
 use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
@@ -39,20 +43,17 @@ const PAGES: &[Page] = &[
         show: |visit| Box::pin(show::show(visit)),
         send: Some(|visit| Box::pin(answer::send(visit))),
     },
+    Page {
+        path: "/ballots/{id}/together",
+        call: Rpc::named("BallotService/GetBallot"),
+        in_navigation: None,
+        show: |visit| Box::pin(together::show(visit)),
+        send: None,
+    },
 ];
 
-/// How many open ballots are read to find the earliest deadlines.
-const OPEN_MAX: usize = 1_000;
 /// How many ballots one page of the complete list has.
 const PAGE: usize = 50;
-
-/// The open ballots, those with the earliest deadlines first, and whether there are more.
-pub(super) async fn open_ballots(visit: &Visit, name: &str) -> Result<(Vec<Ballot>, bool), Problem> {
-    let filter = BallotFilter { open_only: true, name: name.to_owned(), ..BallotFilter::default() };
-    let (mut ballots, more) = Ballot::list(visit.node(), &filter, OPEN_MAX).await?;
-    ballots.sort_by_key(|ballot| (ballot.due_time.is_none(), ballot.due_time));
-    Ok((ballots, more))
-}
 
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     // Recipients have no vote.
@@ -60,8 +61,16 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
         return Ok(Vec::new());
     }
     let (ballots, _) = open_ballots(visit, "").await?;
-    let tasks = ballots.into_iter().filter_map(|ballot| position::task(visit, &ballot));
-    Ok(tasks.collect())
+    if ballots.is_empty() {
+        return Ok(Vec::new());
+    }
+    // The start page reports it if the approvals cannot be read.
+    let covered = Asked::pending(visit, None).await.unwrap_or_default().covered();
+    let task = |group: &Vec<Ballot>| {
+        let tasks = group.iter().filter_map(|ballot| Some((ballot, position::task(visit, ballot)?)));
+        together::task(visit.language, tasks.filter(|(_, task)| !covered.contains(task)).collect())
+    };
+    Ok(groups(ballots).iter().filter_map(task).collect())
 }
 
 #[derive(Template)]
@@ -79,33 +88,28 @@ async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let name = visit.asked(Search::NAME).to_owned();
     let is_all = visit.asked("all") == "yes";
-    let (ballots, more, token): (Vec<Ballot>, bool, String) = if is_all {
+    let (rows, more, pages): (Vec<_>, _, _) = if is_all {
         let filter = BallotFilter { name, ..BallotFilter::default() };
         let (ballots, token) = Ballot::page(visit.node(), &filter, PAGE, visit.asked(NextPage::TOKEN)).await?;
-        (ballots, false, token)
+        (ballots.iter().map(|ballot| row::of(visit, ballot)).collect(), false, visit.next_page(&token))
     } else {
         let (ballots, more) = open_ballots(visit, &name).await?;
-        (ballots, more, String::new())
+        // A search shows each ballot that it finds.
+        let groups = if name.is_empty() { groups(ballots) } else { ballots.into_iter().map(|it| vec![it]).collect() };
+        let (shown, pages) = visit.part_of(groups);
+        (shown.iter().filter_map(|group| together::row_of(visit, group)).collect(), more, pages)
     };
-    let rows = ballots.iter().map(|ballot| {
-        let proposer = fill(words.proposed_by, &[language.member(ballot.proposer.as_str())]);
-        vec![
-            Cell::link(title(language, ballot), format!("/ballots/{}", ballot.id)).note(proposer),
-            next::sentences(language, ballot).join(" ").into(),
-            position::own(visit, ballot),
-        ]
-    });
     let (caption, next) = if is_all { (words.all, words.result) } else { (words.open, words.next) };
     let page = List {
         search: visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] }),
-        ballots: Table::new(language, caption, &[words.what, next, words.own], rows.collect()),
+        ballots: Table::new(language, caption, &[words.what, next, words.own], rows),
         others: if is_all {
             Cell::link(words.show_open, "/ballots")
         } else {
             Cell::link(words.show_all, "/ballots?all=yes")
         },
         more: if more { words.more } else { "" },
-        pages: visit.next_page(&token),
+        pages,
     };
     PageContent::new(words.title, HighestMarking::default(), &page)
 }

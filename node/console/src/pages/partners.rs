@@ -2,6 +2,7 @@
 
 mod choose;
 mod describe;
+mod groups;
 mod policy;
 mod preview;
 mod show;
@@ -88,7 +89,8 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
             banner: String::new(),
         })
     };
-    Ok(Policy::in_force(visit.node()).await?.into_iter().filter_map(task).collect())
+    let expiring = Policy::in_force(visit.node()).await?.into_iter().filter_map(task);
+    Ok(expiring.chain(groups::waiting(visit).await?).collect())
 }
 
 #[derive(Template)]

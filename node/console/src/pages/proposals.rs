@@ -1,6 +1,5 @@
 //! Proposals: writing, showing, sharing, and tabling them.
 
-pub(super) mod common_words;
 mod conversation;
 mod edit;
 mod evidence;

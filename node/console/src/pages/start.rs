@@ -79,7 +79,8 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         problems.push(problem.explain(language).join(" "));
         Asked::default()
     });
-    tasks.retain(|task| !asked.covers(task));
+    let covered = asked.covered();
+    tasks.retain(|task| !covered.contains(task));
     // Tasks without a deadline come last.
     tasks.sort_by_key(|task| (task.due.is_none(), task.due));
     problems.dedup();

@@ -19,6 +19,8 @@ texts! { pub(crate) struct Words {
 #[derive(Debug)]
 pub(crate) struct Change {
     pub(crate) words: &'static Words,
+    /// The level of its heading.
+    pub(crate) level: u8,
     pub(crate) title: String,
     pub(crate) rows: Vec<Row>,
 }
@@ -52,7 +54,7 @@ impl Change {
     }
 
     pub(crate) fn of_rows(language: Language, title: impl Into<String>, rows: Vec<Row>) -> Self {
-        Self { words: Words::of(language), title: title.into(), rows }
+        Self { words: Words::of(language), level: 2, title: title.into(), rows }
     }
 }
 

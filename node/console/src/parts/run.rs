@@ -1,8 +1,7 @@
 //! Text of which some words are marked: `parts/runs.html`.
 
+use comity_core::word_runs::{WordRuns, between_spaces};
 use std::ops::Range;
-
-use crate::word_runs::{WordRuns, between_spaces};
 
 /// Sequences of at least this many equal words count as unchanged.
 const SAME_WORDS: usize = 3;

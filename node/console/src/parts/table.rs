@@ -1,11 +1,11 @@
 //! Tables, lists of facts, and their cells.
 
+use comity_core::word_runs::WordRuns;
 use serde_json::Value;
 
 use super::run::Run;
 use super::words::PartWords;
 use crate::language::Language;
-use crate::word_runs::WordRuns;
 
 /// A table with a caption: `parts/table.html`.
 #[derive(Debug)]

@@ -1,5 +1,6 @@
 //! The fields from which a client describes an action in any language.
 
+use crate::action::set_kind::SetKind;
 use crate::action_name::ActionName;
 use crate::document::{GrantDecision, IntendedUse, Title};
 use crate::list::{Choice, EntryId, MeasureId, Motion};
@@ -19,7 +20,7 @@ pub struct Act {
     pub entry: Option<EntryId>,
     /// The motion that is tabled, or that of the ballot acted on.
     pub motion: Option<Motion>,
-    /// How many records it is about.
+    /// How many records it is about, or how many items a set has.
     pub records: usize,
     /// The use that a request or a grant names.
     pub intended_use: Option<IntendedUse>,
@@ -54,7 +55,9 @@ pub enum ActKind {
     ExtendHold,
     LiftHold,
     Object,
-    AttachMeasure { legal_act: String },
+    AttachMeasure {
+        legal_act: String,
+    },
     EndMeasure(MeasureId),
     Review,
     Keys,
@@ -64,8 +67,11 @@ pub enum ActKind {
     StopRetainingCopy,
     CannotComply,
     Policy,
+    /// One text for several partners.
+    Policies,
     People,
     DeclareLoss,
+    Set(SetKind),
 }
 
 impl ActKind {
@@ -91,8 +97,10 @@ impl ActKind {
             Self::RetainCopy | Self::StopRetainingCopy => ActionName::HoldCopy,
             Self::CannotComply => ActionName::CannotComply,
             Self::Policy => ActionName::Policy,
+            Self::Policies => ActionName::Policies,
             Self::People => ActionName::People,
             Self::DeclareLoss => ActionName::DeclareLoss,
+            Self::Set(_) => ActionName::Set,
         }
     }
 
@@ -105,6 +113,7 @@ impl ActKind {
             Self::EndMeasure(measure) => measure.to_string(),
             Self::RetainCopy => "retain".to_owned(),
             Self::StopRetainingCopy => "give_up".to_owned(),
+            Self::Set(kind) => kind.as_str().to_owned(),
             _ => String::new(),
         }
     }
@@ -132,8 +141,10 @@ impl ActKind {
             ActionName::RecallLost => vec![Self::RecallLost],
             ActionName::CannotComply => vec![Self::CannotComply],
             ActionName::Policy => vec![Self::Policy],
+            ActionName::Policies => vec![Self::Policies],
             ActionName::People => vec![Self::People],
             ActionName::DeclareLoss => vec![Self::DeclareLoss],
+            ActionName::Set => SetKind::ALL.map(Self::Set).into(),
         };
         candidates.into_iter().find(|kind| kind.word() == word)
     }

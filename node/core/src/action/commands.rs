@@ -96,7 +96,7 @@ pub struct KeySignature {
 }
 
 impl CommandAction {
-    pub(super) fn about(&self) -> About {
+    pub fn about(&self) -> About {
         match self {
             Self::Table { proposal, amends, .. } => {
                 About { entry: amends.clone(), ..About::record(ApprovalKind::Table, *proposal) }

@@ -7,8 +7,14 @@ use crate::record::RecordId;
 use crate::spiffe::Role;
 
 /// The RPCs that show records to people.
-pub(super) const READS: [&str; 3] =
-    ["RecordService/GetRecord", "RecordService/ListRecords", "ApprovalService/GetApproval"];
+pub(super) const READS: &[&str] = &[
+    "RecordService/GetRecord",
+    "RecordService/ListRecords",
+    "ApprovalService/GetApproval",
+    "SetService/ListApprovalItems",
+    "RecordService/ListDrafts",
+    "RecordService/ExportDrafts",
+];
 
 #[derive(Debug)]
 pub(super) struct Access<'a> {
@@ -27,7 +33,10 @@ impl<'a> Access<'a> {
         let is_read = is_read && READS.contains(&record.action.as_str());
         let mut records = Vec::new();
         if sent_to.is_some() || is_read {
-            let shown = record.touched.iter().filter(|touched| touched.view.as_deref() != Some("retract"));
+            let shown = record
+                .touched
+                .iter()
+                .filter(|touched| !matches!(touched.view.as_deref(), Some("retract" | "left_out")));
             records.extend(shown.filter_map(|touched| touched.resource.parse::<RecordId>().ok()));
             records.sort_unstable();
             records.dedup();

@@ -9,6 +9,7 @@ use crate::digest::sha256;
 use crate::document::{Document, Stance};
 use crate::list::{Choice, Measure, Motion};
 use crate::member::MemberId;
+use crate::policy_preview::{GainedRecords, PolicyPreview};
 use crate::proposal::PublicPart;
 use crate::reached::Reached;
 use crate::record::{RecordId, RecordKind};
@@ -49,6 +50,15 @@ pub struct Details {
     /// The choice of another vote of this member that came first. This vote would then not count.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub voted_since: Option<Choice>,
+    /// For a policy for several partners: what it replaces and changes for each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub policies: Vec<PolicyPreview>,
+    /// For such a policy: the records of which partners would see more.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub gained: Option<GainedRecords>,
+    /// For such a policy: the suspended members of its groups. They keep any policy that they have.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub suspended: Vec<MemberId>,
 }
 
 impl Details {
@@ -66,6 +76,9 @@ impl Details {
             changed_since: Vec::new(),
             ballot_closed: None,
             voted_since: None,
+            policies: Vec::new(),
+            gained: None,
+            suspended: Vec::new(),
         }
     }
 

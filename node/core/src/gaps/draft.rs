@@ -7,6 +7,7 @@ use crate::gaps::detail::id_of;
 use crate::gaps::gap::GapId;
 use crate::gaps::normal::words;
 use crate::gaps::quote::quotes;
+use crate::gaps::statement::drafted;
 use crate::gaps::union::{Found, unite};
 use crate::list::EntryId;
 use crate::marking::Marking;
@@ -24,19 +25,11 @@ pub fn draft(designations: &[Designation], marking: Marking) -> Option<Proposal>
     subject.names.get_mut(at)?.kind = NameKind::Primary;
     subject.names.swap(0, at);
     let title = subject.primary_name().trim().chars().take(Proposal::TITLE_MAX_CHARS).collect();
-    let mut statement_of_case = listings(designations);
-    for quote in quotes(designations) {
-        quote.append_to(&mut statement_of_case);
-    }
-    statement_of_case.push_str(&format!(
-        "\n\n{} what the subject has to do with chemical weapons (`involvement`, `incidents`), when and where, and what shows it.",
-        Proposal::TO_BE_COMPLETED
-    ));
     Some(Proposal {
         title,
         marking,
         subject,
-        statement_of_case,
+        statement_of_case: drafted(designations),
         measures: Vec::new(),
         incidents: Vec::new(),
         involvement: BTreeSet::new(),
@@ -84,28 +77,3 @@ fn primary_name(designations: &[Designation]) -> Vec<String> {
     let leading = designations.iter().filter(|designation| lists.get(&name(designation)) == most);
     leading.min_by_key(|designation| &designation.record).map(name).unwrap_or_default()
 }
-
-/// The lists that have the subject, each with the date and the programmes.
-fn listings(designations: &[Designation]) -> String {
-    let mut lines: Vec<String> = designations.iter().map(listing).collect();
-    lines.sort_unstable();
-    let mut text = "Listed by:".to_owned();
-    for line in lines {
-        if text.chars().count() + line.chars().count() < LISTINGS_MAX_CHARS {
-            text.push('\n');
-            text.push_str(&line);
-        }
-    }
-    text
-}
-
-fn listing(designation: &Designation) -> String {
-    let since = designation.listed_on.map(|date| format!(", since {date}")).unwrap_or_default();
-    let programmes: Vec<&str> =
-        designation.subject.programmes.iter().map(|programme| programme.code.as_str()).collect();
-    let under = if programmes.is_empty() { String::new() } else { format!(", under {}", programmes.join(", ")) };
-    format!("{}{since}{under}", designation.record).chars().take(LISTING_MAX_CHARS).collect()
-}
-
-const LISTING_MAX_CHARS: usize = 300;
-const LISTINGS_MAX_CHARS: usize = 3_000;

@@ -116,6 +116,11 @@ impl GapId {
         Self(digits)
     }
 
+    /// The id for a member's missing measure on an entry.
+    pub fn of_measure(entry: &EntryId, member: MemberId) -> Self {
+        Self::of(GapKind::MissingMeasure, &[&entry.to_string(), member.as_str()])
+    }
+
     /// The id for a subject without an entry.
     pub fn of_subject(record: &SourceRecord) -> Self {
         Self::of(GapKind::MissingEntry, &[&record.to_string()])

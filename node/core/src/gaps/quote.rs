@@ -1,4 +1,4 @@
-//! Quotations of the authorities' reasons.
+//! The authorities' statements of reasons that an entry should quote, and whether it does.
 
 use crate::designation::Designation;
 use crate::gaps::missing_detail::MissingDetail;
@@ -8,11 +8,11 @@ use crate::proposal::Proposal;
 use crate::subject::SourceRecord;
 
 /// The longest quotation of one statement of reasons.
-const QUOTE_MAX_CHARS: usize = 3_000;
+pub(super) const QUOTE_MAX_CHARS: usize = 3_000;
 /// The greatest length of all quotations together. The case itself needs room, too.
-const QUOTES_MAX_CHARS: usize = 10_000;
+pub(super) const QUOTES_MAX_CHARS: usize = 10_000;
 /// If so many letters of a quotation are in a text, the text contains the quotation.
-const RECOGNISED_BY: usize = 200;
+pub(super) const RECOGNISED_BY: usize = 200;
 
 /// A quoted reason.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -119,6 +119,8 @@ pub struct ListState {
     pub(crate) tabled: Vec<BallotId>,
     /// The open ballots, the oldest first.
     pub(crate) open: BTreeMap<u64, BallotId>,
+    /// The open amendments, by their proposal and number.
+    pub(crate) open_amendments: BTreeMap<(RecordId, u64), BallotId>,
     /// How many open ballots each member has tabled.
     pub(crate) open_counts: BTreeMap<MemberId, usize>,
     /// What each open ballot is about.
@@ -159,6 +161,7 @@ impl ListState {
             electorate: Arc::default(),
             tabled: Vec::new(),
             open: BTreeMap::new(),
+            open_amendments: BTreeMap::new(),
             open_counts: BTreeMap::new(),
             matters: BTreeMap::new(),
             deadlines: BTreeSet::new(),
@@ -237,14 +240,16 @@ impl ListState {
 
     /// The ballots whose id begins with these hexadecimal digits; at most `limit`.
     pub fn ballots_with_prefix(&self, digits: &str, limit: usize) -> Vec<&Ballot> {
-        self.ballots().filter(|b| b.id.to_string().starts_with(digits)).take(limit).collect()
+        let Ok(lowest) = format!("{digits:0<64}").parse::<BallotId>() else { return Vec::new() };
+        let from_lowest = self.ballots.range(lowest..).map(|(_, ballot)| ballot);
+        from_lowest.take_while(|ballot| ballot.id.to_string().starts_with(digits)).take(limit).collect()
     }
 
     /// The ballot on a proposal: the open one, or the one that adopted it.
     pub fn ballot_of(&self, proposal: RecordId) -> Option<&Ballot> {
-        let open = || self.open_ballots().find(|ballot| ballot.proposal() == Some(proposal));
+        let amendment = || self.open_amendments.range((proposal, 0)..=(proposal, u64::MAX)).next().map(|(_, id)| id);
         let listing = self.matters.get(&Matter::Proposal(proposal)).or_else(|| self.adopted.get(&proposal));
-        listing.and_then(|id| self.ballots.get(id)).or_else(open)
+        listing.or_else(amendment).and_then(|id| self.ballots.get(id))
     }
 
     /// The next instant, in list time, at which time alone changes a ballot.
@@ -273,6 +278,11 @@ impl ListState {
         use std::ops::Bound::{Excluded, Unbounded};
         let from = after.map_or(Unbounded, |id| Excluded(id.clone()));
         self.entries.range((from, Unbounded)).map(|(_, entry)| entry)
+    }
+
+    /// Whether a member has ever attached a measure with this id, to any entry.
+    pub fn is_measure_id_used(&self, member: MemberId, id: &MeasureId) -> bool {
+        self.measures.contains_key(&(member, id.clone()))
     }
 
     /// How many entries there ever were.

@@ -85,6 +85,9 @@ impl fmt::Display for Outcome {
                 let more = if *has_more { "; there are more: ask again" } else { "" };
                 write!(f, "{count} lost {records} recalled{more}")
             }
+            Self::SetCarriedOut { done, not_done, struck } => {
+                write!(f, "{done} done, {not_done} not done, {struck} struck")
+            }
             Self::CopyRetained { record } => write!(f, "the copy of {record} is retained"),
             Self::CopyNoLongerRetained { record } => write!(f, "the copy of {record} is given up on request"),
             Self::CannotComply { originator, record } => {
@@ -97,6 +100,13 @@ impl fmt::Display for Outcome {
                     "; its copy in policy_dir was not written: the node's log says why"
                 };
                 write!(f, "policy for {party}, version {version}, is in force{but}")
+            }
+            Self::PoliciesApplied { parties, are_copies_written } => {
+                write!(f, "the policy is in force for {}", joined(parties))?;
+                if !are_copies_written {
+                    f.write_str("; not all copies in policy_dir were written: the node's log says why")?;
+                }
+                Ok(())
             }
             Self::ClearancesApplied { version } => write!(f, "clearances, version {version}, are in force"),
             Self::LossDeclared { leaf, incarnation, node } => write!(

@@ -157,6 +157,10 @@ impl fmt::Display for Warning {
                  this node does not hold, arrives again only once {partner}'s people decide on it. What this node holds of it may have been \
                  withdrawn shortly before the loss: {partner}'s people may have to withdraw it again"
             ),
+            Self::PolicyUndecided { group, parties } => format!(
+                "{} joined {group} after its policy was applied, or was suspended then: any earlier policy stays in force until two people decide",
+                codes(parties)
+            ),
             Self::PartnerLostRecords { partner, count } => format!(
                 "this node holds {} of {partner} that {partner}'s own node has lost: they stay until {partner} recalls them",
                 counted(*count, "record")

@@ -52,6 +52,7 @@ fn examples() -> Vec<Warning> {
         Warning::PartnerPositionUnknown { partner },
         Warning::PartnerRestored { partner, at },
         Warning::PartnerLostRecords { partner, count: 2 },
+        Warning::PolicyUndecided { group: GroupName::all(), parties: vec![partner] },
     ]
 }
 

@@ -3,8 +3,10 @@
 use std::fmt;
 use std::str::FromStr;
 
+use comity_core::action::Action;
 use comity_core::approval::ApprovalKind;
-use comity_core::{KeyId, SpiffeId, Timestamp, VersionId};
+use comity_core::outcome::Outcome;
+use comity_core::{KeyId, SpiffeId, Timestamp, VersionId, canonical};
 
 use crate::approvals::outcome::StoredOutcome;
 use crate::error::StoreError;
@@ -100,6 +102,14 @@ pub struct Approval {
     pub outcome: Option<StoredOutcome>,
 }
 
+impl Approval {
+    /// Whether it is too late to approve it. A set that was begun cannot be refused, so it can always be continued.
+    pub fn has_expired(&self, at: Timestamp) -> bool {
+        let is_set = || matches!(canonical::from_slice(&self.payload), Ok(Action::Set(_)));
+        at >= self.expires && !(self.outcome.is_some() && is_set())
+    }
+}
+
 /// A person's signature over the command that the approved action submits. The caller has verified it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ApprovalSignature {
@@ -109,6 +119,13 @@ pub struct ApprovalSignature {
     /// Ed25519, over the command's DSSE encoding.
     pub sig: [u8; 64],
     pub at: Timestamp,
+}
+
+/// How an item of a set ended.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ItemResult {
+    pub number: usize,
+    pub outcome: Outcome,
 }
 
 /// Why an approval was not changed.
@@ -130,6 +147,8 @@ pub enum ApprovalError {
         "approval {id}: it was already submitted and may still take effect, so it cannot be refused: approve it again to learn the outcome"
     )]
     Underway { id: String },
+    #[error("approval {id}: item {number} was already submitted and may have taken effect, so it cannot be struck")]
+    ItemUnderway { id: String, number: usize },
     #[error("approval {id} is {state}: expected running")]
     NotRunning { id: String, state: ApprovalState },
     #[error(transparent)]

@@ -134,6 +134,15 @@ pub struct StoredRecord {
 }
 
 impl StoredRecord {
+    /// Checks that a new version can follow the one that is expected.
+    ///
+    /// # Errors
+    /// The record is tabled, withdrawn or recalled, or has another version.
+    pub fn expect_revisable(&self, expected: VersionId) -> Result<(), RecordError> {
+        self.expect_state(&[RecordState::Draft, RecordState::Shared])?;
+        self.expect_version(expected)
+    }
+
     pub(super) fn expect_version(&self, expected: VersionId) -> Result<(), RecordError> {
         if self.version == expected {
             Ok(())

@@ -60,6 +60,9 @@ pub fn send(browser: &mut Browser) -> String {
 /// Opens the first waiting item about a subject, and chooses an answer there.
 pub fn answer(browser: &mut Browser, subject: &str, answer: &str) -> String {
     browser.click(&format!("main table a[href^='/{subject}/']")).unwrap();
+    if path(browser).ends_with("/together") {
+        browser.click("main table a[href^='/ballots/']").unwrap();
+    }
     browser.fill(&format!("input[value='{answer}']"), "").unwrap();
     send(browser)
 }
@@ -111,10 +114,28 @@ async fn pages_work_for_two_people_without_scripts_and_are_accessible() {
 
     from_a_draft_to_an_entry(browser, &visitor, &axe);
 
+    // The second is about the subject that was just listed.
+    let first = setup.draft_of("FR", "TALVERI, Nadja", "The first case.").await;
+    let second = setup.draft_of("FR", "QASRELI, Bahur", "The second case.").await;
+    let asked = setup.ok("FR", Role::Operator, &["proposal", "table", &first, &second]).await;
+    a_set_with_a_struck_item(browser, &axe, &visitor.address, &format!("/approvals/{}", asked["id"].as_str().unwrap()));
+
     browser.click("form[action='/sign-out'] button").unwrap();
     assert_eq!(browser.accessibility_violations(&axe).unwrap(), Vec::<String>::new(), "signed out");
     browser.open(&format!("http://{}/approvals", visitor.address)).unwrap();
     assert_eq!(browser.find("document.querySelector('h1').textContent").unwrap(), "You are signed out");
+}
+
+fn a_set_with_a_struck_item(browser: &mut Browser, axe: &str, address: &str, page: &str) {
+    look(browser, axe, address, &format!("{page}/items"), "set-items");
+    browser.fill("input[name='strike'][value='2']", "").unwrap();
+    browser.click("button[value='summary']").unwrap();
+    look(browser, axe, address, page, "set");
+    assert!(text(browser).contains("Item 2: QASRELI, Bahur"), "{}", text(browser));
+    browser.fill("input[value='yes']", "").unwrap();
+    let said = send(browser);
+    assert!(said.contains("Approved."), "{said}");
+    look(browser, axe, address, page, "set-result");
 }
 
 /// One ministry registers a delisting request, which another one must answer.
@@ -173,6 +194,9 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
         for n in 0..2 {
             act_as(browser, visitor, &format!("{member}-operator-desk-1"));
             if (member, n) == ("de", 0) {
+                browser.click("main table a[href$='/together']").unwrap();
+                let together = path(browser);
+                look(browser, axe, address, &together, "ballots-together");
                 browser.click("main table a[href^='/ballots/']").unwrap();
                 let ballot = path(browser);
                 look(browser, axe, address, &ballot, "ballot");

@@ -6,4 +6,5 @@ mod officers;
 mod own;
 mod proposals;
 mod refusals;
+mod sets;
 mod visitor;

@@ -116,6 +116,14 @@ impl Caller<'_> {
             }
             "RecordService/GetRecord" => v1::GetRecordRequest { id: record }.encode_to_vec(),
             "RecordService/ListRecords" => v1::ListRecordsRequest::default().encode_to_vec(),
+            "RecordService/ListDrafts" | "RecordService/ExportDrafts" => {
+                v1::ListDraftsRequest { ids: vec![record], ..Default::default() }.encode_to_vec()
+            }
+            "RecordService/SaveDrafts" => {
+                let (etag, document) = (subject.etag.clone(), document("Another title", &GRANTED));
+                let drafts = vec![v1::DraftWrite { id: record, etag, document, ..Default::default() }];
+                v1::SaveDraftsRequest { drafts, check_only: true, ..Default::default() }.encode_to_vec()
+            }
             "RecordService/ShareRecords" | "RecordService/PreviewShare" => v1::ShareRecordsRequest {
                 records: vec![v1::RecordVersion { id: record, etag: String::new() }],
                 parties: vec![self.third()],
@@ -261,6 +269,27 @@ impl Caller<'_> {
             "ApprovalService/WithdrawApproval" => {
                 v1::WithdrawApprovalRequest { id: subject.approval.clone(), ..Default::default() }.encode_to_vec()
             }
+            "SetService/TableProposals" => {
+                let proposals = vec![v1::ProposalToTable { id: record, ..Default::default() }];
+                v1::TableProposalsRequest { proposals, ..Default::default() }.encode_to_vec()
+            }
+            "SetService/CastVotes" => v1::CastVotesRequest {
+                ballots: vec![voted.clone()],
+                choice: v1::Choice::Yes.into(),
+                ..Default::default()
+            }
+            .encode_to_vec(),
+            "SetService/AttachMeasures" => {
+                let measures = vec![v1::MeasureToAttach { entry: entry.clone(), measure: Some(measure()) }];
+                v1::AttachMeasuresRequest { measures, ..Default::default() }.encode_to_vec()
+            }
+            "SetService/AcknowledgeBallots" => {
+                let ballots = vec![v1::BallotToAcknowledge { ballot: silent.clone(), ..Default::default() }];
+                v1::AcknowledgeBallotsRequest { ballots, ..Default::default() }.encode_to_vec()
+            }
+            "SetService/ListApprovalItems" => {
+                v1::ListApprovalItemsRequest { id: subject.set.clone(), ..Default::default() }.encode_to_vec()
+            }
             "BallotService/ListBallots" => v1::ListBallotsRequest::default().encode_to_vec(),
             "BallotService/GetBallot" => v1::GetBallotRequest { id: voted.clone() }.encode_to_vec(),
             "BallotService/CastVote" => {
@@ -321,15 +350,7 @@ impl Caller<'_> {
             }
             "ListService/WatchList" => v1::WatchListRequest { from: 0, agreed_only: false }.encode_to_vec(),
             "ListService/AttachMeasure" => {
-                let measure = v1::Measure {
-                    id: "m2".into(),
-                    programme: "CW".into(),
-                    legal_act: "Act 2".into(),
-                    imposes: vec!["asset_freeze".into()],
-                    from: "2026-02-01".into(),
-                    ..Default::default()
-                };
-                v1::AttachMeasureRequest { entry: entry.clone(), measure: Some(measure), ..Default::default() }
+                v1::AttachMeasureRequest { entry: entry.clone(), measure: Some(measure()), ..Default::default() }
                     .encode_to_vec()
             }
             "ListService/EndMeasure" => v1::EndMeasureRequest {
@@ -392,6 +413,30 @@ impl Caller<'_> {
             }
             "PolicyService/ApplyPolicy" => {
                 v1::ApplyPolicyRequest { party: partner, text: POLICY.into(), ..Default::default() }.encode_to_vec()
+            }
+            "PolicyService/PreviewPolicies" => {
+                v1::PreviewPoliciesRequest { parties: vec![partner], text: POLICY.into() }.encode_to_vec()
+            }
+            "PolicyService/ApplyPolicies" => {
+                let parties = vec![partner, self.third()];
+                v1::ApplyPoliciesRequest { parties, text: POLICY.into(), ..Default::default() }.encode_to_vec()
+            }
+            "PolicyService/ListPartyGroups" => v1::ListPartyGroupsRequest::default().encode_to_vec(),
+            "PolicyService/SetPartyGroup" => {
+                v1::SetPartyGroupRequest { name: "close".into(), members: vec![partner], ..Default::default() }
+                    .encode_to_vec()
+            }
+            // No member has this group.
+            "PolicyService/DeletePartyGroup" => {
+                v1::DeletePartyGroupRequest { name: "nordic".into(), ..Default::default() }.encode_to_vec()
+            }
+            // No policy was applied to this group.
+            "PolicyService/ExtendGroupPolicy" => {
+                v1::ExtendGroupPolicyRequest { name: "all".into(), ..Default::default() }.encode_to_vec()
+            }
+            "PolicyService/DeclineGroupPolicy" => {
+                v1::DeclineGroupPolicyRequest { name: "all".into(), parties: vec![partner], ..Default::default() }
+                    .encode_to_vec()
             }
             "PolicyService/GetPolicy" => v1::GetPolicyRequest { party: partner, version: 0 }.encode_to_vec(),
             "PolicyService/ListPolicies" => v1::ListPoliciesRequest::default().encode_to_vec(),
@@ -537,6 +582,17 @@ fn document(title: &str, releasable: &[&str]) -> Vec<u8> {
     })
     .to_string()
     .into_bytes()
+}
+
+fn measure() -> v1::Measure {
+    v1::Measure {
+        id: "m2".into(),
+        programme: "CW".into(),
+        legal_act: "Act 2".into(),
+        imposes: vec!["asset_freeze".into()],
+        from: "2026-02-01".into(),
+        ..Default::default()
+    }
 }
 
 /// Matches the pages that contained a record, not the refused requests for it.

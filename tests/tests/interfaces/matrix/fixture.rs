@@ -52,11 +52,13 @@ pub struct Subject {
     pub recall: String,
     /// A French approval that waits for a second person, to share the record more widely.
     pub approval: String,
+    /// Another one, to table the record in a set.
+    pub set: String,
 }
 
 impl Subject {
-    pub fn ids(&self) -> [&str; 4] {
-        [&self.record, &self.recalled, &self.recall, &self.approval]
+    pub fn ids(&self) -> [&str; 5] {
+        [&self.record, &self.recalled, &self.recall, &self.approval, &self.set]
     }
 
     /// The same, with ids of the same form that do not exist.
@@ -71,6 +73,7 @@ impl Subject {
             recalled: absent(&self.recalled),
             recall: absent(&self.recall),
             approval: absent(&self.approval),
+            set: absent(&self.set),
         }
     }
 }
@@ -138,7 +141,10 @@ impl Fixture {
 
         let waits = setup.ok(OWN, Operator, &["proposal", "share", &record, "--with", "CA"]).await;
         let shown = setup.ok(OWN, Operator, &["proposal", "show", &record]).await;
-        let subject = Subject { etag: text(&shown, "etag"), record, recalled, recall, approval: text(&waits, "id") };
+        let other = setup.draft_of(OWN, "POE, Pia", "The case for publication.").await;
+        let set = text(&setup.ok(OWN, Operator, &["proposal", "table", &record, &other]).await, "id");
+        let subject =
+            Subject { etag: text(&shown, "etag"), record, recalled, recall, approval: text(&waits, "id"), set };
         let agreed = agreed(&setup).await;
         let gaps = setup.ok(OWN, Operator, &["gaps", "--kind", "no_contribution", "--member", "CA"]).await;
         let gap = text(&gaps["gaps"][0], "id");

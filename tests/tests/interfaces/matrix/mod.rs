@@ -100,7 +100,8 @@ fn find_leak(fixture: &Fixture, method: &str, about: &Answer, absent: &Answer) -
         about = about.with(id, other);
     }
     // A call that creates something returns a new id and time each time, so its body is not compared.
-    let made = about.code == Code::Ok && !["Get", "List", "Fetch", "Explain"].iter().any(|verb| method.contains(verb));
+    let reads = ["Get", "List", "Fetch", "Explain", "Export"].iter().any(|verb| method.contains(verb));
+    let made = about.code == Code::Ok && about.left_out.is_none() && !reads;
     if made {
         about.body.clone_from(&absent.body);
     }

@@ -46,7 +46,7 @@ async fn add_uncleared_person(fixture: &Fixture, member: &str) {
 
 /// Adds approvals and drafts that are about hidden records. Returns all ids that an uncleared person must not learn.
 async fn add_related(fixture: &Fixture) -> Vec<String> {
-    let (setup, Subject { record, recall, recalled, approval, .. }) = (&fixture.setup, &fixture.subject);
+    let (setup, Subject { record, recall, recalled, approval, set, .. }) = (&fixture.setup, &fixture.subject);
     let because = ["--reason", "an order of a court"];
     let retain = [&["recall", "retain", record][..], &because].concat();
     let retained = id(&setup.ok(HOLDER, Operator, &retain).await);
@@ -57,7 +57,7 @@ async fn add_related(fixture: &Fixture) -> Vec<String> {
     let drafted = setup.ok(OWN, Operator, &["gaps", "--apply", "drafts", "--tier", "confidential"]).await;
     let drafted =
         drafted["drafts"].as_array().unwrap().iter().map(|draft| draft["proposal"].as_str().unwrap().to_owned());
-    let hidden = [record, recall, recalled, approval].map(String::clone);
+    let hidden = [record, recall, recalled, approval, set].map(String::clone);
     hidden.into_iter().chain([retained, cannot]).chain(drafted.filter(|id| !id.is_empty())).collect()
 }
 
@@ -66,7 +66,7 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
     let _lock = ONE_FEDERATION.lock().await;
     let mut fixture = Fixture::build().await;
     let hidden = add_related(&fixture).await;
-    assert!(hidden.len() > 6, "a gap was drafted, too: {hidden:?}");
+    assert!(hidden.len() > 7, "a gap was drafted, too: {hidden:?}");
     let link = serde_json::json!({
         "marking": { "tier": "official" }, "material": "document", "title": "A paper", "links": [fixture.subject.record],
     });
@@ -76,7 +76,7 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
         id(&fixture.setup.ok(OWN, Operator, &["evidence", "add", "--sha256", &digest, "-f", &description]).await);
 
     let ids: Vec<&str> = hidden.iter().map(String::as_str).collect();
-    let (mut wrong, mut refused_calls) = (Vec::new(), BTreeSet::new());
+    let (mut wrong, mut attempts) = (Vec::new(), BTreeSet::new());
     for party in [OWN, HOLDER] {
         add_uncleared_person(&fixture, party).await;
         let member: MemberId = party.parse().unwrap();
@@ -90,8 +90,9 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
                 let answer = call(&channel, rpc.name, message.clone()).await;
                 let absent = caller.request(rpc.name, &fixture.subject.absent());
                 let names_one = absent != message;
-                if names_one && answer.code != Code::Ok {
-                    refused_calls.insert((party, rpc.name, role));
+                if names_one {
+                    // A call for many items succeeds without those that it leaves out.
+                    attempts.insert((party, rpc.name, role, answer.code == Code::Ok));
                 }
                 if !rpc.roles.contains(&role) {
                     continue;
@@ -130,19 +131,20 @@ async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    every_attempt_says_what_was_asked_for(&mut fixture, refused_calls).await;
+    every_attempt_says_what_was_asked_for(&mut fixture, attempts).await;
 }
 
 /// This includes callers whose role may not call the method at all.
-async fn every_attempt_says_what_was_asked_for(fixture: &mut Fixture, asked: BTreeSet<(&str, &str, Role)>) {
-    assert!(asked.iter().any(|(.., role)| *role == Role::Auditor) && asked.len() > 40, "{asked:?}");
+async fn every_attempt_says_what_was_asked_for(fixture: &mut Fixture, asked: BTreeSet<(&str, &str, Role, bool)>) {
+    assert!(asked.iter().any(|(.., role, _)| *role == Role::Auditor) && asked.len() > 40, "{asked:?}");
     fixture.setup.federation.shut_down(Duration::from_secs(20)).await;
     let ids = fixture.subject.ids();
     for party in [OWN, HOLDER] {
         let records = stores::access_records(&fixture.setup.federation, party.parse().unwrap()).await.unwrap();
-        for (_, method, role) in asked.iter().filter(|(at, ..)| *at == party) {
+        for (_, method, role, is_allowed) in asked.iter().filter(|(at, ..)| *at == party) {
             let of = |who: &comity_core::SpiffeId| who.name() == UNCLEARED && who.role() == *role;
-            let refused = records.iter().filter(|r| r.outcome != Outcome::Allowed && r.action == *method);
+            let refused =
+                records.iter().filter(|r| (r.outcome == Outcome::Allowed) == *is_allowed && r.action == *method);
             let mut refused = refused.filter(|r| r.who.as_ref().is_some_and(of));
             let is_named = refused.any(|r| r.touched.iter().any(|touched| ids.contains(&touched.resource.as_str())));
             assert!(is_named, "{method} as {role} of {party}: the log does not say what was asked for");

@@ -81,6 +81,8 @@ pub struct Answer {
     pub body: Vec<u8>,
     reason: String,
     pub fields: Vec<String>,
+    /// Why a call for many items left out the one that it named. The answer may repeat its id.
+    pub left_out: Option<String>,
 }
 
 impl Answer {
@@ -93,6 +95,7 @@ impl Answer {
             body,
             reason: String::new(),
             fields: Vec::new(),
+            left_out: None,
         }
     }
 
@@ -107,6 +110,7 @@ impl Answer {
             body: Vec::new(),
             reason: details.error_info().map(|info| info.reason.clone()).unwrap_or_default(),
             fields: violations.into_iter().map(|violation| violation.field).collect(),
+            left_out: None,
         }
     }
 
@@ -124,6 +128,9 @@ impl Answer {
     /// The outcome as written in the table: `shows` if the answer contains any of these ids.
     pub fn outcome(&self, ids: &[&str]) -> String {
         let names = |id: &&str| !id.is_empty() && self.body.windows(id.len()).any(|part| part == id.as_bytes());
+        if let Some(reason) = &self.left_out {
+            return format!("left out {reason}");
+        }
         match (self.code, self.reason.as_str()) {
             (Code::Ok, _) if ids.iter().any(names) => "shows".to_owned(),
             (Code::Ok, _) => "ok".to_owned(),
@@ -160,10 +167,22 @@ fn sorted(headers: &MetadataMap) -> Vec<(String, String)> {
 /// Calls a method with these bytes.
 pub async fn call(channel: &Channel, method: &str, message: Vec<u8>) -> Answer {
     match tokio::time::timeout(DEADLINE, once(channel, method, message)).await {
-        Ok(Ok(answer)) => answer,
+        Ok(Ok(answer)) => Answer { left_out: left_out(method, &answer.body), ..answer },
         Ok(Err(status)) => Answer::refused(&status),
         Err(_) => Answer::refused(&Status::deadline_exceeded("no answer in time")),
     }
+}
+
+fn left_out(method: &str, body: &[u8]) -> Option<String> {
+    let reason = match method {
+        "SetService/TableProposals" | "SetService/CastVotes" | "SetService/AttachMeasures" => {
+            v1::RequestedSet::decode(body).unwrap().left_out.pop()?.reason
+        }
+        "SetService/AcknowledgeBallots" => v1::AcknowledgeBallotsResponse::decode(body).unwrap().left_out.pop()?.reason,
+        "RecordService/SaveDrafts" => v1::SaveDraftsResponse::decode(body).unwrap().drafts.pop()?.refusal,
+        _ => None,
+    };
+    reason.map(|reason| reason.code)
 }
 
 async fn once(channel: &Channel, method: &str, message: Vec<u8>) -> Result<Answer, Status> {

@@ -4,14 +4,16 @@
 use std::fs::{self, File, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::{Command, Output, Stdio};
 use std::time::Duration;
 
 use comity_cli::{Exit, NODE_PROCESS};
 use comity_core::Role::{self, Approver, Auditor, Operator};
 use comity_demo::federation::NodeProgram;
 use comity_testkit::{Need, need, wait_until};
+use comity_tests::drafts::draft_many;
 use comity_tests::federation::plan;
+use comity_tests::staff::Staff;
 use serde_json::Value;
 
 use crate::released::{Release, releases};
@@ -40,6 +42,7 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         release_as_a_lead(&setup, &proposal).await;
         exchange(&setup, "AU", "DE").await;
         old.commands_work_at(&setup, "CA").await;
+        old.take_part_in_a_set(&setup).await;
         for side in [OLD, NEW] {
             led_by(&mut setup, side).await;
             let subject = format!("Decided while {} leads", leader(&setup).await);
@@ -56,7 +59,7 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         decide(&setup, "DE", "Decided after an upgrade").await;
         exchange(&setup, "DE", "FR").await;
         let entries = setup.ok("FR", Operator, &["list", "list"]).await;
-        assert_eq!(entries["entries"].as_array().unwrap().len(), 3, "{entries}");
+        assert_eq!(entries["entries"].as_array().unwrap().len(), 5, "{entries}");
         for member in OLD.iter().chain(&NEW) {
             setup.verified(member).await;
             setup.ok(member, Auditor, &["audit", "verify"]).await;
@@ -106,12 +109,16 @@ impl Programs {
         setup
     }
 
-    /// Runs the released command, which must succeed.
-    pub(crate) fn run(&self, setup: &Setup, member: &str, role: Role, arguments: &[&str]) -> Value {
+    fn output(&self, setup: &Setup, member: &str, role: Role, arguments: &[&str]) -> Output {
         let mut command = Command::new(&self.comity);
         command.arg("--config").arg(setup.federation.contexts()).arg("--state").arg(setup.file_at("state-of-then"));
         command.args(["--context", &setup.context(member, role), "-o", "json"]).args(arguments).stdin(Stdio::null());
-        let output = command.output().unwrap();
+        command.output().unwrap()
+    }
+
+    /// Runs the released command, which must succeed.
+    pub(crate) fn run(&self, setup: &Setup, member: &str, role: Role, arguments: &[&str]) -> Value {
+        let output = self.output(setup, member, role, arguments);
         let message = String::from_utf8_lossy(&output.stderr);
         assert!(output.status.success(), "the released `comity {}`: {message}", arguments.join(" "));
         serde_json::from_slice(&output.stdout).unwrap()
@@ -134,6 +141,32 @@ impl Programs {
         run(Auditor, &["audit", "log", "--limit", "5"]);
         run(Auditor, &["audit", "verify"]);
         run(Role::Admin, &["node", "status"]);
+    }
+
+    /// Two subjects are tabled as a set. The new nodes vote on them as a set, and an old one votes on one ballot at a time.
+    async fn take_part_in_a_set(&self, setup: &Setup) {
+        let ids = draft_many(&Staff::of(&setup.federation, "CA".parse().unwrap()).unwrap(), 2).await.unwrap();
+        let requested = setup.ok("CA", Operator, &["proposal", "table", &ids[0], &ids[1]]).await;
+        let approve = ["approve", "yes", requested["id"].as_str().unwrap()];
+        // The old command cannot show the items.
+        let refused = self.output(setup, "CA", Approver, &approve);
+        let message = String::from_utf8_lossy(&refused.stderr);
+        assert!(!refused.status.success() && message.contains("has several items"), "{message}");
+        assert_eq!(setup.ok("CA", Approver, &approve).await["set"]["done"], 2);
+
+        let vote = ["ballot", "vote", "--all-open", "yes"];
+        for member in NEW {
+            assert_eq!(setup.approved(member, Operator, &vote).await["set"]["done"], 2);
+        }
+        setup.refused(Exit::Error, "FR", Operator, &vote, &["too old", "one id at a time"]).await;
+        setup.refused(Exit::Error, "FR", Operator, &["gaps", "draft"], &["upgrade"]).await;
+        let open = self.run(setup, "FR", Operator, &["ballot", "list", "--open"]);
+        for ballot in open["ballots"].as_array().unwrap() {
+            let ballot = ballot["id"].as_str().unwrap();
+            let asked = self.run(setup, "FR", Operator, &["ballot", "vote", ballot, "yes"]);
+            self.run(setup, "FR", Approver, &["approve", "yes", asked["id"].as_str().unwrap()]);
+            setup.ballot("CA", ballot, |ballot| ballot["state"] == "adopted").await;
+        }
     }
 }
 

@@ -1,5 +1,7 @@
 //! The calls that read and decide approvals.
 
+use std::collections::BTreeSet;
+
 use comity_core::approval::ApprovalId;
 use comity_core::dsse::EnvelopeSignature;
 use comity_proto::v1;
@@ -8,7 +10,8 @@ use crate::answer::approval::{Approval, ApprovalFilter};
 use crate::connection::Node;
 use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
-use crate::signing::signature_to_proto;
+use crate::signing::{ItemSignature, signature_to_proto};
+use crate::wire::item_number;
 
 impl Approval {
     pub async fn get(node: &Node, id: &ApprovalId) -> Result<Self, CallError> {
@@ -31,6 +34,7 @@ impl Approval {
     }
 
     /// Approves an action, which the node then carries out. It refuses if `etag` is not that of the current details.
+    /// For a set, use [`Self::approve_set`].
     pub async fn approve(
         node: &Node,
         id: &ApprovalId,
@@ -44,6 +48,29 @@ impl Approval {
             signature: signature.map(signature_to_proto),
             etag: etag.to_owned(),
             request_id: node.request_id(),
+            // Says that this client can show a policy for several partners.
+            set: signature.is_none().then(v1::SetDecision::default),
+        };
+        Self::read(node.approvals().decide_approval(request).await?)
+    }
+
+    /// Approves a set without the items whose numbers are `struck`. A long set is answered as running: call [`Self::get`] until it
+    /// has another state.
+    pub async fn approve_set(
+        node: &Node,
+        id: &ApprovalId,
+        etag: &str,
+        struck: &BTreeSet<usize>,
+        signatures: &[ItemSignature],
+    ) -> Result<Self, CallError> {
+        let struck = struck.iter().copied().map(item_number).collect();
+        let request = v1::DecideApprovalRequest {
+            id: id.to_string(),
+            approve: true,
+            etag: etag.to_owned(),
+            request_id: node.request_id(),
+            set: Some(v1::SetDecision { struck, signatures: signatures.iter().map(ItemSignature::to_proto).collect() }),
+            ..Default::default()
         };
         Self::read(node.approvals().decide_approval(request).await?)
     }
@@ -58,7 +85,14 @@ impl Approval {
     pub async fn sign(node: &Node, id: &ApprovalId, signature: &EnvelopeSignature) -> Result<Self, CallError> {
         // No request id: signing again changes nothing, and a fixed id belongs to the call that requested the approval.
         let signature = Some(signature_to_proto(signature));
-        let request = v1::SignApprovalRequest { id: id.to_string(), signature, request_id: String::new() };
+        let request = v1::SignApprovalRequest { id: id.to_string(), signature, ..Default::default() };
+        Self::read(node.approvals().sign_approval(request).await?)
+    }
+
+    /// Adds the author's own signatures to a set.
+    pub async fn sign_set(node: &Node, id: &ApprovalId, signatures: &[ItemSignature]) -> Result<Self, CallError> {
+        let item_signatures = signatures.iter().map(ItemSignature::to_proto).collect();
+        let request = v1::SignApprovalRequest { id: id.to_string(), item_signatures, ..Default::default() };
         Self::read(node.approvals().sign_approval(request).await?)
     }
 

@@ -95,6 +95,7 @@ async fn list_ballots(
         state: filter.state.map_or(v1::BallotState::Unspecified, v1::BallotState::from).into(),
         missed_only: filter.missed_only,
         proposals: filter.proposals.iter().map(ToString::to_string).collect(),
+        with_texts: false,
     };
     let page = node.ballots().list_ballots(request).await?.into_inner();
     Ok((page.ballots.into_iter().map(Ballot::read).collect::<Result<_, _>>()?, page.next_page_token))

@@ -1,6 +1,6 @@
 //! Says what an approval does at once, and what cannot be undone.
 
-use comity_core::action::ActKind;
+use comity_core::action::{ActKind, SetKind};
 use comity_core::approval::Details;
 use comity_core::reached::Reached;
 
@@ -24,6 +24,10 @@ texts! { struct Words {
     publish: "if approved, this is published for everybody at once and stays in the history. It cannot be undone.", "en cas d’approbation, ceci est publié immédiatement pour tous et reste dans l’historique. C’est irrévocable.";
     recall: "if approved, everybody who ever received it is asked at once to destroy their copy. This cannot be undone.", "en cas d’approbation, tous ceux qui l’ont reçu un jour sont priés immédiatement de détruire leur copie. C’est irrévocable.";
     policy: "if approved, {} may see from now on what the new text permits, and receives at once what is shared with it already. You can change the text again, not unsend what was received.", "en cas d’approbation, {} peut désormais voir ce que le nouveau texte permet, et reçoit immédiatement ce qui lui est déjà partagé. Vous pourrez modifier le texte, pas annuler ce qui a été reçu.";
+    policies: "if approved, all these partners may see from now on what the new text permits, and receive at once what is shared with them already: {}. It replaces the whole policy of each. You can change the texts again, not unsend what was received.", "en cas d’approbation, tous ces partenaires peuvent désormais voir ce que le nouveau texte permet, et reçoivent immédiatement ce qui leur est déjà partagé : {}. Il remplace toute la politique de chacun. Vous pourrez modifier les textes, pas annuler ce qui a été reçu.";
+    set_table: "if approved, all states receive at once the text of each item that is not struck, and decide on each. You can withdraw a ballot; they will have read it.", "en cas d’approbation, tous les États reçoivent immédiatement le texte de chaque élément non écarté, et décident de chacun. Vous pourrez retirer un scrutin ; ils l’auront lu.";
+    set_vote: "if approved, all states learn at once your state’s vote on each item that is not struck. A vote can be the one that decides, and a decision cannot be undone by changing the vote.", "en cas d’approbation, tous les États apprennent immédiatement le vote de votre État sur chaque élément non écarté. Un vote peut être décisif, et une décision n’est pas annulée en changeant de vote.";
+    set_measures: "if approved, each measure that is not struck is published for everybody at once. It can be ended later, and stays in the history.", "en cas d’approbation, chaque mesure non écartée est publiée immédiatement pour tous. Elle pourra être levée plus tard, et reste dans l’historique.";
     people: "if approved, your colleagues see at once what their new clearances permit. You can change them again; what was read stays read.", "en cas d’approbation, vos collègues voient immédiatement ce que leurs nouvelles habilitations permettent. Vous pourrez les modifier ; ce qui a été lu reste lu.";
     keys: "if approved, all states accept these keys for yours at once, and no longer the old ones. Read what is decided with your administrator.", "en cas d’approbation, tous les États acceptent immédiatement ces clés pour le vôtre, et plus les anciennes. Lisez ce qui est décidé avec votre administrateur.";
     declare_loss: "if approved, the gap in your access log is declared permanently, and all states see it. This cannot be undone.", "en cas d’approbation, la lacune de votre journal des accès est déclarée définitivement, et tous les États la voient. C’est irrévocable.";
@@ -63,6 +67,10 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::EndMeasure(_) | ActKind::Review => words.publish.to_owned(),
         ActKind::Recall | ActKind::RecallLost => words.recall.to_owned(),
         ActKind::Policy => fill(words.policy, &[&party_names(language, &act.parties)]),
+        ActKind::Policies => fill(words.policies, &[&party_names(language, &act.parties)]),
+        ActKind::Set(SetKind::Table) => words.set_table.to_owned(),
+        ActKind::Set(SetKind::Vote(_)) => words.set_vote.to_owned(),
+        ActKind::Set(SetKind::Measure) => words.set_measures.to_owned(),
         ActKind::People => words.people.to_owned(),
         ActKind::Keys => words.keys.to_owned(),
         ActKind::DeclareLoss => words.declare_loss.to_owned(),

@@ -5,6 +5,7 @@ use comity_core::approval::ApprovalId;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
 
+use super::set_decision;
 use crate::page::Done;
 use crate::problem::Problem;
 use crate::signatures;
@@ -20,6 +21,8 @@ texts! { struct Words {
     withdrawn: "Withdrawn. Nobody decides it any more: {}", "Retiré. Personne n’en décide plus : {}";
     failed: "Approved, but it could not be carried out: {}", "Approuvé, mais l’exécution a échoué : {}";
     undecided: "The node does not confirm a decision yet: {}", "Le nœud ne confirme pas encore de décision : {}";
+    set_approved: "Approved. The result of each item is below: {}", "Approuvé. Le résultat de chaque élément figure ci-dessous : {}";
+    set_running: "Approved. It is being carried out, also if you leave this page: {}", "Approuvé. L’exécution est en cours, même si vous quittez cette page : {}";
     no_effect: "Approved, but it had no effect: {}", "Approuvé, mais sans effet : {}";
 } }
 
@@ -45,6 +48,8 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
     }
     let id: ApprovalId = visit.parsed_id("id")?;
     let approval = match approve {
+        // Only the form of a set has this field.
+        true if visit.typed.raw("struck").is_some() => set_decision::approve(visit, &id).await?,
         true => {
             Approval::approve(visit.node(), &id, visit.typed("etag"), signature(visit, &id).await?.as_ref()).await?
         }
@@ -55,6 +60,8 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
     // The page of the approval says why.
     let (start, own) = ("/".to_owned(), format!("/approvals/{id}"));
     let (to, text) = match approval.state {
+        ApprovalState::Done if approval.set.is_some() => (own, words.set_approved),
+        ApprovalState::Running if approval.set.is_some() => (own, words.set_running),
         ApprovalState::Done if has_no_effect => (own, words.no_effect),
         ApprovalState::Done => (start, words.approved),
         ApprovalState::Refused => (start, words.refused),

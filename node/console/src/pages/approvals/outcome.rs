@@ -53,6 +53,9 @@ texts! { struct Words {
     cannot_comply: "{} is notified that its recall of {} cannot be complied with.", "Ce partenaire ({}) est informé que son rappel de {} ne peut pas être exécuté.";
     policy: "Version {} of the policy for {} came into force.", "La version {} de la politique pour ce partenaire est entrée en vigueur : {}.";
     copy_not_written: "Its copy on the node’s disk was not written: tell your administrator.", "Sa copie sur le disque du nœud n’a pas été écrite : prévenez votre administrateur.";
+    policies: "The policy came into force for {}.", "La politique est entrée en vigueur pour ces partenaires : {}.";
+    copies_not_written: "Not all copies on the node’s disk were written: tell your administrator.", "Les copies sur le disque du nœud n’ont pas toutes été écrites : prévenez votre administrateur.";
+    set: "Done: {}. Not done: {}. Struck: {}.", "Exécutés : {}. Non exécutés : {}. Écartés : {}.";
     clearances: "Version {} of the clearances came into force.", "La version {} des habilitations est entrée en vigueur.";
     loss_declared: "The loss is declared. Partners still hold their copies of lost records, and these can be recalled.", "La perte est déclarée. Les partenaires détiennent encore leurs copies des dossiers perdus, qui peuvent être rappelées.";
     serving: "The node was serving again.", "Le nœud a repris son service.";
@@ -81,7 +84,7 @@ pub(crate) fn of(language: Language, approval: &Approval) -> Option<String> {
     })
 }
 
-fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
+pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
     let words = Words::of(language);
     let one = |text: &str, values: &[&str]| vec![fill(text, values)];
     let name = |party: &MemberId| language.member(party.as_str()).to_owned();
@@ -156,6 +159,13 @@ fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         Outcome::PolicyApplied { party, version, is_copy_written } => {
             let but = (!is_copy_written).then(|| words.copy_not_written.to_owned());
             one(words.policy, &[&version.to_string(), &name(party)]).into_iter().chain(but).collect()
+        }
+        Outcome::PoliciesApplied { parties, are_copies_written } => {
+            let but = (!are_copies_written).then(|| words.copies_not_written.to_owned());
+            one(words.policies, &[&party_names(language, parties)]).into_iter().chain(but).collect()
+        }
+        Outcome::SetCarriedOut { done, not_done, struck } => {
+            one(words.set, &[&done.to_string(), &not_done.to_string(), &struck.to_string()])
         }
         Outcome::ClearancesApplied { version } => one(words.clearances, &[&version.to_string()]),
         Outcome::LossDeclared { node, .. } => {

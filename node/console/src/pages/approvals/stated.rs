@@ -54,7 +54,11 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
         | Action::Log(LogAction::DeclareLoss { reason, .. }) => vec![fact("reason", reason)],
         // These are shown as a change.
         Action::Record(RecordAction::Custody { .. })
-        | Action::Policy(PolicyAction::Policy { .. } | PolicyAction::People { .. }) => Vec::new(),
+        | Action::Policy(PolicyAction::Policy { .. } | PolicyAction::Policies(_) | PolicyAction::People { .. }) => {
+            Vec::new()
+        }
+        // Each item has details of its own.
+        Action::Set(_) => Vec::new(),
     };
     details.statement.iter().map(|text| fact("proposer_says", text)).chain(facts).collect()
 }

@@ -11,6 +11,9 @@ pub(crate) fn state(language: Language, approval: &Approval) -> Cell {
     let (text, tone) = match approval.state {
         ApprovalState::Pending => (words.pending, Tone::Waiting),
         ApprovalState::Running => (words.running, Tone::Waiting),
+        ApprovalState::Done if approval.set.as_ref().is_some_and(|set| set.done < set.items) => {
+            (words.partly_done, Tone::Waiting)
+        }
         ApprovalState::Done => (words.done, Tone::Calm),
         ApprovalState::Refused if approval.is_withdrawn() => (words.withdrawn, Tone::Calm),
         ApprovalState::Refused => (words.refused, Tone::Alarm),

@@ -12,6 +12,7 @@ texts! { pub(super) struct Words {
     pending: "pending", "en attente";
     running: "is being carried out", "en cours d’exécution";
     done: "approved and done", "approuvé et exécuté";
+    partly_done: "approved and partly done", "approuvé et exécuté en partie";
     refused: "refused", "refusé";
     withdrawn: "withdrawn", "retiré";
     failed: "approved, but it failed", "approuvé, mais l’exécution a échoué";

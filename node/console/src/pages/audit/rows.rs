@@ -16,6 +16,7 @@ use crate::texts::{fill, texts};
 texts! { struct Words {
     answer: "What the log says", "Ce que dit le journal";
     who: "Who", "Qui";
+    group: "Group of partners @{}", "Groupe de partenaires @{}";
     what: "What it is about", "Objet";
     done: "What was done", "Ce qui a été fait";
     tried: "What was tried", "Ce qui a été tenté";
@@ -166,6 +167,9 @@ fn named(language: Language, name: &str) -> Cell {
     let words = Words::of(language);
     if let Some(member) = name.strip_prefix("member/") {
         return fill(words.member, &[language.member(member)]).into();
+    }
+    if let Some(group) = name.strip_prefix("group/") {
+        return fill(words.group, &[group]).into();
     }
     if let Some(kind) = name.strip_prefix("rules/") {
         return fill(words.rule, &[kind_name(language, BallotKind::from_word(kind))]).into();

@@ -3,10 +3,10 @@
 use askama::Template;
 use comity_client::answer::{AccessLevel, Reached, Record, ShareRequest};
 use comity_core::MemberId;
+use comity_core::common_words::{common_words, in_public};
 use comity_core::document::{Document, SourcesBody};
 use comity_core::proposal::Proposal;
 
-use super::common_words::{common_words, in_public};
 use super::record::own_proposal;
 use crate::case::Case;
 use crate::marking::HighestMarking;

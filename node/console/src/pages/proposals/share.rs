@@ -2,9 +2,9 @@
 
 use askama::Template;
 use comity_client::answer::{AccessLevel, Record, ShareRequest};
+use comity_core::common_words::{common_words, in_public};
 use comity_core::{Marking, MemberId, RecordKind};
 
-use super::common_words::{common_words, in_public};
 use super::record::{form_etag, own_proposal};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};

@@ -2,12 +2,12 @@
 
 use askama::Template;
 use comity_client::answer::{ProposalStatus, Record, RecordFilter};
+use comity_core::common_words::{common_words, in_public};
 use comity_core::document::{ReadBody, SourcesBody};
 use comity_core::list::EntryId;
 use comity_core::marking::{Caveat, Marking};
 use comity_core::{RecordKind, Role};
 
-use super::common_words::{common_words, in_public};
 use super::conversation::{Conversation, conversation};
 use super::record::{names, record_of, shares, terms};
 use super::status::status_cell;

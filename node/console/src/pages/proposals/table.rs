@@ -2,11 +2,11 @@
 
 use askama::Template;
 use comity_client::answer::{Entry, EntryFilter, Record};
+use comity_core::common_words::{common_words, in_public};
 use comity_core::list::{EntryId, Motion};
 use comity_core::proposal::Proposal;
 use futures::future::try_join_all;
 
-use super::common_words::{common_words, in_public};
 use super::record::{form_etag, own_proposal};
 use crate::case::Case;
 use crate::marking::HighestMarking;

@@ -98,6 +98,9 @@ impl ListState {
         votes.extend(std::mem::take(&mut ballot.votes));
         ballot.votes = votes;
         self.open.remove(&ballot.number);
+        if let Some(proposal) = ballot.proposal() {
+            self.open_amendments.remove(&(proposal, ballot.number));
+        }
         self.matters.remove(&Matter::of(&ballot.motion));
         if let Some(open) = self.open_counts.get_mut(&ballot.proposer) {
             *open = open.saturating_sub(1);

@@ -17,6 +17,17 @@ use crate::rule::Rule;
 pub(super) const MAX_OPEN_BALLOTS: usize = 1_000;
 
 impl ListState {
+    /// Checks that a member can table a ballot after it has tabled `before` others.
+    ///
+    /// # Errors
+    /// It would have too many open ballots.
+    pub fn has_room_for_ballot(&self, member: MemberId, before: usize) -> Result<(), Refusal> {
+        if self.open_counts.get(&member).copied().unwrap_or(0) + before >= MAX_OPEN_BALLOTS {
+            return Err(Refusal::TooManyOpen { member, limit: MAX_OPEN_BALLOTS });
+        }
+        Ok(())
+    }
+
     pub(super) fn table(&mut self, table: &Table, step: &mut Step<'_>) -> Result<(), Refusal> {
         let (member, motion) = (table.member, &table.motion);
         let matter = Matter::of(motion);
@@ -24,9 +35,7 @@ impl ListState {
         if let Some(ballot) = standing.or_else(|| motion.proposal().and_then(|proposal| self.adopted.get(&proposal))) {
             return Err(Refusal::AlreadyTabled(*ballot));
         }
-        if self.open_counts.get(&member).is_some_and(|open| *open >= MAX_OPEN_BALLOTS) {
-            return Err(Refusal::TooManyOpen { member, limit: MAX_OPEN_BALLOTS });
-        }
+        self.has_room_for_ballot(member, 0)?;
         // INVARIANT: a digest belongs to one ballot, so that the text of an adopted ballot is never erased with that of a rejected one.
         if self.digests.contains(&table.public_part) {
             return Err(Refusal::TextReused);
@@ -63,6 +72,9 @@ impl ListState {
         };
         *self.open_counts.entry(member).or_default() += 1;
         self.open.insert(number, id);
+        if let Motion::Amend { proposal, .. } = motion {
+            self.open_amendments.insert((*proposal, number), id);
+        }
         self.matters.insert(matter, id);
         self.digests.insert(table.public_part);
         self.tabled.push(id);

@@ -194,12 +194,16 @@ impl Measure {
     /// Adds to `v` why a new measure cannot be submitted, under any version of the rules.
     pub fn check_new(&self, field: &str, v: &mut Violations) {
         self.check(field, v);
-        for (i, imposed) in self.imposes.iter().enumerate().filter(|(_, imposed)| !Self::is_kind(imposed)) {
+        Self::check_kinds(&self.imposes, field, v);
+        self.check_until(field, v);
+    }
+
+    pub(crate) fn check_kinds(imposes: &[Slug], field: &str, v: &mut Violations) {
+        for (i, imposed) in imposes.iter().enumerate().filter(|(_, imposed)| !Self::is_kind(imposed)) {
             let known = "expected one such as asset_freeze or travel_ban";
             let problem = format!("`{imposed}` is no known kind of measure: {known}");
             v.push(format!("{field}.imposes[{i}]"), FieldProblem::Invalid.explained(problem));
         }
-        self.check_until(field, v);
     }
 
     /// Adds to `v` why the measure could never be in force. From version 2 of the rules on, every node refuses such a measure. Version 1
@@ -243,10 +247,14 @@ impl Measure {
         if let Some(reference) = &self.reference {
             check_text(v, &format!("{field}.reference"), reference, Subject::TEXT_MAX_CHARS);
         }
-        if !(1..=Self::MAX_IMPOSED).contains(&self.imposes.len()) {
+        Self::check_imposed_count(&self.imposes, field, v);
+    }
+
+    pub(crate) fn check_imposed_count(imposes: &[Slug], field: &str, v: &mut Violations) {
+        if !(1..=Self::MAX_IMPOSED).contains(&imposes.len()) {
             v.push(
                 format!("{field}.imposes"),
-                FieldProblem::none_or_too_many(self.imposes.len(), Self::MAX_IMPOSED)
+                FieldProblem::none_or_too_many(imposes.len(), Self::MAX_IMPOSED)
                     .explained(format!("expected 1 to {}, such as asset_freeze", Self::MAX_IMPOSED)),
             );
         }

@@ -4,13 +4,13 @@ use std::collections::HashSet;
 use std::ops::Range;
 
 /// A word in the form in which it is compared, and its place in the text, in bytes.
-pub(crate) type Word = (String, Range<usize>);
+pub type Word = (String, Range<usize>);
 /// One way to divide a text into words.
-pub(crate) type Division = fn(&str) -> Vec<Word>;
+pub type Division = fn(&str) -> Vec<Word>;
 
 /// Sequences with a certain number of words, in the form in which they are compared.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct WordRuns {
+pub struct WordRuns {
     length: usize,
     /// A sequence counts if any of these finds it.
     divisions: &'static [Division],
@@ -19,11 +19,7 @@ pub(crate) struct WordRuns {
 
 impl WordRuns {
     /// All sequences in some texts.
-    pub(crate) fn of<'a>(
-        length: usize,
-        divisions: &'static [Division],
-        texts: impl IntoIterator<Item = &'a str>,
-    ) -> Self {
+    pub fn of<'a>(length: usize, divisions: &'static [Division], texts: impl IntoIterator<Item = &'a str>) -> Self {
         let empty = Self { length, divisions, runs: HashSet::new() };
         let runs = texts.into_iter().flat_map(|text| empty.runs_in(text)).map(|(run, _)| run).collect();
         Self { runs, ..empty }
@@ -31,12 +27,12 @@ impl WordRuns {
 
     /// Keeps only the sequences that the other texts have too.
     #[must_use]
-    pub(crate) fn common_with(self, other: &Self) -> Self {
+    pub fn common_with(self, other: &Self) -> Self {
         Self { runs: self.runs.intersection(&other.runs).cloned().collect(), ..self }
     }
 
     /// The places of the sequences in a text, in bytes. Places that touch are joined.
-    pub(crate) fn places_in(&self, text: &str) -> Vec<Range<usize>> {
+    pub fn places_in(&self, text: &str) -> Vec<Range<usize>> {
         let mut places: Vec<Range<usize>> = Vec::new();
         if self.runs.is_empty() {
             return places;
@@ -68,7 +64,7 @@ impl WordRuns {
 }
 
 /// The words of a text, split at spaces and unchanged.
-pub(crate) fn between_spaces(text: &str) -> Vec<Word> {
+pub fn between_spaces(text: &str) -> Vec<Word> {
     let (mut words, mut begin) = (Vec::new(), None);
     for (at, c) in text.char_indices().chain([(text.len(), ' ')]) {
         match begin {

@@ -1,8 +1,8 @@
 //! Finds words that the public part has in common with the secret parts.
 
-use comity_core::proposal::Proposal;
 use serde_json::Value;
 
+use crate::proposal::Proposal;
 use crate::word_runs::{Division, Word, WordRuns, between_spaces};
 
 /// With this many equal words, it is hardly a coincidence.
@@ -11,7 +11,7 @@ const RUN: usize = 8;
 const DIVISIONS: &[Division] = &[at_spaces, at_punctuation];
 
 /// The sequences of words that are both in the public part and in the assessment or the sources.
-pub(crate) fn common_words(proposal: &Proposal) -> WordRuns {
+pub fn common_words(proposal: &Proposal) -> WordRuns {
     let mut public = Vec::new();
     collect(&serde_json::to_value(proposal.public_part()).unwrap_or_default(), &mut public);
     let sources =
@@ -21,7 +21,7 @@ pub(crate) fn common_words(proposal: &Proposal) -> WordRuns {
 }
 
 /// The same sequences, as the public part has them.
-pub(crate) fn in_public(proposal: &Proposal, common: &WordRuns) -> Vec<String> {
+pub fn in_public(proposal: &Proposal, common: &WordRuns) -> Vec<String> {
     let mut public = Vec::new();
     collect(&serde_json::to_value(proposal.public_part()).unwrap_or_default(), &mut public);
     let found = public.iter().flat_map(|text| common.places_in(text).into_iter().filter_map(move |at| text.get(at)));
@@ -75,9 +75,9 @@ fn is_accent(c: char) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use comity_core::marking::{Marking, Tier};
-    use comity_core::proposal::Source;
-    use comity_core::subject::{Subject, SubjectKind};
+    use crate::marking::{Marking, Tier};
+    use crate::proposal::Source;
+    use crate::subject::{Subject, SubjectKind};
 
     use super::*;
 

@@ -1,0 +1,204 @@
+//! Reads the cells of one row as values, and collects what is wrong with them.
+
+use comity_core::edtf::DateRange;
+use comity_core::list::Measure;
+use comity_core::proposal::{Involvement, MeasureSought};
+use comity_core::subject::{CountryCode, Identifier, Slug, SubjectKind, is_rounded};
+
+use super::field::Field;
+use super::map::Column;
+use super::problem::CellProblem;
+use crate::countries;
+use crate::dates::{DayOrder, Evidence};
+use crate::element::stated;
+use crate::grid::{Grid, GridRow};
+use crate::text::{clean, number_as_issued, word};
+
+/// What spreadsheets show for a formula that failed.
+const FORMULA_ERRORS: [&str; 7] = ["#N/A", "#NAME?", "#REF!", "#VALUE!", "#DIV/0!", "#NUM!", "#NULL!"];
+
+/// A column that is mapped to a field.
+pub(super) struct ReadColumn<'a> {
+    pub(super) column: &'a Column,
+    pub(super) field: Field,
+    /// For a column of dates, if it is known.
+    pub(super) order: Option<DayOrder>,
+}
+
+/// The cells of a row.
+pub(super) struct Cells<'a> {
+    grid: &'a Grid,
+    columns: &'a [ReadColumn<'a>],
+    row: &'a GridRow,
+    problems: Vec<(Option<&'a Column>, String)>,
+}
+
+impl<'a> Cells<'a> {
+    pub(super) fn new(grid: &'a Grid, columns: &'a [ReadColumn<'a>], row: &'a GridRow) -> Self {
+        let has_error = |read: &&ReadColumn<'_>| {
+            row.cells.get(read.column.at).is_some_and(|cell| FORMULA_ERRORS.contains(&cell.as_str()))
+        };
+        let failed = columns.iter().filter(has_error);
+        let problems = failed.map(|read| (Some(read.column), "has a formula without a result".to_owned())).collect();
+        Self { grid, columns, row, problems }
+    }
+
+    pub(super) fn number(&self) -> u64 {
+        self.row.number
+    }
+
+    pub(super) fn is_blank(&self) -> bool {
+        Field::ALL.into_iter().all(|field| field == Field::Reference || self.filled(field).is_empty())
+    }
+
+    /// The cells of a field that have a value, from left to right.
+    fn filled(&self, field: Field) -> Vec<(&'a ReadColumn<'a>, &'a str)> {
+        let (columns, row) = (self.columns.iter().filter(|read| read.field == field), self.row);
+        columns.filter_map(|read| Some((read, known(row.cells.get(read.column.at)?)?))).collect()
+    }
+
+    /// The cells of a field in one line.
+    pub(super) fn joined(&self, field: Field, separator: &str) -> Option<String> {
+        let texts: Vec<String> = self.filled(field).into_iter().map(|(_, text)| clean(text, false)).collect();
+        Some(texts.join(separator)).filter(|text| !text.is_empty())
+    }
+
+    /// The cells of a field, each with its lines.
+    pub(super) fn prose(&self, field: Field) -> Vec<String> {
+        let cleaned = |text: &str| text.lines().map(|line| clean(line, false)).collect::<Vec<_>>().join("\n");
+        self.filled(field).into_iter().map(|(_, text)| cleaned(text)).collect()
+    }
+
+    pub(super) fn texts(&mut self, field: Field) -> Vec<String> {
+        self.values(field, &[], |text, _| Ok(text.to_owned()))
+    }
+
+    /// The different values of a field. Semicolons and line breaks separate them, and `separators` do so in a text that is not one value.
+    fn values<T: PartialEq>(
+        &mut self,
+        field: Field,
+        separators: &[&str],
+        read: impl Fn(&str, Option<DayOrder>) -> Result<T, String>,
+    ) -> Vec<T> {
+        /// More than a subject can have. The check of the draft reports that.
+        const VALUES_MAX: usize = 1_000;
+        let mut values = Vec::new();
+        for (ReadColumn { column, order, .. }, cell) in self.filled(field) {
+            for text in cell.split([';', '\n']).filter_map(known).take(VALUES_MAX).map(|text| clean(text, false)) {
+                let found = read(&text, *order).map(|value| vec![value]).or_else(|problem| {
+                    let divided = separators.iter().fold(text.clone(), |text, separator| text.replace(separator, ";"));
+                    let parts = divided.split(';').filter_map(known).take(VALUES_MAX);
+                    parts.map(|part| read(part, *order)).collect::<Result<Vec<T>, String>>().map_err(|_| problem)
+                });
+                match found {
+                    Ok(found) => found.into_iter().for_each(|value| push_new(&mut values, value)),
+                    Err(problem) => self.problems.push((Some(column), format!("`{}` {problem}", beginning(&text)))),
+                }
+            }
+        }
+        values
+    }
+
+    pub(super) fn kinds(&mut self) -> Vec<SubjectKind> {
+        self.values(Field::Kind, &[], |text, _| {
+            subject_kind(text).map_err(|expected| format!("is unknown: {expected}"))
+        })
+    }
+
+    pub(super) fn dates(&mut self) -> Vec<DateRange> {
+        let grid = self.grid;
+        self.values(Field::BirthDates, &[" or ", " ou "], |text, order| {
+            grid.date(text, order).ok_or_else(|| {
+                let is_ambiguous = Evidence::is_any(text) && grid.date(text, Some(DayOrder::DayFirst)).is_some();
+                match is_ambiguous {
+                    true => format!("may have the day or the month first: repeat this with {}", DayOrder::OPTIONS),
+                    false => "is not a date: expected one such as 1961-03-04, 4 March 1961 or circa 1961".to_owned(),
+                }
+            })
+        })
+    }
+
+    pub(super) fn countries(&mut self, field: Field) -> Vec<CountryCode> {
+        self.values(field, &[",", "/", " and ", " et "], |text, _| {
+            let country = countries::of_people(text).or_else(|| countries::by_code(&text.to_uppercase()));
+            country.ok_or_else(|| "is not a known country: expected its English name, or a code such as SY".to_owned())
+        })
+    }
+
+    pub(super) fn identifiers(&mut self, field: Field, kind: &str) -> Vec<Identifier> {
+        let Ok(kind) = kind.parse::<Slug>() else { return Vec::new() };
+        self.values(field, &[], |text, _| match number_as_issued(text).into_owned() {
+            value if is_rounded(&value) => {
+                Err("was rounded by a spreadsheet program: type it again as text".to_owned())
+            }
+            value => Ok(Identifier { kind: kind.clone(), value, country: None, scheme: None }),
+        })
+    }
+
+    pub(super) fn involvement(&mut self) -> Vec<Involvement> {
+        self.values(Field::Involvement, &[",", " and "], |text, _| {
+            word(text).parse::<Involvement>().map_err(|expected| format!("is unknown: {expected}"))
+        })
+    }
+
+    pub(super) fn measures(&mut self) -> Vec<MeasureSought> {
+        self.values(Field::Measures, &[",", " and "], |text, _| {
+            let kind = word(text).replace([' ', '-'], "_").parse::<Slug>().ok().filter(Measure::is_kind);
+            let unknown = || "is unknown: expected a measure such as asset freeze or travel ban".to_owned();
+            kind.map(|kind| MeasureSought { kind, note: None }).ok_or_else(unknown)
+        })
+    }
+
+    /// Adds a problem with the field's first filled cell, or else its first column.
+    pub(super) fn report(&mut self, field: Field, problem: String) {
+        let first = |field| self.columns.iter().find(|read| read.field == field);
+        let filled = self.filled(field).first().map(|(read, _)| *read);
+        let of_parts = first(Field::FamilyName).filter(|_| field == Field::Name);
+        self.problems.push((filled.or(first(field)).or(of_parts).map(|read| read.column), problem));
+    }
+
+    pub(super) fn into_problems(mut self) -> impl Iterator<Item = CellProblem> {
+        let row = self.row.number;
+        self.problems.sort_by_key(|(column, _)| column.map(|column| column.at));
+        self.problems.dedup();
+        let problems = self.problems.into_iter();
+        problems.map(move |(column, problem)| CellProblem { row, column: column.map(ToString::to_string), problem })
+    }
+}
+
+/// Reads a kind of subject as people write it: `Individual`, `Entity`, `Ship`.
+///
+/// # Errors
+/// What is expected.
+pub fn subject_kind(text: &str) -> Result<SubjectKind, &'static str> {
+    Ok(match word(text).replace(['_', '-'], " ").as_str() {
+        "person" | "individual" | "natural person" | "personne" | "personne physique" | "individu" => {
+            SubjectKind::Person
+        }
+        "organization" | "organisation" | "entity" | "company" | "legal person" | "legal entity" | "entité"
+        | "personne morale" | "unternehmen" => SubjectKind::Organization,
+        "vessel" | "ship" | "navire" | "schiff" => SubjectKind::Vessel,
+        "aircraft" | "aéronef" => SubjectKind::Aircraft,
+        "public body" | "government body" | "organisme public" => SubjectKind::PublicBody,
+        _ => return Err("expected person, organization, vessel, aircraft or public_body"),
+    })
+}
+
+/// `None` for what people write into a cell that has no value.
+fn known(text: &str) -> Option<&str> {
+    let is_filler = |text: &str| {
+        ["unknown", "not known", "none", "inconnu", "inconnue"].iter().any(|it| it.eq_ignore_ascii_case(text))
+    };
+    stated(text).filter(|text| !is_filler(text))
+}
+
+fn push_new<T: PartialEq>(values: &mut Vec<T>, value: T) {
+    if !values.contains(&value) {
+        values.push(value);
+    }
+}
+
+fn beginning(text: &str) -> String {
+    const SHOWN_CHARS: usize = 40;
+    text.chars().take(SHOWN_CHARS).chain(text.chars().nth(SHOWN_CHARS).map(|_| '…')).collect()
+}

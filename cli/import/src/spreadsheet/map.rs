@@ -1,0 +1,80 @@
+//! Says which column of a spreadsheet contains which field.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use serde::Deserialize;
+
+use super::field::Field;
+use super::problem::SpreadsheetError;
+use crate::grid::Grid;
+use crate::text::title;
+
+/// Fields by the headers of their columns. A column without a header is called `column F`. The default recognises the usual headers.
+#[derive(Debug, Clone, Default, Deserialize)]
+#[serde(from = "BTreeMap<String, Field>")]
+pub struct ColumnMap(Option<BTreeMap<String, (String, Field)>>);
+
+impl From<BTreeMap<String, Field>> for ColumnMap {
+    fn from(fields: BTreeMap<String, Field>) -> Self {
+        Self(Some(fields.into_iter().map(|(header, field)| (comparable(&header), (header, field))).collect()))
+    }
+}
+
+impl ColumnMap {
+    /// The field of the column with this header.
+    pub fn field(&self, header: &str) -> Option<Field> {
+        match &self.0 {
+            Some(fields) => fields.get(&comparable(header)).map(|(_, field)| *field),
+            None => Field::of_header(header),
+        }
+    }
+
+    /// The columns that have a header or a cell.
+    ///
+    /// # Errors
+    /// The map reads a column that the file lacks.
+    pub fn columns(&self, grid: &Grid) -> Result<Vec<Column>, SpreadsheetError> {
+        let is_filled = |at: usize| grid.rows.iter().any(|row| row.cells.get(at).is_some_and(|cell| !cell.is_empty()));
+        let column = |(at, header): (usize, &String)| {
+            let header = if header.is_empty() { format!("column {}", letters(at)) } else { title(header) };
+            Column { at, field: self.field(&header), header }
+        };
+        let headers = grid.header.iter().enumerate();
+        let columns: Vec<Column> =
+            headers.filter(|(at, header)| !header.is_empty() || is_filled(*at)).map(column).collect();
+        let present: Vec<String> = columns.iter().map(|column| comparable(&column.header)).collect();
+        let mapped = self.0.iter().flatten().filter(|(_, (_, field))| *field != Field::Ignore);
+        let missing: Vec<String> =
+            mapped.filter(|(key, _)| !present.contains(key)).map(|(_, (header, _))| title(header)).collect();
+        if missing.is_empty() { Ok(columns) } else { Err(SpreadsheetError::MissingColumns(missing)) }
+    }
+}
+
+/// A column of a spreadsheet.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Column {
+    /// From 0.
+    pub at: usize,
+    /// In one line.
+    pub header: String,
+    /// `None` if it is not mapped.
+    pub field: Option<Field>,
+}
+
+impl fmt::Display for Column {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let place = format!("column {}", letters(self.at));
+        if self.header == place { f.write_str(&place) } else { write!(f, "{place} ({})", self.header) }
+    }
+}
+
+fn comparable(header: &str) -> String {
+    title(header).to_lowercase()
+}
+
+/// `A` for 0, `AA` for 26.
+fn letters(at: usize) -> String {
+    let before = (at / 26).checked_sub(1).map(letters).unwrap_or_default();
+    before.chars().chain(('A'..='Z').nth(at % 26)).collect()
+}

@@ -1,0 +1,86 @@
+//! One item of a set, with its whole text.
+
+use comity_client::answer::{ItemState, SetItem};
+use comity_client::signing::ToSign;
+use comity_client::{Coded, Tabled, TabledText};
+use comity_core::action::CommandAction;
+use comity_core::approval::Details;
+use comity_core::outcome::Outcome;
+use serde_json::json;
+
+use super::{change, outcome};
+use crate::page::{Page, one_line};
+use crate::{documents, member_codes, wire};
+
+pub(super) fn show(page: &mut Page, item: &SetItem, of: usize, to_sign: Option<&ToSign>) {
+    page.heading(&format!("=== Item {} of {of}: {}", item.number, one_line(&item.name)));
+    page.field("id", &item.id);
+    page.fields("ATTENTION", attention(item));
+    if item.state != ItemState::Waiting {
+        page.field("result", result(item));
+    }
+    page.field("to be signed", to_sign.map(ToSign::in_words).unwrap_or_default());
+    // What is signed is shown from the command's own text, which was checked against its digest.
+    let signed = to_sign.and_then(|it| it.tabled.as_ref()).map(Tabled::text);
+    match (&item.details, &item.details_json) {
+        (Some(details), _) => show_details(page, details, signed, item.is_open()),
+        (None, Some(unknown)) => change::show_unknown(page, unknown),
+        (None, None) => page.prose("Its text is not available."),
+    }
+}
+
+fn show_details(page: &mut Page, details: &Details, signed: Option<&TabledText>, is_open: bool) {
+    match details.action.commands() {
+        [CommandAction::Table { amends, .. }] => {
+            page.field(
+                "tabled as",
+                amends.as_ref().map_or("a new entry".to_owned(), |it| format!("an amendment of {it}")),
+            );
+            let markings = details.records.iter().filter_map(|record| record.own_document());
+            page.fields("draft's marking", markings.map(|it| member_codes::banner_in_cell(&it.marking().to_string())));
+        }
+        [CommandAction::Vote { choice, reason, replaces, .. }] => {
+            page.field(
+                "vote",
+                format!("{choice}{}", if replaces.is_some() { ", replacing the current vote" } else { "" }),
+            );
+            page.field("reason", reason.as_deref().unwrap_or_default());
+            page.field("decides", details.motion.as_ref().map(ToString::to_string).unwrap_or_default());
+        }
+        // The entry's text is not decided here.
+        [CommandAction::AttachMeasure { measure, .. }] => return page.json(&json!({ "measure": measure })),
+        _ => page.json(&json!(details.action)),
+    }
+    if let Some(changed) = details.change.clone().filter(|change| change.before.is_some()) {
+        change::show_change(page, changed, is_open);
+    }
+    match (signed, details.new_text()) {
+        (Some(TabledText::Subject(part)), _) => documents::public_part(page, part),
+        (_, Some(part)) => documents::public_part(page, &part),
+        (_, None) => page.prose("The text is missing: it was erased, or has not arrived."),
+    }
+}
+
+pub(super) fn attention(item: &SetItem) -> impl Iterator<Item = String> {
+    item.attention.iter().map(|it| it.code.as_ref().map_or_else(|| it.english.clone(), ToString::to_string))
+}
+
+/// What became of an item, in one line.
+pub(super) fn result(item: &SetItem) -> String {
+    let words = item.outcome.as_ref().map(|outcome| match outcome {
+        Coded { code: Some(Outcome::Tabled { ballot }), .. } => {
+            format!("tabled as ballot {}", wire::digits(&ballot.to_string()))
+        }
+        outcome => outcome::coded_in_words(outcome),
+    });
+    let is_unconfirmed = item.outcome.as_ref().is_some_and(|outcome| outcome.code == Some(Outcome::Submitted));
+    match (item.state, words) {
+        _ if is_unconfirmed => {
+            "NOT CONFIRMED: it was submitted before its draft changed, and may still take effect".to_owned()
+        }
+        (ItemState::NotDone, Some(words)) => format!("NOT DONE: {words}"),
+        (ItemState::Done, Some(words)) => words,
+        (ItemState::Submitted, _) => "not confirmed yet: it may still take effect".to_owned(),
+        (state, _) => state.as_str().replace('_', " "),
+    }
+}

@@ -1,0 +1,152 @@
+//! `approve yes` for a set: strikes items, waits until the rest is carried out, and says what became of each.
+
+use std::time::Duration;
+
+use comity_client::answer::{Approval, ApprovalSet, ApprovalState, ItemState, SetItem};
+use comity_client::{Node, SetToSign};
+use comity_core::counted;
+use indicatif::{ProgressBar, ProgressStyle};
+
+use super::calls::{about, not_approved};
+use super::set_page::{SetView, items_table};
+use super::{item_page, outcome, seen, set_signing, strike, summary};
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::page::clean;
+use crate::session::Session;
+
+/// How often the node is asked about a set that it is carrying out.
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+pub(super) async fn approve(
+    session: &mut Session<'_>,
+    node: &Node,
+    approval: &Approval,
+    strike: &[String],
+    yes: bool,
+) -> Result<(), Failure> {
+    let repeat = |failure| strike::repeat_in(failure, &approval.id, strike);
+    let decided = decide(session, node, approval, strike, yes).await.map_err(repeat)?;
+    let reported = report(session, node, &decided).await;
+    if decided.state == ApprovalState::Pending { reported.map_err(repeat) } else { reported }
+}
+
+async fn decide(
+    session: &mut Session<'_>,
+    node: &Node,
+    approval: &Approval,
+    strike: &[String],
+    yes: bool,
+) -> Result<Approval, Failure> {
+    let id = &approval.id;
+    session.output.working("reading the items");
+    let items = SetItem::all(node, id).await.map_err(|error| about(id).refused(error))?;
+    let ids: Vec<_> = items.iter().map(|item| (item.number, item.id.as_str())).collect();
+    let struck = strike::numbers(strike, &ids).map_err(|problem| {
+        Failure::usage(format!("--strike: {problem}; nothing was approved")).next(format!("comity approve show {id}"))
+    })?;
+    let kept = items.iter().filter(|item| item.is_open() && !struck.contains(&item.number));
+    seen::ensure_items_shown(session, id, kept.clone())?;
+    let kept = kept.map(|item| (item.number, !item.attention.is_empty()));
+    if let Some(warning) = seen::shown_items(session, id).never_shown(kept) {
+        session.output.note(&warning);
+    }
+    let mut signatures = Vec::new();
+    if approval.needs_signature() {
+        let to_sign = SetToSign::check(node, approval, &items, &struck)?;
+        if !to_sign.commands().is_empty() {
+            signatures = set_signing::confirm_and_sign(session, node, &to_sign, yes)?;
+        }
+    }
+    session.output.working("approving");
+    let decided = Approval::approve_set(node, id, &approval.etag, &struck, &signatures).await;
+    finished(session, node, decided.map_err(|error| not_approved(id, error))?).await
+}
+
+/// Waits for as long as the node carries the set out.
+async fn finished(session: &mut Session<'_>, node: &Node, mut approval: Approval) -> Result<Approval, Failure> {
+    // Ends the line that shows the previous step.
+    session.output.flush()?;
+    let is_shown = session.output.can_draw_progress() && approval.state == ApprovalState::Running;
+    let bar = if is_shown { ProgressBar::new(0) } else { ProgressBar::hidden() };
+    let style = ProgressStyle::with_template("{bar:40} {pos} of {len}, {elapsed}; the node goes on if you stop this");
+    bar.set_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()));
+    while approval.state == ApprovalState::Running {
+        if let Some(set) = &approval.set {
+            bar.set_length(set.items.saturating_sub(set.struck) as u64);
+            bar.set_position((set.done + set.not_done) as u64);
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+        match Approval::get(node, &approval.id).await {
+            Ok(now) => approval = now,
+            Err(error) => {
+                bar.finish_and_clear();
+                session.output.note("the set is approved, and it is not known how far the node has carried it out");
+                let id = &approval.id;
+                return Err(about(id).refused(error).next(format!("comity approve show {id}")));
+            }
+        }
+    }
+    bar.finish_and_clear();
+    Ok(approval)
+}
+
+async fn report(session: &mut Session<'_>, node: &Node, approval: &Approval) -> Result<(), Failure> {
+    let id = &approval.id;
+    if approval.state != ApprovalState::Pending {
+        seen::forget(session, id);
+    }
+    let mut items = SetItem::without_texts(node, id).await.map_err(|error| {
+        session.output.note(&format!("{id}  {}: {}", approval.state, clean(&outcome::in_words(approval))));
+        about(id).refused(error).next(format!("comity approve show {id}"))
+    })?;
+    items.sort_by_key(|item| item.number);
+    let words = outcome::in_words(approval);
+    session.output.show(&SetView { approval, items: &items }, |style| {
+        // What was not done comes last, where it stays on the screen.
+        let mut rows: Vec<_> = items.iter().map(|item| (item, item_page::result(item))).collect();
+        rows.sort_by_key(|(item, _)| (item.state != ItemState::Done, item.state != ItemState::Struck));
+        let (summary, table) = (clean(&summary::of(approval)), items_table(style, "RESULT", rows));
+        format!("{id}  {}: {summary}\n{}\n\n{table}", approval.state, clean(&words))
+    })?;
+    let Some((exit, problem)) = failure(approval.state, &approval.set.clone().unwrap_or_default(), &words) else {
+        return Ok(());
+    };
+    let next = match approval.state {
+        ApprovalState::Pending => format!("comity node status, then  comity approve yes {id}: nothing is done twice"),
+        _ => format!("comity approve show {id}"),
+    };
+    Err(Failure::new(exit, format!("approval {id}: {problem}")).next(next))
+}
+
+/// `None` if everything was done that was not struck.
+fn failure(state: ApprovalState, set: &ApprovalSet, outcome: &str) -> Option<(Exit, String)> {
+    match state {
+        ApprovalState::Done if set.not_done == 0 => None,
+        ApprovalState::Pending => {
+            let open = set.items.saturating_sub(set.done + set.not_done + set.struck);
+            Some((
+                Exit::NoQuorum,
+                format!("{} done, {open} not confirmed yet: it waits again", counted(set.done, "item")),
+            ))
+        }
+        _ => Some((Exit::Error, format!("approved, and not all of it was carried out: {outcome}"))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_set_that_was_done_except_for_struck_items_succeeds() {
+        let exit = |state, done, not_done| {
+            let set = ApprovalSet { items: 4, done, not_done, struck: 1, ..ApprovalSet::default() };
+            failure(state, &set, "").map(|(exit, _)| exit)
+        };
+        assert_eq!(exit(ApprovalState::Done, 3, 0), None);
+        assert_eq!(exit(ApprovalState::Done, 2, 1), Some(Exit::Error));
+        assert_eq!(exit(ApprovalState::Failed, 0, 3), Some(Exit::Error));
+        assert_eq!(exit(ApprovalState::Pending, 1, 0), Some(Exit::NoQuorum));
+    }
+}

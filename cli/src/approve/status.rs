@@ -1,0 +1,64 @@
+//! The status of an approval: who requested it, who has signed, and what it waits for.
+
+use comity_client::answer::Approval;
+use comity_core::approval::ApprovalId;
+use serde::Serialize;
+
+use super::{outcome, summary};
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::output::Format;
+use crate::page::{Page, clean};
+use crate::session::Session;
+use crate::when;
+
+/// The beginning of an approval's page.
+pub(super) fn show(page: &mut Page, view: &Approval) {
+    page.heading(&format!("{}  {}", view.id, summary::of(view)));
+    page.field("kind", &view.kind_name);
+    page.field("status", view.state.as_str());
+    if view.set.is_none() {
+        page.field("about", &view.resource);
+    }
+    page.field("author", view.author.to_string());
+    page.field("requested", when::local(view.create_time));
+    page.field("decided by", view.decided_by.as_ref().map(ToString::to_string).unwrap_or_default());
+    page.field("decided", when::local(view.decide_time));
+    page.field("expires", when::local(view.expire_time));
+    page.field("outcome", outcome::in_words(view));
+    if view.signatures_needed > 0 {
+        let who = if view.signed_by.is_empty() { "nobody yet".to_owned() } else { view.signed_by.join(", ") };
+        page.field("signatures", format!("{} of {}: {who}", view.signed_by.len(), view.signatures_needed));
+    }
+}
+
+/// Says that an approval waits. `data` is what programs get.
+pub(super) fn report_pending(session: &mut Session<'_>, view: &Approval, data: &impl Serialize) -> Result<(), Failure> {
+    let waits = format!("waits for approval {0}: another person runs  comity approve yes {0}", view.id);
+    session.output.show(data, |_| format!("{}\n{waits}", clean(&summary::of(view))))?;
+    if session.output.format() != Format::Table {
+        session.output.note(&waits);
+    }
+    Ok(())
+}
+
+/// Tells an author without a signing key how to sign later.
+pub(super) fn note_unsigned(session: &mut Session<'_>, id: &ApprovalId) {
+    session.output.note(&format!(
+        "this member requires personal signatures, and the context names no signing key\nnext:  comity approve sign {id} \
+         with a context that names yours (comity context add ... --signing-key FILE)"
+    ));
+}
+
+/// The node wants the author to sign a command that the author did not request.
+pub(super) fn not_requested(id: &ApprovalId, words: &str) -> Failure {
+    let message = format!(
+        "approval {id}: the node asks to sign something other than what was requested: {words}; nothing was signed"
+    );
+    Failure::new(Exit::VerificationFailed, message).next(format!("comity approve no {id} --reason TEXT"))
+}
+
+pub(super) fn nothing_to_sign(id: &ApprovalId) -> Failure {
+    Failure::new(Exit::Conflict, format!("approval {id}: there is nothing to sign"))
+        .next(format!("comity approve show {id}"))
+}

@@ -1,0 +1,154 @@
+//! Which ballots a vote or an acknowledgement is for: those that are named, those in a file, or all open ones.
+
+use std::collections::BTreeSet;
+
+use clap::Args;
+use comity_client::answer::{Ballot, OpenBallots};
+use comity_core::MemberId;
+
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::{id_file, sets, typed};
+
+/// The fewest digits that name a ballot, and the digits of a whole id.
+const DIGITS_MIN: usize = 4;
+const DIGITS: usize = 64;
+
+/// The options that choose many ballots.
+#[derive(Debug, Clone, Default, Args)]
+pub(crate) struct ManyBallots {
+    /// All open listings and amendments; ballots of other kinds are named and left out
+    #[arg(long)]
+    all_open: bool,
+    /// Only the ballots in this file, one id on each line; `-` reads stdin
+    #[arg(short, long, value_name = "FILE")]
+    file: Option<String>,
+    /// Only those that these members tabled
+    #[arg(long, value_name = "MEMBER", value_delimiter = ',')]
+    from: Vec<MemberId>,
+    /// Without these ballots
+    #[arg(long, value_name = "BALLOT", value_delimiter = ',', value_parser = typed::ballot)]
+    except: Vec<String>,
+}
+
+/// What the command line names, before the node is called.
+#[derive(Debug)]
+pub(super) enum Named {
+    One(String),
+    Many(Chosen),
+}
+
+#[derive(Debug)]
+pub(super) struct Chosen {
+    /// Empty for all open ballots.
+    ids: Vec<String>,
+    from: Vec<MemberId>,
+    except: Vec<String>,
+}
+
+impl ManyBallots {
+    pub(super) fn with(self, typed: Vec<String>) -> Result<Named, Failure> {
+        let Self { all_open, file, from, except } = self;
+        if let ([one], false, None, [], []) = (typed.as_slice(), all_open, &file, from.as_slice(), except.as_slice()) {
+            return Ok(Named::One(one.clone()));
+        }
+        if let Some(first) = typed.first().filter(|_| all_open || file.is_some()) {
+            let message = format!(
+                "`{first}`: ids do not go with --all-open or --file; separate several after --except by commas"
+            );
+            return Err(Failure::usage(message));
+        }
+        if let Some(invalid) = typed.iter().chain(&except).find(|digits| !is_ballot(digits)) {
+            return Err(Failure::usage(format!(
+                "`{invalid}`: expected a ballot's id, or {DIGITS_MIN} or more of its first digits"
+            )));
+        }
+        let ids = match file {
+            Some(file) => {
+                id_file::read(&file, "a ballot's id", |cell| typed::ballot(cell).ok().filter(|it| is_ballot(it)))?
+            }
+            None if typed.is_empty() && !all_open => {
+                return Err(Failure::usage("name a BALLOT or several, or use --all-open or --file FILE")
+                    .next("comity ballot list --open"));
+            }
+            None => typed,
+        };
+        Ok(Named::Many(Chosen { ids, from, except }))
+    }
+}
+
+fn is_ballot(digits: &str) -> bool {
+    (DIGITS_MIN..=DIGITS).contains(&digits.len()) && digits.bytes().all(|byte| byte.is_ascii_hexdigit())
+}
+
+impl Chosen {
+    /// The ids, or their first digits, each once. The node says why it leaves one out. Only if there are too many for a set, those
+    /// for which `is_needless` holds are dropped here, and their number is returned.
+    pub(super) fn ids(
+        &self,
+        open: &OpenBallots,
+        is_needless: impl Fn(&Ballot) -> bool,
+    ) -> Result<(Vec<String>, usize), Failure> {
+        let mut ids = self.ids.clone();
+        if ids.is_empty() {
+            ids = open.all().iter().map(|ballot| ballot.id.to_string()).collect();
+        }
+        let whole = |digits: &str| open.find(digits).map_or_else(|| digits.to_owned(), |ballot| ballot.id.to_string());
+        let mut ids = without(ids, &self.except, whole)?;
+        ids.retain(|id| {
+            self.from.is_empty() || open.find(id).is_none_or(|ballot| self.from.contains(&ballot.proposer))
+        });
+        let before = ids.len();
+        let fits = |count| sets::ensure_fits(count, "ballots", "choose fewer with --from, --except or --file");
+        if fits(before).is_err() {
+            ids.retain(|id| !open.find(id).is_some_and(&is_needless));
+        }
+        fits(ids.len())?;
+        if ids.is_empty() {
+            let failure = Failure::new(Exit::Conflict, "no such ballot waits for this member; nothing was done");
+            return Err(failure.next("comity ballot list --open"));
+        }
+        let dropped = before - ids.len();
+        Ok((ids, dropped))
+    }
+}
+
+/// Removes duplicates and exceptions. `whole` completes the first digits of an id.
+///
+/// INVARIANT: an exception that removes nothing is refused, because it may be a typing error.
+fn without(mut ids: Vec<String>, except: &[String], whole: impl Fn(&str) -> String) -> Result<Vec<String>, Failure> {
+    let all: BTreeSet<String> = ids.iter().map(|id| whole(id)).collect();
+    if let Some(unknown) = except.iter().find(|digits| !all.contains(&whole(digits))) {
+        let message = format!("--except {unknown}: it does not name exactly one of these ballots; nothing was done");
+        return Err(Failure::usage(message).next("comity ballot list --open --each"));
+    }
+    let mut taken: BTreeSet<String> = except.iter().map(|digits| whole(digits)).collect();
+    ids.retain(|id| taken.insert(whole(id)));
+    Ok(ids)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn words(text: &str) -> Vec<String> {
+        text.split_whitespace().map(str::to_owned).collect()
+    }
+
+    #[test]
+    fn one_id_alone_is_not_a_set() {
+        let all_open = || ManyBallots { all_open: true, ..ManyBallots::default() };
+        assert!(matches!(ManyBallots::default().with(words("3f9a")), Ok(Named::One(_))));
+        assert!(matches!(ManyBallots::default().with(words("3f9a 3f9b")), Ok(Named::Many(_))));
+        assert!(matches!(all_open().with(Vec::new()), Ok(Named::Many(_))));
+        assert!(all_open().with(words("3f9a")).is_err() && ManyBallots::default().with(Vec::new()).is_err());
+        assert!(ManyBallots::default().with(words("3f9a no")).is_err());
+    }
+
+    #[test]
+    fn duplicates_count_once_and_an_exception_must_remove_a_ballot() {
+        let left = |except| without(words("aaaa bbbbbb aaaaaa cccc"), &words(except), |id| id[..1].repeat(6));
+        assert_eq!(left("bbbb").unwrap(), words("aaaa cccc"));
+        assert!(left("dddd").is_err());
+    }
+}

@@ -1,0 +1,130 @@
+//! One vote on many ballots, and the acknowledgement of many.
+
+use std::collections::BTreeSet;
+
+use comity_client::answer::{AcknowledgeError, Acknowledged, Ballot, OpenBallots, RequestedSet};
+use comity_client::{BallotAction, signing};
+use comity_core::counted;
+use comity_core::list::{BallotId, Choice, Command};
+use comity_core::reason::Reason;
+use comity_core::tabled_together::can_be_in_a_set;
+
+use super::chosen::Chosen;
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::page::{Style, table};
+use crate::session::Session;
+use crate::sets::{left_out_table, name_in_cell, set_refused};
+use crate::{approve, wire};
+
+/// The vote that is cast on each ballot.
+#[derive(Debug)]
+pub(super) struct Vote {
+    pub(super) choice: Choice,
+    pub(super) reason: String,
+    pub(super) correct: bool,
+}
+
+pub(super) async fn vote(session: &mut Session<'_>, chosen: &Chosen, vote: Vote, yes: bool) -> Result<(), Failure> {
+    let Vote { choice, reason, correct } = vote;
+    let node = session.node_for_long().await?;
+    session.output.working("reading the open ballots");
+    let open = OpenBallots::get(&node).await.map_err(|error| set_refused("ballots", error))?;
+    let has_voted = |ballot: &Ballot| !correct && ballot.vote_of(node.member()).is_some();
+    let (ids, dropped) = chosen.ids(&open, has_voted)?;
+    if dropped > 0 {
+        session
+            .output
+            .note(&format!("left out: {} on which this member has voted already", counted(dropped, "ballot")));
+    }
+    let ballots: Vec<&Ballot> = ids.iter().filter_map(|id| open.find(id)).collect();
+    let ended = ballots.iter().filter(|it| it.silence.is_some() && is_listing(it) && !has_voted(it)).count();
+    if choice == Choice::No && ended > 0 {
+        let ballots = counted(ended, "ballot");
+        session.confirm(
+            &format!("silence decides {ballots}: a no objects to each and ends it, which cannot be undone"),
+            "no",
+            yes,
+        )?;
+    }
+    session.output.working("checking each ballot");
+    let requested = RequestedSet::vote(&node, &ids, choice, &reason, correct).await;
+    let requested = requested.map_err(|error| set_refused("votes", error))?;
+    let asked: BTreeSet<BallotId> = ballots.iter().map(|ballot| ballot.id).collect();
+    let action = BallotAction::Vote { choice, reason, correct };
+    let is_asked =
+        |command: &Command| command.ballot().is_some_and(|id| asked.contains(&id) && action.matches(command, id));
+    approve::deferred_set(session, &node, requested, is_asked).await
+}
+
+pub(super) async fn acknowledge(session: &mut Session<'_>, chosen: &Chosen, yes: bool) -> Result<(), Failure> {
+    let node = session.node_for_long().await?;
+    let refused = |error| set_refused("acknowledgements", error);
+    session.output.working("reading the open ballots");
+    let open = OpenBallots::get(&node).await.map_err(refused)?;
+    let is_needless =
+        |ballot: &Ballot| ballot.silence.as_ref().is_none_or(|it| it.acknowledgement_of(node.member()).is_some());
+    let (ids, dropped) = chosen.ids(&open, is_needless)?;
+    if dropped > 0 {
+        session
+            .output
+            .note(&format!("left out: {} acknowledged already or decided by votes", counted(dropped, "ballot")));
+    }
+    session.output.working("acknowledging");
+    let answer = match (Acknowledged::send(&node, &ids).await, node.signing_key()) {
+        // Only the node knows whether the member requires personal signatures.
+        (Err(error), Some(path)) if error.reason() == Some(Reason::SignatureMissing) => {
+            let key = signing::load(path)?;
+            let id = signing::key_id(&key);
+            if session.output.can_ask() && !yes {
+                let listings: Vec<&Ballot> =
+                    ids.iter().filter_map(|id| open.find(id)).filter(|it| is_listing(it)).collect();
+                let rows = listings.iter().map(|it| row(&it.subject, &it.id.to_string(), &open)).collect();
+                let list = table(&session.output.style(), &["NAME", "BALLOT", "KIND", "PROPOSER"], rows);
+                session.output.note(&list);
+                session.confirm(
+                    &format!("your key {id} will sign {}", counted(listings.len(), "acknowledgement")),
+                    "sign",
+                    false,
+                )?;
+            } else {
+                session.output.note(&format!("signing with key {id}: each acknowledgement, checked against its text"));
+            }
+            session.output.working("acknowledging");
+            Acknowledged::send_signed(&node, &ids, &key).await.map_err(|error| match error {
+                AcknowledgeError::Call(error) => refused(error),
+                AcknowledgeError::Wrong(error) => error.into(),
+                AcknowledgeError::Random(error) => error.into(),
+            })?
+        }
+        (answer, _) => answer.map_err(refused)?,
+    };
+    session.output.show(&answer, |style| acknowledged_page(style, &answer, &open))?;
+    if answer.acknowledged.is_empty() {
+        return Err(Failure::new(Exit::Conflict, "everything was left out, so nothing was acknowledged"));
+    }
+    session
+        .output
+        .note("without a hold or an objection, this member now consents by silence\nnext:  comity ballot show BALLOT");
+    Ok(())
+}
+
+fn is_listing(ballot: &Ballot) -> bool {
+    ballot.tabling().is_some_and(|it| can_be_in_a_set(it.kind))
+}
+
+fn row(name: &str, id: &str, open: &OpenBallots) -> Vec<String> {
+    let about = open.find(id).map(|it| [it.kind.to_string(), it.proposer.to_string()]).unwrap_or_default();
+    [name_in_cell(name), wire::digits(id)].into_iter().chain(about).collect()
+}
+
+fn acknowledged_page(style: &Style, answer: &Acknowledged, open: &OpenBallots) -> String {
+    let rows = answer.acknowledged.iter().map(|item| row(&item.name, &item.id.to_string(), open));
+    let (done, left_out) = (answer.acknowledged.len(), answer.left_out.len());
+    let parts = [
+        (done > 0).then(|| table(style, &["ACKNOWLEDGED", "BALLOT", "KIND", "PROPOSER"], rows.collect())),
+        (left_out > 0).then(|| left_out_table(style, &answer.left_out)),
+        Some(format!("{} acknowledged, {left_out} left out", counted(done, "ballot"))),
+    ];
+    parts.into_iter().flatten().collect::<Vec<_>>().join("\n\n")
+}

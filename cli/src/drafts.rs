@@ -1,0 +1,57 @@
+//! The verbs of `comity proposal` for many drafts: `export`, `import` and `complete`.
+
+mod cell;
+mod columns;
+mod complete;
+mod edited_file;
+mod export;
+mod fields;
+mod import;
+mod moved;
+mod report;
+mod saving;
+mod selection;
+
+use clap::Subcommand;
+
+use crate::failure::Failure;
+use crate::session::Session;
+
+#[derive(Debug, Clone, Subcommand)]
+pub(crate) enum DraftsCommand {
+    /// Write this member's drafts to a spreadsheet, to edit them together
+    ///
+    /// The file has the highest marking of its drafts, and no assessments or sources. Only you can read it. The access
+    /// log records the export with each draft. Without a selection, all drafts and shared proposals are written.
+    #[command(
+        after_long_help = "Examples:\n  comity proposal export drafts.xlsx\n  comity proposal export drafts.csv --incomplete"
+    )]
+    Export(export::ExportOptions),
+    /// Store the edits of an exported spreadsheet, or make drafts of your own spreadsheet
+    ///
+    /// Only edited cells change a draft. All rows are checked first: if one is refused, nothing is stored. A row is
+    /// refused if its draft has changed since the export. Importing a file again changes nothing.
+    #[command(
+        after_long_help = "Examples:\n  comity proposal import drafts.xlsx --dry-run\n  comity proposal import drafts.xlsx\n  comity proposal import our-list.xlsx --map map.toml --tier restricted"
+    )]
+    Import(Box<import::ImportOptions>),
+    /// Give many drafts one statement of case and involvement, so that they can be tabled
+    ///
+    /// The statement comes first, and each draft keeps its own reasons after it. Repeating the command replaces the
+    /// statement. A draft that could still not be tabled is refused.
+    #[command(
+        after_long_help = "Examples:\n  comity proposal complete --incomplete --statement-file case.txt --involvement develops --dry-run\n  comity proposal complete --programme NPWMD --text SSRC --statement \"Works for the SSRC.\" --involvement associated"
+    )]
+    Complete(complete::CompleteOptions),
+}
+
+pub(crate) async fn run(command: DraftsCommand, session: &mut Session<'_>) -> Result<(), Failure> {
+    match command {
+        DraftsCommand::Export(options) => export::run(&options, session).await,
+        DraftsCommand::Import(options) => import::run(*options, session).await,
+        DraftsCommand::Complete(options) => complete::run(&options, session).await,
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,113 @@
+//! Has the node check all rows, stores them, and says what was done.
+
+use clap::Args;
+use comity_client::Node;
+use comity_client::answer::{DraftWrite, DraftWritten};
+use comity_core::counted;
+use comity_core::reason::Reason;
+use serde::Serialize;
+
+use super::report::{self, Row, RowResult};
+use super::selection::refused;
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::session::Session;
+
+#[derive(Debug, Clone, Copy, Args)]
+pub(super) struct SaveOptions {
+    /// Show the changes, and store nothing
+    #[arg(long)]
+    dry_run: bool,
+    /// Store the others if some drafts are refused
+    #[arg(long)]
+    skip_refused: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct SavedView<'a> {
+    /// Whether any row was stored.
+    is_stored: bool,
+    rows: &'a [Row],
+}
+
+pub(super) async fn save(
+    node: &Node,
+    mut rows: Vec<Row>,
+    options: SaveOptions,
+    session: &mut Session<'_>,
+) -> Result<(), Failure> {
+    session.output.working("checking the drafts");
+    let checked = DraftWrite::check_all(node, &writes(&rows)).await.map_err(refused)?;
+    note_results(&mut rows, checked);
+    let mut error = None;
+    if !options.dry_run && (options.skip_refused || count(&rows, RowResult::Refused) == 0) {
+        session.output.working("storing the drafts");
+        let saved;
+        (saved, error) = DraftWrite::save_all(node, &writes(&rows)).await;
+        note_results(&mut rows, saved);
+    }
+    let stored = rows.iter().filter(|row| row.is_stored).count();
+    let view = SavedView { is_stored: stored > 0, rows: &rows };
+    session.output.show(&view, |style| report::in_words(style, &rows, options.dry_run))?;
+    if let Some(error) = error {
+        let stored = counted(stored, "draft");
+        session
+            .output
+            .note(&format!("{stored} stored for certain; repeating the command stores the others, and none twice"));
+        return Err(refused(error));
+    }
+    session.output.note(&summary(&rows, stored));
+    if rows.iter().any(|row| row.is_stored && !row.withdrawn_from.is_empty()) {
+        session.output.note("a changed proposal is a draft, and partners do not have it until it is shared again");
+    }
+    match count(&rows, RowResult::Refused) {
+        0 => Ok(()),
+        refused => {
+            let is_conflict = |row: &Row| matches!(row.reason, Some(Reason::VersionChanged | Reason::RecordState));
+            let exit = if rows.iter().any(is_conflict) { Exit::Conflict } else { Exit::Error };
+            let has_others = rows.iter().any(|row| row.write.is_some() && !row.is_stored);
+            let advice = if has_others && !options.skip_refused {
+                ": correct that, or add --skip-refused to store the others"
+            } else {
+                ""
+            };
+            Err(Failure::new(exit, format!("{} refused{advice}", counted(refused, "draft"))))
+        }
+    }
+}
+
+fn writes(rows: &[Row]) -> Vec<&DraftWrite> {
+    rows.iter().filter_map(|row| row.write.as_ref()).collect()
+}
+
+/// `results` are in the order of [`writes`].
+fn note_results(rows: &mut [Row], results: Vec<DraftWritten>) {
+    for (row, result) in rows.iter_mut().filter(|row| row.write.is_some()).zip(results) {
+        match result {
+            DraftWritten::Valid => {}
+            DraftWritten::Stored(id) => (row.id, row.is_stored) = (Some(id), true),
+            DraftWritten::Existing(id) => {
+                row.id = Some(id);
+                row.leave(RowResult::ImportedBefore);
+            }
+            DraftWritten::Refused { reason, message } => row.refuse(reason, message),
+        }
+    }
+}
+
+fn count(rows: &[Row], result: RowResult) -> usize {
+    rows.iter().filter(|row| row.result == result).count()
+}
+
+fn summary(rows: &[Row], stored: usize) -> String {
+    let counts = [
+        (stored, "stored"),
+        (writes(rows).len() - stored, "to store"),
+        (count(rows, RowResult::Unchanged), "unchanged"),
+        (count(rows, RowResult::Duplicate) + count(rows, RowResult::ImportedBefore), "skipped"),
+        (count(rows, RowResult::Refused), "refused"),
+    ];
+    let counts: Vec<String> =
+        counts.iter().filter(|(count, _)| *count > 0).map(|(count, what)| format!("{count} {what}")).collect();
+    format!("{}{}", counts.join(", "), if stored == 0 { "; nothing was stored" } else { "" })
+}

@@ -1,0 +1,133 @@
+//! Which drafts a command is about.
+
+use std::collections::BTreeSet;
+
+use clap::Args;
+use comity_client::answer::Draft;
+use comity_client::{CallError, Node, StatusCode};
+use comity_core::RecordId;
+use comity_core::proposal::Proposal;
+
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::id_file;
+use crate::refusal::Asked;
+
+/// A draft must fit all options that are given.
+#[derive(Debug, Clone, Default, Args)]
+#[group(id = "draft_selection")]
+pub(super) struct Selection {
+    /// The drafts
+    #[arg(value_name = "ID")]
+    ids: Vec<RecordId>,
+    /// The drafts in this file, one id on each line; `-` reads stdin
+    #[arg(short = 'f', long = "file", value_name = "FILE")]
+    file_of_ids: Option<String>,
+    /// All drafts and shared proposals
+    #[arg(long, conflicts_with_all = ["ids", "file_of_ids"])]
+    all: bool,
+    /// Only drafts that cannot be tabled yet
+    #[arg(long)]
+    incomplete: bool,
+    /// Only subjects under this programme of an official list, such as NPWMD; can be repeated
+    #[arg(long, value_name = "CODE")]
+    programme: Vec<String>,
+    /// Only drafts with this text in a name, title, position, note, link or statement, in any letter case; can be repeated
+    #[arg(long, value_name = "TEXT", value_parser = clap::builder::NonEmptyStringValueParser::new())]
+    text: Vec<String>,
+}
+
+impl Selection {
+    pub(super) fn is_given(&self) -> bool {
+        let has_filter = self.incomplete || !self.programme.is_empty() || !self.text.is_empty();
+        self.all || has_filter || !self.ids.is_empty() || self.file_of_ids.is_some()
+    }
+
+    /// 1 to 1,000 drafts, in the order of their names. Those that were named by id can be in any state.
+    pub(super) async fn drafts(&self, node: &Node) -> Result<Vec<Draft>, Failure> {
+        let mut ids: BTreeSet<RecordId> = self.ids.iter().copied().collect();
+        ids.extend(self.file_of_ids.as_deref().map(read_ids).transpose()?.into_iter().flatten());
+        check_count(ids.len(), "name fewer")?;
+        let mut drafts = Draft::list(node, &Vec::from_iter(ids.clone())).await.map_err(refused)?;
+        for draft in &drafts {
+            ids.remove(&draft.id);
+        }
+        if let Some(id) = ids.first() {
+            let message = format!("{id}: this member has no such proposal, or you may not see it");
+            return Err(Failure::new(Exit::NotFound, message).next("comity proposal list"));
+        }
+        drafts.retain(|draft| self.wants(&draft.proposal));
+        if drafts.is_empty() {
+            return Err(
+                Failure::new(Exit::NotFound, "no draft is selected").next("comity proposal list --status draft")
+            );
+        }
+        check_count(drafts.len(), "select fewer with --programme, --text or --file")?;
+        sort(&mut drafts);
+        Ok(drafts)
+    }
+
+    fn wants(&self, proposal: &Proposal) -> bool {
+        let subject = &proposal.subject;
+        let has_programme =
+            |code: &String| subject.programmes.iter().any(|it| it.code.to_lowercase() == code.to_lowercase());
+        let has_text = |wanted: &String| {
+            let names = subject.names.iter().map(|name| &name.full).chain(subject.links.iter().map(|link| &link.name));
+            let others = subject.positions.iter().chain(&subject.notes);
+            let wanted = wanted.to_lowercase();
+            names
+                .chain(others)
+                .chain([&proposal.title, &proposal.statement_of_case])
+                .any(|text| text.to_lowercase().contains(&wanted))
+        };
+        (!self.incomplete || proposal.public_part().check_case().is_err())
+            && (self.programme.is_empty() || self.programme.iter().any(has_programme))
+            && (self.text.is_empty() || self.text.iter().any(has_text))
+    }
+}
+
+pub(super) fn sort(drafts: &mut [Draft]) {
+    drafts.sort_by_cached_key(|draft| (draft.proposal.subject.primary_name().to_lowercase(), draft.id));
+}
+
+pub(super) fn check_count(count: usize, advice: &str) -> Result<(), Failure> {
+    if count > Proposal::MAX_DRAFTS {
+        return Err(Failure::error(format!("{count} drafts: at most {} at once, so {advice}", Proposal::MAX_DRAFTS)));
+    }
+    Ok(())
+}
+
+/// The failure of a call for many drafts.
+pub(super) fn refused(error: CallError) -> Failure {
+    if error.code() == Some(StatusCode::Unimplemented) {
+        let message = "the node is too old to handle many drafts at once: upgrade it, or edit them one by one";
+        return Failure::error(message).next("comity proposal edit --help");
+    }
+    Asked::about("the drafts", "comity proposal list").refused(error)
+}
+
+fn read_ids(file: &str) -> Result<Vec<RecordId>, Failure> {
+    id_file::read(file, "the id of a proposal", |text| text.to_uppercase().parse().ok())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_draft_must_fit_each_kind_of_filter() {
+        let json = br#"{"title":"A","marking":{"tier":"official"},"statement_of_case":"Works at the SSRC.",
+            "subject":{"kind":"person","names":[{"full":"A","kind":"primary"}],"programmes":[{"authority":"US","code":"NPWMD"}]}}"#;
+        let mut proposal = Proposal::from_json(json).unwrap();
+        let selection = |programme: &str, text: &str| Selection {
+            incomplete: true,
+            programme: vec![programme.to_owned()],
+            text: vec!["CERS".to_owned(), text.to_owned()],
+            ..Selection::default()
+        };
+        assert!(selection("npwmd", "ssrc").wants(&proposal));
+        assert!(!selection("SYRIA", "ssrc").wants(&proposal) && !selection("NPWMD", "navy").wants(&proposal));
+        proposal.involvement.insert("uses".parse().unwrap());
+        assert!(!selection("NPWMD", "SSRC").wants(&proposal));
+    }
+}

@@ -1,0 +1,82 @@
+//! `comity measure attach` for many entries, with one approval.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_client::answer;
+use comity_core::action::SetAction;
+use comity_core::list::{Command, EntryId, Measure};
+
+use crate::failure::Failure;
+use crate::session::Session;
+use crate::{approve, id_file, sets, typed};
+
+pub(super) async fn attach(
+    session: &mut Session<'_>,
+    entries: &[EntryId],
+    file: Option<&str>,
+    measure: &Measure,
+) -> Result<(), Failure> {
+    let mut entries: BTreeSet<EntryId> = entries.iter().cloned().collect();
+    if let Some(file) = file {
+        entries.extend(id_file::read(file, "an entry", |cell| typed::entry(cell).ok())?);
+    }
+    let measures = for_each(entries, measure)?;
+    let node = session.node_for_long().await?;
+    session.output.working("checking the measures");
+    let requested = answer::Measure::attach_all(&node, &measures).await;
+    let requested = requested.map_err(|error| sets::set_refused("measures", error))?;
+    let is_asked =
+        |c: &Command| matches!(c, Command::AttachMeasure(it) if measures.get(&it.entry) == Some(&it.measure));
+    approve::deferred_set(session, &node, requested, is_asked).await
+}
+
+/// The measure for each entry. A member uses an id only once, so each id ends with its entry.
+fn for_each(entries: BTreeSet<EntryId>, measure: &Measure) -> Result<BTreeMap<EntryId, Measure>, Failure> {
+    if measure.reference.is_some() {
+        let message = "--reference names one subject on this member's list: it goes with one entry";
+        return Err(
+            Failure::usage(message).next("leave it out, or take each reference from the list:  comity gaps draft")
+        );
+    }
+    if !(1..=SetAction::ITEMS_MAX).contains(&entries.len()) {
+        let message = format!("{} entries: expected 1 to {}; nothing was sent", entries.len(), SetAction::ITEMS_MAX);
+        return Err(Failure::usage(message).next("comity measure attach --help"));
+    }
+    let with_id = |entry: EntryId| {
+        let id = format!("{}-{entry}", measure.id);
+        match id.parse() {
+            Ok(id) => Ok((entry, Measure { id, ..measure.clone() })),
+            Err(error) => Err(Failure::usage(format!("--id is too long for {id}: {error}"))),
+        }
+    };
+    entries.into_iter().map(with_id).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn measure(id: &str) -> Measure {
+        let measure = serde_json::json!({"id": id, "programme": "P", "legal_act": "Act 7", "imposes": ["asset_freeze"], "from": "2026"});
+        serde_json::from_value(measure).unwrap()
+    }
+
+    fn entries(count: usize) -> BTreeSet<EntryId> {
+        (1..=count).map(|number| format!("CW-2026-{number:04}").parse().unwrap()).collect()
+    }
+
+    #[test]
+    fn each_entry_gets_a_measure_with_its_own_id() {
+        let measures = for_each(entries(2), &measure("EO")).unwrap();
+        assert_eq!(measures.into_values().collect::<Vec<_>>(), ["EO-CW-2026-0001", "EO-CW-2026-0002"].map(measure));
+    }
+
+    #[test]
+    fn too_many_entries_a_long_id_and_a_common_reference_are_refused() {
+        assert!(for_each(entries(1_000), &measure("EO")).is_ok());
+        assert!(for_each(entries(1_001), &measure("EO")).is_err());
+        assert!(for_each(entries(0), &measure("EO")).is_err());
+        assert!(for_each(entries(2), &measure(&"X".repeat(28))).is_err());
+        assert!(for_each(entries(2), &Measure { reference: Some("44".to_owned()), ..measure("EO") }).is_err());
+    }
+}

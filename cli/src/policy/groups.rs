@@ -1,0 +1,162 @@
+//! `comity policy group`: this member's groups of partners, and the decision on states that join one.
+
+use clap::Subcommand;
+use comity_client::answer::PartyGroups;
+use comity_client::{Node, StatusCode};
+use comity_core::MemberId;
+use comity_core::party_group::{GroupName, PartyGroup};
+use serde::Serialize;
+
+use crate::failure::Failure;
+use crate::member_codes::joined;
+use crate::page::table;
+use crate::party_groups::{LIST_COMMAND, note_left_out, refused, unknown};
+use crate::refusal::Asked;
+use crate::session::Session;
+use crate::{approve, wire};
+
+/// The verbs of `comity policy group`.
+#[derive(Debug, Clone, Subcommand)]
+pub(crate) enum GroupCommand {
+    /// List @all and the named groups, with the partners that each stands for
+    List,
+    /// Create a group, or replace its members; no policy, marking or share changes
+    #[command(after_long_help = "Examples:\n  comity policy group set eu DE,FR,IT")]
+    Set {
+        /// The group; the @ can be left out
+        group: GroupName,
+        /// All its members, by code; they need not be in the federation yet
+        #[arg(value_name = "PARTY", value_delimiter = ',', required = true)]
+        members: Vec<MemberId>,
+    },
+    /// Delete a group; its members keep their policies
+    Delete {
+        /// The group; the @ can be left out
+        group: GroupName,
+    },
+    /// Apply a group's policy to the states that joined the group later; another person must approve
+    #[command(
+        after_long_help = "Examples:\n  comity policy group extend all\n  comity policy group extend eu --party IT"
+    )]
+    Extend {
+        /// The group; the @ can be left out
+        group: GroupName,
+        /// Only these [default: all that are undecided]
+        #[arg(long, value_name = "PARTY", value_delimiter = ',')]
+        party: Vec<MemberId>,
+    },
+    /// Decide that the states that joined a group later do not get its policy
+    #[command(after_long_help = "Examples:\n  comity policy group decline eu --party IT")]
+    Decline {
+        /// The group; the @ can be left out
+        group: GroupName,
+        /// Only these [default: all that are undecided]
+        #[arg(long, value_name = "PARTY", value_delimiter = ',')]
+        party: Vec<MemberId>,
+    },
+}
+
+pub(super) async fn run(command: GroupCommand, session: &mut Session<'_>) -> Result<(), Failure> {
+    let node = session.node().await?;
+    match command {
+        GroupCommand::List => list(session, &node).await,
+        GroupCommand::Set { group, members } => set(session, &node, &group, &members).await,
+        GroupCommand::Delete { group } => {
+            PartyGroups::delete(&node, &group).await.map_err(|error| refused(&asked(&group), error))?;
+            let view = DeletedView { deleted: group };
+            session.output.show(&view, |_| format!("{}  deleted: its members keep their policies", view.deleted))
+        }
+        GroupCommand::Extend { group, party } => {
+            let approval = PartyGroups::extend_policy(&node, &group, &party).await;
+            let approval = approval.map_err(|error| refused(&asked(&group), error))?;
+            approve::deferred(session, &node, approval, |_| false).await
+        }
+        GroupCommand::Decline { group, party } => decline(session, &node, &group, party).await,
+    }
+}
+
+async fn list(session: &mut Session<'_>, node: &Node) -> Result<(), Failure> {
+    let view = all(node).await?;
+    session.output.show(&view, |style| {
+        let rows = view.groups.iter().map(|group| {
+            let left_out = [(&group.suspended, "suspended"), (&group.outside, "not in the federation")];
+            let left_out = left_out.iter().filter(|(parties, _)| !parties.is_empty());
+            let left_out: Vec<String> =
+                left_out.map(|(parties, why)| format!("{} ({why})", joined(parties, ", "))).collect();
+            let policy = group.policy_sha256.map(|digest| wire::digits(&digest.to_string())).unwrap_or_default();
+            vec![group.name.to_string(), joined(&group.parties, ", "), left_out.join("; "), policy]
+        });
+        table(style, &["GROUP", "PARTNERS", "LEFT OUT", "POLICY"], rows.collect())
+    })?;
+    view.groups.iter().for_each(|group| note_undecided(session, group));
+    Ok(())
+}
+
+async fn set(session: &mut Session<'_>, node: &Node, name: &GroupName, members: &[MemberId]) -> Result<(), Failure> {
+    let before = all(node).await?.groups.into_iter().find(|group| group.name == *name);
+    let group = PartyGroups::set(node, name, members).await.map_err(|error| refused(&asked(name), error))?;
+    session.output.show(&group, |_| match group.parties.as_slice() {
+        [] => format!("{name}  stands for no active partner"),
+        parties => format!("{name}  stands for {}", joined(parties, ", ")),
+    })?;
+    note_left_out(session, &group);
+    let mut removed = before.map(|before| [before.parties, before.suspended].concat()).unwrap_or_default();
+    removed.retain(|party| !members.contains(party));
+    if !removed.is_empty() {
+        session
+            .output
+            .note(&format!("no longer in {name}: {}. Their policies and shares stay", joined(&removed, ", ")));
+    }
+    note_undecided(session, &group);
+    Ok(())
+}
+
+async fn decline(
+    session: &mut Session<'_>,
+    node: &Node,
+    name: &GroupName,
+    mut parties: Vec<MemberId>,
+) -> Result<(), Failure> {
+    if parties.is_empty() {
+        let group = all(node).await?.groups.into_iter().find(|group| group.name == *name);
+        parties = group.ok_or_else(|| unknown(name))?.undecided;
+    }
+    let group =
+        PartyGroups::decline_policy(node, name, &parties).await.map_err(|error| refused(&asked(name), error))?;
+    session.output.show(&group, |_| format!("{name}  its policy is not applied to {}", joined(&parties, ", ")))?;
+    note_undecided(session, &group);
+    Ok(())
+}
+
+/// Names the states that wait for a decision on a group's policy. A released node has no groups.
+pub(super) async fn note_all_undecided(session: &mut Session<'_>, node: &Node) -> Result<(), Failure> {
+    match PartyGroups::get(node).await {
+        Ok(all) => all.groups.iter().for_each(|group| note_undecided(session, group)),
+        Err(error) if error.code() == Some(StatusCode::Unimplemented) => {}
+        Err(error) => return Err(error.into()),
+    }
+    Ok(())
+}
+
+fn note_undecided(session: &mut Session<'_>, group: &PartyGroup) {
+    if !group.undecided.is_empty() {
+        let (parties, name) = (joined(&group.undecided, ", "), group.name.as_str());
+        session.output.note(&format!(
+            "to decide: {parties} joined @{name} after its policy was applied, or was suspended then: any earlier policy stays in force\n\
+             next:  comity policy group extend {name}, or  comity policy group decline {name}"
+        ));
+    }
+}
+
+async fn all(node: &Node) -> Result<PartyGroups, Failure> {
+    PartyGroups::get(node).await.map_err(|error| refused(&Asked::about("groups", "comity node status"), error))
+}
+
+fn asked(name: &GroupName) -> Asked {
+    Asked::about(format!("group {name}"), LIST_COMMAND)
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct DeletedView {
+    deleted: GroupName,
+}

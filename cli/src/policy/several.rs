@@ -1,0 +1,89 @@
+//! Simulates and applies one policy for several partners.
+
+use comity_client::answer::{PartyGroups, PoliciesRequest};
+use comity_core::MemberId;
+use comity_core::party_group::{PartyGroup, PartyOrGroup};
+use comity_core::policy_preview::PolicyPreview;
+use serde::Serialize;
+
+use super::file::{COMMENT, read_policy};
+use crate::draft_file::{Versioned, name_of, without_version_line};
+use crate::failure::Failure;
+use crate::page::{Page, Style};
+use crate::refusal::Asked;
+use crate::session::Session;
+use crate::{approve, party_groups, policy_preview};
+
+/// The partner, if only one code is named. Released nodes have the calls for that case.
+pub(super) fn only_party(named: &[PartyOrGroup]) -> Option<MemberId> {
+    match named.first() {
+        Some(first @ PartyOrGroup::Party(party)) if named.iter().all(|item| item == first) => Some(*party),
+        _ => None,
+    }
+}
+
+/// The value of `--party` in a suggested command. PowerShell needs the quotes, and other shells accept them.
+pub(super) fn as_argument(named: &[PartyOrGroup]) -> String {
+    let list = named.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
+    if list.contains(['@', ',']) { format!("\"{list}\"") } else { list }
+}
+
+pub(super) async fn simulate(session: &mut Session<'_>, parties: Vec<PartyOrGroup>, file: &str) -> Result<(), Failure> {
+    let text = without_version_line(&read_policy(file)?, COMMENT).document;
+    let request = PoliciesRequest { parties, text };
+    let view = preview(session, &request, file).await?;
+    session.output.show(&view, |style| page(style, &view))?;
+    let parties = as_argument(&request.parties);
+    session.output.note(&format!("nothing was applied\nnext:  comity policy apply --party {parties} {file}"));
+    Ok(())
+}
+
+pub(super) async fn apply(session: &mut Session<'_>, parties: Vec<PartyOrGroup>, file: &str) -> Result<(), Failure> {
+    let Versioned { version, document: text } = without_version_line(&read_policy(file)?, COMMENT);
+    if let Some(version) = version {
+        let message = format!(
+            "{}: replaces version {version} of one partner's policy, but each partner has its own versions",
+            name_of(file)
+        );
+        return Err(Failure::usage(message)
+            .next(format!("remove the line `{COMMENT} comity: replaces version {version}`, then repeat this")));
+    }
+    let request = PoliciesRequest { parties, text };
+    let previews = preview(session, &request, file).await?;
+    let node = session.node_for_long().await?;
+    let approval = request.send(&node).await.map_err(|error| party_groups::refused(&asked(&request, file), error))?;
+    let shown = page(&Style { colour: false, is_terminal: false }, &previews);
+    session.output.note(shown.trim_end());
+    approve::deferred(session, &node, approval, |_| false).await
+}
+
+async fn preview(session: &mut Session<'_>, request: &PoliciesRequest, file: &str) -> Result<PreviewsView, Failure> {
+    // The node expands the groups itself. This says who is left out.
+    let parties = party_groups::expand(session, &request.parties).await?;
+    let node = session.node_for_long().await?;
+    session.output.working("checking what each partner would see");
+    let refused = |error| party_groups::refused(&asked(request, file), error);
+    let previews = request.preview(&node).await.map_err(refused)?;
+    let groups = PartyGroups::get(&node).await.map_err(refused)?.groups;
+    let named = groups.iter().filter(|group| request.parties.contains(&PartyOrGroup::Group(group.name.clone())));
+    Ok(PreviewsView { previews, suspended: PartyGroup::suspended_except(named, &parties) })
+}
+
+fn asked(request: &PoliciesRequest, file: &str) -> Asked {
+    let parties = as_argument(&request.parties);
+    Asked::about(format!("policy for {parties}"), format!("comity policy check --party {parties} {file}"))
+}
+
+fn page(style: &Style, view: &PreviewsView) -> String {
+    let mut page = Page::new(style);
+    policy_preview::show(&mut page, &view.previews);
+    policy_preview::show_suspended(&mut page, &view.suspended);
+    page.finish()
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct PreviewsView {
+    previews: Vec<PolicyPreview>,
+    /// The members of the groups that keep any policy that they have.
+    suspended: Vec<MemberId>,
+}

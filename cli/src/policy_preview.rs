@@ -1,0 +1,111 @@
+//! Shows what one policy replaces and changes for each of several partners.
+
+use std::collections::BTreeMap;
+
+use comity_core::policy_preview::{GainedRecords, PolicyPreview};
+use comity_core::release::Action;
+use comity_core::{MemberId, RecordId, counted};
+
+use crate::member_codes::joined;
+use crate::page::Page;
+use crate::wire;
+
+/// Partners for which the same happens share a line, and those that lose something come first. Adds nothing if there are none.
+pub(crate) fn show(page: &mut Page, previews: &[PolicyPreview]) {
+    if previews.is_empty() {
+        return;
+    }
+    let mut sorted: Vec<&PolicyPreview> = previews.iter().collect();
+    sorted.sort_by_key(|preview| (preview.lost == 0, preview.is_unchanged));
+    let mut lines: Vec<(String, Vec<&str>)> = Vec::new();
+    for preview in sorted {
+        let change = in_words(preview);
+        match lines.iter_mut().find(|(known, _)| *known == change) {
+            Some((_, parties)) => parties.push(preview.party.as_str()),
+            None => lines.push((change, vec![preview.party.as_str()])),
+        }
+    }
+    page.heading(&format!("What changes for {}", counted(previews.len(), "partner")));
+    for (change, parties) in lines {
+        page.prose(&format!("{}: {change}", parties.join(", ")));
+    }
+}
+
+/// Adds nothing if there are none.
+pub(crate) fn show_suspended(page: &mut Page, suspended: &[MemberId]) {
+    if !suspended.is_empty() {
+        page.heading("Suspended members do not get this policy");
+        page.prose(&format!(
+            "{}: any earlier policy stays, and applies again on readmission. To replace it too, add {} to --party.",
+            joined(suspended, ", "),
+            joined(suspended, ",")
+        ));
+    }
+}
+
+/// Records that the same partners gain are listed together.
+pub(crate) fn show_gained(page: &mut Page, gained: &GainedRecords) {
+    let mut of_parties: BTreeMap<&[MemberId], Vec<String>> = BTreeMap::new();
+    for it in &gained.records {
+        of_parties.entry(&it.parties).or_default().push(seen(it.record, it.sees));
+    }
+    page.heading("What partners will newly see");
+    for (parties, records) in of_parties {
+        page.prose(&format!("{}:", joined(parties, ", ")));
+        page.fields("", records);
+    }
+    if gained.has_more {
+        page.prose("They gain more records than are listed here.");
+    }
+}
+
+/// How much of a record a partner sees.
+pub(crate) fn seen(record: RecordId, sees: Action) -> String {
+    match sees {
+        Action::Discover => format!("that {record} exists, and its marking"),
+        Action::Read => format!("{record} without its sources"),
+        Action::ReadSources => format!("{record} with its sources"),
+    }
+}
+
+fn in_words(preview: &PolicyPreview) -> String {
+    let PolicyPreview { replaces, gained, lost, .. } = *preview;
+    if preview.is_unchanged {
+        return format!("no change: version {replaces} is this text");
+    }
+    let replaced = match preview.sha256 {
+        Some(digest) => format!("replaces version {replaces} ({})", wire::digits(&digest.to_string())),
+        None => "first policy".to_owned(),
+    };
+    let records = match (gained, lost) {
+        (0, 0) => "no record is affected".to_owned(),
+        (_, 0) => format!("more of {}", counted(gained, "record")),
+        (0, _) => format!("LESS of {}", counted(lost, "record")),
+        _ => format!("LESS of {}, more of {gained}", counted(lost, "record")),
+    };
+    format!("{replaced}; {records}")
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::canonical::Hex32;
+
+    use super::*;
+    use crate::page::Style;
+
+    #[test]
+    fn forty_partners_fit_a_few_lines_with_losses_first() {
+        let sha256 = Some(Hex32([0xab; 32]));
+        let same = |party| PolicyPreview { party, replaces: 2, sha256, is_unchanged: false, gained: 3, lost: 0 };
+        let mut previews: Vec<_> = crate::member_codes::forty().into_iter().map(same).collect();
+        previews[39].lost = 1;
+        (previews[1].replaces, previews[1].sha256) = (0, None);
+        let mut page = Page::new(&Style { colour: false, is_terminal: false });
+        show(&mut page, &previews);
+        let text = page.finish();
+        let lines: Vec<&str> = text.lines().map(str::trim).collect();
+        assert_eq!(lines[1], "US: replaces version 2 (abababababab); LESS of 1 record, more of 3");
+        assert_eq!(lines.last(), Some(&"AR: first policy; more of 3 records"));
+        assert!(lines.len() <= 7 && previews.iter().all(|it| text.contains(it.party.as_str())), "{text}");
+    }
+}

@@ -1,0 +1,77 @@
+//! Sets and their items.
+
+use std::collections::BTreeMap;
+
+use comity_app::{ItemView, SetDecision, ToSign};
+use comity_core::FieldProblem;
+use comity_core::approval::{Attention, ItemState, LeftOut};
+use comity_core::code::RawCode;
+use comity_core::dsse::EnvelopeSignature;
+use comity_proto::v1;
+use tonic::Status;
+
+use crate::convert::codes::{code, raw_code};
+use crate::convert::fields::{item_count, signature, tabled};
+use crate::status;
+
+/// Adds how many items of a set need attention.
+pub(crate) fn with_attention(mut approval: v1::Approval, attention: usize) -> v1::Approval {
+    if let Some(set) = &mut approval.set {
+        set.attention = item_count(attention);
+    }
+    approval
+}
+
+pub(crate) fn left_out(LeftOut { id, name, reason, problem, message }: LeftOut) -> v1::LeftOut {
+    let reason = Some(raw_code(RawCode::new(reason.as_str())));
+    v1::LeftOut { id, name, reason, message, problem: problem.as_ref().map(code) }
+}
+
+pub(crate) fn approval_item(item: ItemView) -> v1::ApprovalItem {
+    let state = match item.state {
+        ItemState::Waiting => v1::ItemState::Waiting,
+        ItemState::Submitted => v1::ItemState::Submitted,
+        ItemState::Done => v1::ItemState::Done,
+        ItemState::NotDone => v1::ItemState::NotDone,
+        ItemState::Struck => v1::ItemState::Struck,
+    };
+    let sign = |ToSign { payload_type, payload, tabled: text }| {
+        (v1::SignedCommand { payload_type, payload }, text.map(tabled))
+    };
+    let (to_sign, tabled) = item.to_sign.map(sign).unzip();
+    let (outcome, outcome_code) = item.outcome.map(|stored| (stored.english, stored.code)).unwrap_or_default();
+    let attention = |it: &Attention| v1::ItemAttention { code: Some(code(it)), message: it.to_string() };
+    v1::ApprovalItem {
+        number: item_count(item.number),
+        name: item.name,
+        id: item.id,
+        state: state.into(),
+        details: item.details,
+        attention: item.attention.iter().map(attention).collect(),
+        to_sign,
+        tabled: tabled.flatten(),
+        signed_by: item.signed_by,
+        outcome,
+        outcome_code: outcome_code.map(raw_code),
+    }
+}
+
+pub(crate) fn set_decision(decision: v1::SetDecision) -> Result<SetDecision, Status> {
+    Ok(SetDecision {
+        struck: decision.struck.into_iter().map(|number| number as usize).collect(),
+        signatures: item_signatures("set.signatures", decision.signatures)?,
+    })
+}
+
+/// By the numbers of their items, not verified yet.
+pub(crate) fn item_signatures(
+    field: &str,
+    signatures: Vec<v1::ItemSignature>,
+) -> Result<BTreeMap<usize, EnvelopeSignature>, Status> {
+    let read = |(index, item): (usize, v1::ItemSignature)| {
+        let field = format!("{field}[{index}].signature");
+        let given = item.signature.ok_or_else(|| status::field(&field, FieldProblem::Required))?;
+        Ok((item.number as usize, signature(&field, given)?))
+    };
+    signatures.into_iter().enumerate().map(read).collect()
+}

@@ -1,0 +1,100 @@
+//! The calls of `RecordService` for many drafts.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use comity_app::{DraftTarget, DraftWrite, DraftWritten, Node};
+use comity_core::access::Touched;
+use comity_core::proposal::Proposal;
+use comity_core::{FieldProblem, RecordId};
+use comity_proto::v1;
+use tonic::{Request, Status};
+
+use crate::caller::context;
+use crate::convert::{self, parse};
+use crate::paging::PAGE_MAX;
+use crate::repeated::Repeatable;
+use crate::status;
+
+const KEY_MAX_CHARS: usize = 64;
+
+pub(super) async fn page(
+    node: &Node,
+    request: Request<v1::ListDraftsRequest>,
+) -> Result<v1::ListDraftsResponse, Status> {
+    let (caller, scope) = context(&request)?;
+    let request = request.into_inner();
+    let size = convert::limit("page_size", request.page_size, PAGE_MAX, PAGE_MAX)?;
+    check_count("ids", request.ids.len())?;
+    let ids = request.ids.iter().enumerate().map(|(i, id)| parse(&format!("ids[{i}]"), id));
+    let ids = Vec::from_iter(ids.collect::<Result<BTreeSet<RecordId>, _>>()?);
+    let page = node.records.drafts(&caller.peer.id, &ids, &request.page_token, size).await;
+    let (drafts, next_page_token) = page.map_err(status::of)?;
+    scope.touch_all(drafts.iter().map(|own| Touched::record(own.row.id, Some(own.row.version)).by("read")));
+    if request.page_token.is_empty() && drafts.len() < ids.len() {
+        let left_out = node.records.drafts_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
+        scope.touch_all(left_out.into_iter().map(|id| Touched::record(id, None).by("left_out")));
+    }
+    let drafts = drafts.into_iter().map(|own| convert::own_record(own, true)).collect();
+    Ok(v1::ListDraftsResponse { drafts, next_page_token })
+}
+
+pub(super) async fn save(
+    node: &Arc<Node>,
+    request: Request<v1::SaveDraftsRequest>,
+) -> Result<v1::SaveDraftsResponse, Status> {
+    let (_, scope) = context(&request)?;
+    let call = Repeatable::new(node, &request, |r| &r.request_id)?;
+    let v1::SaveDraftsRequest { drafts, check_only, .. } = request.into_inner();
+    check_count("drafts", drafts.len())?;
+    let named: Vec<String> = drafts.iter().map(|draft| draft.id.clone()).collect();
+    let drafts = drafts.into_iter().enumerate().map(write).collect::<Result<Vec<_>, _>>()?;
+    let save = move |node: Arc<Node>, author| async move {
+        let (drafts, is_stored) = node.records.save_drafts(&author, drafts, check_only).await.map_err(status::of)?;
+        Ok(v1::SaveDraftsResponse { drafts: drafts.into_iter().map(written).collect(), is_stored })
+    };
+    let answer = call.answer_once(save).await;
+    // Each draft is recorded once, with its new version if it was stored.
+    for (i, named) in named.iter().enumerate() {
+        let result = answer.as_ref().ok().and_then(|answer| answer.drafts.get(i)).filter(|it| !it.id.is_empty());
+        let (id, version) = result.map_or((named, None), |result| (&result.id, result.etag.parse().ok()));
+        scope.touch_all(id.parse().ok().map(|id| Touched::record(id, version)));
+    }
+    answer
+}
+
+fn check_count(field: &str, count: usize) -> Result<(), Status> {
+    if count > Proposal::MAX_DRAFTS {
+        return Err(status::field(field, FieldProblem::TooMany { max: Proposal::MAX_DRAFTS }));
+    }
+    Ok(())
+}
+
+fn write((i, draft): (usize, v1::DraftWrite)) -> Result<DraftWrite, Status> {
+    let field = |name: &str| format!("drafts[{i}].{name}");
+    let target = if !draft.id.is_empty() {
+        DraftTarget::After { id: parse(&field("id"), &draft.id)?, version: parse(&field("etag"), &draft.etag)? }
+    } else if draft.key.is_empty() {
+        return Err(status::field(&field("key"), FieldProblem::Required));
+    } else if draft.key.chars().count() > KEY_MAX_CHARS {
+        return Err(status::field(&field("key"), FieldProblem::TooLong { max: KEY_MAX_CHARS }));
+    } else {
+        DraftTarget::New { key: draft.key }
+    };
+    Ok(DraftWrite { target, document: draft.document })
+}
+
+fn written(written: DraftWritten) -> v1::DraftWritten {
+    let empty = v1::DraftWritten::default();
+    match written {
+        DraftWritten::Valid => empty,
+        DraftWritten::Stored { id, version } => {
+            v1::DraftWritten { id: id.to_string(), etag: version.to_string(), ..empty }
+        }
+        DraftWritten::Existing(id) => v1::DraftWritten { id: id.to_string(), is_existing: true, ..empty },
+        DraftWritten::Refused(error) => {
+            let refusal = v1::Code { code: error.reason().as_str().to_owned(), ..Default::default() };
+            v1::DraftWritten { refusal: Some(refusal), message: error.to_string(), ..empty }
+        }
+    }
+}

@@ -1,0 +1,157 @@
+//! `SetService`.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use comity_app::{AskedSet, BallotToAcknowledge, ItemQuery, Node, ProposalToTable};
+use comity_core::access::Touched;
+use comity_core::action::SetAction;
+use comity_core::{FieldProblem, Timestamp};
+use comity_proto::v1;
+use tonic::{Request, Response, Status};
+
+use crate::caller::{AccessScope, context};
+use crate::convert::{self, parse, parse_optional};
+use crate::repeated::Repeatable;
+use crate::services::approvals::approval_id;
+use crate::services::service::service;
+use crate::status;
+
+service!(Sets);
+
+/// An item with texts is up to two resources in the access record.
+const PAGE_MAX_ITEMS_WITH_TEXTS: usize = SetAction::ITEMS_MAX / 2;
+
+impl Sets {
+    /// Stores the set, and notes it and everything that was named for the access record.
+    async fn requested(
+        &self,
+        call: Repeatable,
+        set: AskedSet,
+        scope: &AccessScope,
+    ) -> Result<Response<v1::RequestedSet>, Status> {
+        let (view, left_out) = call.ask_set_once(set).await.map_err(status::of)?;
+        let mut approval = None;
+        if let Some(view) = view {
+            scope.touch(Touched::resource(&view.approval.id));
+            scope.touch_all(view.action.commands().iter().map(|item| Touched::resource(item.about().resource)));
+            let attention = self.node.approvals.attention_count(&view).await.map_err(status::of)?;
+            let now = Timestamp::from_jiff(jiff::Timestamp::now());
+            approval = Some(convert::with_attention(convert::approval(view, true, now), attention));
+        }
+        scope.touch_all(left_out.iter().map(|left| Touched::resource(&left.id).by("left_out")));
+        Ok(Response::new(v1::RequestedSet {
+            approval,
+            left_out: left_out.into_iter().map(convert::left_out).collect(),
+        }))
+    }
+}
+
+#[tonic::async_trait]
+impl v1::set_service_server::SetService for Sets {
+    async fn table_proposals(
+        &self,
+        request: Request<v1::TableProposalsRequest>,
+    ) -> Result<Response<v1::RequestedSet>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let mut proposals = Vec::new();
+        for (index, proposal) in request.into_inner().proposals.into_iter().enumerate() {
+            proposals.push(ProposalToTable {
+                id: parse(&format!("proposals[{index}].id"), &proposal.id)?,
+                expected: parse_optional(&format!("proposals[{index}].etag"), &proposal.etag)?,
+                amends: parse_optional(&format!("proposals[{index}].amends"), &proposal.amends)?,
+            });
+        }
+        let set = self.node.ballots.ask_table_all(&caller.peer.id, proposals).await.map_err(status::of)?;
+        self.requested(call, set, &scope).await
+    }
+
+    async fn cast_votes(&self, request: Request<v1::CastVotesRequest>) -> Result<Response<v1::RequestedSet>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let v1::CastVotesRequest { ballots, choice, reason, correct, .. } = request.into_inner();
+        let choice = convert::from_choice("choice", choice)?;
+        let reason = Some(reason).filter(|reason| !reason.is_empty());
+        let set = self.node.ballots.ask_votes(&caller.peer.id, ballots, choice, reason, correct).await;
+        self.requested(call, set.map_err(status::of)?, &scope).await
+    }
+
+    async fn attach_measures(
+        &self,
+        request: Request<v1::AttachMeasuresRequest>,
+    ) -> Result<Response<v1::RequestedSet>, Status> {
+        let (caller, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let mut measures = Vec::new();
+        for (index, item) in request.into_inner().measures.into_iter().enumerate() {
+            let field = format!("measures[{index}].measure");
+            let measure = item.measure.ok_or_else(|| status::field(&field, FieldProblem::Required))?;
+            measures.push((
+                parse(&format!("measures[{index}].entry"), &item.entry)?,
+                convert::from_measure(&field, measure)?,
+            ));
+        }
+        let set = self.node.ballots.ask_attach_measures(&caller.peer.id, measures).await.map_err(status::of)?;
+        self.requested(call, set, &scope).await
+    }
+
+    async fn acknowledge_ballots(
+        &self,
+        request: Request<v1::AcknowledgeBallotsRequest>,
+    ) -> Result<Response<v1::AcknowledgeBallotsResponse>, Status> {
+        let (_, scope) = context(&request)?;
+        let call = Repeatable::new(&self.node, &request, |r| &r.request_id)?;
+        let mut ballots = Vec::new();
+        for (index, item) in request.into_inner().ballots.into_iter().enumerate() {
+            let signed = match item.signature {
+                None => None,
+                Some(signature) => Some((
+                    parse(&format!("ballots[{index}].command_id"), &item.command_id)?,
+                    convert::signature(&format!("ballots[{index}].signature"), signature)?,
+                )),
+            };
+            ballots.push(BallotToAcknowledge { ballot: item.ballot, signed });
+        }
+        // They are noted first, because some may be acknowledged although the call fails.
+        let named: BTreeSet<_> = ballots.iter().filter_map(|it| self.node.ballots.ballot_id(&it.ballot)).collect();
+        scope.touch_all(named.into_iter().map(|id| Touched::resource(id.to_string())));
+        let acknowledge = move |node: Arc<Node>, author| async move {
+            let done = node.ballots.acknowledge_ballots(&author, ballots).await.map_err(status::of)?;
+            Ok(v1::AcknowledgeBallotsResponse {
+                acknowledged: done
+                    .acknowledged
+                    .into_iter()
+                    .map(|(id, name)| v1::AcknowledgedBallot { id, name })
+                    .collect(),
+                left_out: done.left_out.into_iter().map(convert::left_out).collect(),
+            })
+        };
+        Ok(Response::new(call.answer_once(acknowledge).await?))
+    }
+
+    async fn list_approval_items(
+        &self,
+        request: Request<v1::ListApprovalItemsRequest>,
+    ) -> Result<Response<v1::ListApprovalItemsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::ListApprovalItemsRequest { id, page_size, page_token, without_texts, numbers } = request.into_inner();
+        let most = if without_texts { SetAction::ITEMS_MAX } else { PAGE_MAX_ITEMS_WITH_TEXTS };
+        let query = ItemQuery {
+            size: convert::limit("page_size", page_size, 50, most)?,
+            token: page_token,
+            without_texts,
+            numbers: numbers.into_iter().map(|number| number as usize).collect(),
+        };
+        let id = approval_id(&id, &scope)?;
+        let found = self.node.approvals.approval_items(&caller.peer.id, &id, &query).await;
+        let (items, next_page_token) = found.map_err(status::of)?;
+        let view = if without_texts { "name" } else { "approval" };
+        for item in &items {
+            scope.touch(Touched::resource(&item.id).by(view));
+            scope.touch_all(item.tabled_proposal.map(|proposal| Touched::record(proposal, None).by("public_part")));
+        }
+        let items = items.into_iter().map(convert::approval_item).collect();
+        Ok(Response::new(v1::ListApprovalItemsResponse { items, next_page_token }))
+    }
+}

@@ -1,0 +1,91 @@
+//! Approves a set, and carries it out in a task of its own, so that it goes on without the caller.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use comity_core::action::SetAction;
+use comity_core::approval::SetCounts;
+use comity_core::dsse::EnvelopeSignature;
+use comity_core::outcome::Outcome;
+use comity_core::{FieldProblem, SpiffeId, Violations};
+use comity_store::approvals::{Approval, ApprovalError, ApprovalState};
+
+use crate::approvals::Approvals;
+use crate::approvals::set_signing::ensure_items_exist;
+use crate::approvals::set_view::counts;
+use crate::approvals::view::{ApprovalView, SetDecision};
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+
+/// After this time the caller is told that the set is running.
+const ANSWER_AFTER: Duration = Duration::from_secs(2);
+
+impl Approvals {
+    /// The caller has checked the approver and the etag.
+    #[boxed]
+    pub(super) async fn approve_set(
+        &self,
+        approver: &SpiffeId,
+        waiting: &ApprovalView,
+        set: &SetAction,
+        decision: SetDecision,
+    ) -> Result<ApprovalView, AppError> {
+        let Approval { id, state, decided_by, outcome, .. } = &waiting.approval;
+        if *state != ApprovalState::Pending {
+            return Err(
+                ApprovalError::NotPending { id: id.clone(), state: *state, decided_by: decided_by.clone() }.into()
+            );
+        }
+        ensure_items_exist("set.struck", set, decision.struck.iter())?;
+        ensure_items_exist("set.signatures", set, decision.signatures.keys())?;
+        // A set that was never begun is refused instead, with a reason for its author.
+        if outcome.is_none() && decision.struck.len() == set.items().len() {
+            let problem = FieldProblem::TooMany { max: set.items().len() - 1 };
+            return Err(
+                Violations::one("set.struck", problem.explained("strikes every item: refuse the set instead")).into()
+            );
+        }
+        // Without the key or a quorum, nothing is struck or sent.
+        self.ballots.ensure_decision_key()?;
+        self.agreed_list.read_barrier().await?;
+        let people = self.signatures_of_items(approver, waiting, set, &decision).await?;
+        self.store.approvals().claim_set(id, approver, decision.struck, fresh::now()).await?;
+        let work = tokio::spawn(self.clone().run(id.clone(), set.clone(), people));
+        if let Ok(ended) = tokio::time::timeout(ANSWER_AFTER, work).await {
+            ended.map_err(|error| InternalError::Stopped(error.to_string()))??;
+        }
+        self.approval(approver, id).await
+    }
+
+    #[boxed]
+    async fn run(
+        self,
+        id: String,
+        set: SetAction,
+        people: BTreeMap<usize, Vec<EnvelopeSignature>>,
+    ) -> Result<(), AppError> {
+        let ended = self.carry_out_and_finish(&id, &set, people).await;
+        if let Err(error) = &ended {
+            match error {
+                AppError::Internal(error) => tracing::error!(approval = id, %error, "a set is not finished"),
+                error => tracing::warn!(approval = id, reason = %error.reason(), "a set is not finished"),
+            }
+            // INVARIANT: a set whose commands other nodes may have received cannot be refused. Another approval continues it.
+            self.store.approvals().put_back(&id, Some(Outcome::Submitted)).await?;
+        }
+        ended
+    }
+
+    async fn carry_out_and_finish(
+        &self,
+        id: &str,
+        set: &SetAction,
+        people: BTreeMap<usize, Vec<EnvelopeSignature>>,
+    ) -> Result<(), AppError> {
+        self.ballots.carry_out_set(id, set, people).await?;
+        let SetCounts { done, not_done, struck, .. } = counts(set, &self.item_states(id).await?);
+        self.store.approvals().finish(id, Outcome::SetCarriedOut { done, not_done, struck }).await?;
+        Ok(())
+    }
+}

@@ -1,0 +1,163 @@
+//! The items of a set in pages, with those that need attention first.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::action::{Action, SetAction};
+use comity_core::approval::{Attention, ItemState};
+use comity_core::{FieldProblem, RecordId, SpiffeId, Violations, canonical};
+use comity_store::approvals::{ApprovalState, StoredOutcome};
+
+use crate::approvals::Approvals;
+use crate::approvals::set_signing::ensure_items_exist;
+use crate::approvals::view::ToSign;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+
+/// A page ends after so many bytes. With the largest item it still fits into a message.
+const PAGE_MAX_BYTES: usize = 2 * 1024 * 1024;
+/// About what an item needs beside its texts.
+const ITEM_BYTES: usize = 1_000;
+
+/// Which items a caller wants.
+#[derive(Debug, Clone, Default)]
+pub struct ItemQuery {
+    pub size: usize,
+    pub token: String,
+    pub without_texts: bool,
+    /// Empty for all.
+    pub numbers: BTreeSet<usize>,
+}
+
+#[derive(Debug, Clone)]
+pub struct ItemView {
+    pub number: usize,
+    pub name: String,
+    /// The id of the proposal, ballot or entry.
+    pub id: String,
+    pub state: ItemState,
+    /// The JSON of its `Details`. Empty without texts.
+    pub details: Vec<u8>,
+    /// The proposal of the ballot whose text is in `details`.
+    pub tabled_proposal: Option<RecordId>,
+    pub attention: Vec<Attention>,
+    pub to_sign: Option<ToSign>,
+    pub signed_by: Vec<String>,
+    pub outcome: Option<StoredOutcome>,
+}
+
+/// Where a page begins. It contains the order of the first page, because what needs attention can change between two pages.
+struct Place {
+    /// One bit for each item, set for those that come first.
+    first: Vec<u8>,
+    offset: usize,
+}
+
+impl Place {
+    fn start(set: &SetAction, attention: &BTreeMap<usize, Vec<Attention>>) -> Self {
+        let byte =
+            |index: usize| (0..8).filter(|bit| attention.contains_key(&(index * 8 + bit))).map(|bit| 1_u8 << bit).sum();
+        Self { first: (0..=set.items().len() / 8).map(byte).collect(), offset: 0 }
+    }
+
+    fn from_token(set: &SetAction, token: &str) -> Option<Self> {
+        let (offset, first) = token.split_once('-')?;
+        let first = hex::decode(first).ok().filter(|first| first.len() == set.items().len() / 8 + 1)?;
+        Some(Self { first, offset: offset.parse().ok()? })
+    }
+
+    fn token(&self, after: usize) -> String {
+        format!("{}-{}", self.offset + after, hex::encode(&self.first))
+    }
+
+    /// The key by which items are sorted.
+    fn order(&self, number: usize) -> (bool, usize) {
+        (self.first.get(number / 8).is_none_or(|byte| byte & (1 << (number % 8)) == 0), number)
+    }
+}
+
+impl Approvals {
+    /// A page of the items of a set, and the token of the next one.
+    ///
+    /// # Errors
+    /// There is no such approval, or this person is not cleared for all its items. Both give the same error. It is not a set.
+    #[boxed]
+    pub async fn approval_items(
+        &self,
+        person: &SpiffeId,
+        id: &str,
+        query: &ItemQuery,
+    ) -> Result<(Vec<ItemView>, String), AppError> {
+        let view = self.approval(person, id).await?;
+        let Action::Set(set) = &view.action else {
+            return Err(Violations::one("id", FieldProblem::Invalid.explained("is not a set, and has no items")).into());
+        };
+        ensure_items_exist("numbers", set, query.numbers.iter())?;
+        let is_pending = view.approval.state == ApprovalState::Pending;
+        let known = match query.token.as_str() {
+            "" => None,
+            token => Some(
+                Place::from_token(set, token)
+                    .ok_or_else(|| Violations::one("page_token", FieldProblem::InvalidPageToken))?,
+            ),
+        };
+        let is_named = |number: &usize| query.numbers.is_empty() || query.numbers.contains(number);
+        let mut asked: Vec<usize> = (1..=set.items().len()).filter(is_named).collect();
+        if let Some(place) = &known {
+            asked.sort_by_key(|number| place.order(*number));
+            asked = asked.into_iter().skip(place.offset).take(query.size).collect();
+        }
+        let asked = BTreeSet::from_iter(asked);
+        // While the set waits, the other items are read too, because one may be about the same subject.
+        let read: Vec<usize> = (1..=set.items().len()).filter(|number| is_pending || is_named(number)).collect();
+        let states = self.item_states(id).await?;
+        let mut items =
+            self.ballots.set_items(set, &states, &read, |number| is_pending && asked.contains(&number)).await?;
+        let mut attention = if is_pending { self.ballots.attention(&items).await? } else { BTreeMap::new() };
+        let place = known.unwrap_or_else(|| Place::start(set, &attention));
+        items.retain(|item| is_named(&item.number));
+        items.sort_by_key(|item| place.order(item.number));
+
+        // Read after the states, so that every item that has ended has its outcome.
+        let mut outcomes = self.store.approvals().item_outcomes(id).await.map_err(InternalError::Store)?;
+        let mut signatures = self.store.approvals().item_signatures(id).await.map_err(InternalError::Store)?;
+        let is_to_sign = is_pending && view.signing.is_some() && !query.without_texts;
+        let (mut page, mut bytes) = (Vec::new(), 0);
+        for item in items.into_iter().skip(place.offset) {
+            if page.len() >= query.size || bytes >= PAGE_MAX_BYTES {
+                let next = place.token(page.len());
+                return Ok((page, next));
+            }
+            let (details, tabled_proposal) = if query.without_texts {
+                (Vec::new(), None)
+            } else {
+                let details = self.details(person, &Action::Command(item.action.clone())).await?;
+                (canonical::to_vec(&details), details.motion.and_then(|motion| motion.proposal()))
+            };
+            let to_sign = match item.prepared().filter(|_| is_to_sign) {
+                Some(prepared) => Some(self.to_sign(prepared.clone()).await?),
+                None => None,
+            };
+            bytes += ITEM_BYTES + details.len() + to_sign.as_ref().map_or(0, size_of_command);
+            page.push(ItemView {
+                number: item.number,
+                name: item.name().to_owned(),
+                id: item.action.about().resource,
+                state: item.state,
+                details,
+                tabled_proposal,
+                attention: attention.remove(&item.number).unwrap_or_default(),
+                to_sign,
+                signed_by: signatures.remove(&item.number).into_iter().flatten().map(|it| it.person).collect(),
+                outcome: outcomes.remove(&item.number).filter(|_| !item.state.is_open()),
+            });
+        }
+        Ok((page, String::new()))
+    }
+}
+
+fn size_of_command(ToSign { payload, tabled, .. }: &ToSign) -> usize {
+    let tabled = tabled.as_ref().map(|it| it.payload.len() + it.text.as_ref().map_or(0, |text| text.bytes.len()));
+    payload.len() + tabled.unwrap_or(0)
+}

@@ -1,0 +1,319 @@
+use std::collections::BTreeMap;
+
+use comity_core::approval::{Attention, Details, ItemState, SetCounts};
+use comity_core::canonical::Hex32;
+use comity_core::code::Code as _;
+use comity_core::list::{BallotOutcome, Choice, EntryId, Measure};
+use comity_core::testing::proposal_id;
+use comity_core::{RecordId, RecordKind};
+use comity_store::records::RecordState;
+
+use super::*;
+use crate::approvals::set_items::{ItemQuery, ItemView};
+use crate::ballots::acknowledgements::BallotToAcknowledge;
+use crate::ballots::set_requests::{AskedSet, ProposalToTable};
+use crate::test_node::{TestNode, approver, operator, person, policy_officer, proposal};
+
+const NAMES: [&str; 4] = ["ORLANTE, Mira", "DAHAN, Karim", "SEFTON, Tarek", "QUIBELL, Yusuf"];
+
+fn document(name: &str) -> String {
+    proposal("A title")
+        .replace("DOE, Ada", name)
+        .replace(r#""kind":"person","#, r#""kind":"person","birth_dates":["1962-01-14"],"#)
+}
+
+async fn create(node: &TestNode, document: &str) -> RecordId {
+    node.records.create_record(&operator(), RecordKind::Proposal, document.as_bytes(), None).await.unwrap().row.id
+}
+
+async fn drafts(node: &TestNode, names: &[&str]) -> Vec<RecordId> {
+    let mut ids = Vec::new();
+    for name in names {
+        ids.push(create(node, &document(name)).await);
+    }
+    ids
+}
+
+async fn ask_table(node: &TestNode, ids: &[RecordId]) -> Result<AskedSet, AppError> {
+    let proposals = ids.iter().map(|id| ProposalToTable { id: *id, expected: None, amends: None }).collect();
+    node.ballots.ask_table_all(&operator(), proposals).await
+}
+
+async fn store(node: &TestNode, set: AskedSet) -> String {
+    node.approvals.ask(set.asked.unwrap()).await.unwrap().approval.id
+}
+
+async fn waiting_tablings(node: &TestNode, ids: &[RecordId]) -> String {
+    store(node, ask_table(node, ids).await.unwrap()).await
+}
+
+/// The ids of the ballots.
+async fn tabled(node: &TestNode, names: &[&str]) -> Vec<String> {
+    let ids = drafts(node, names).await;
+    node.approve(ask_table(node, &ids).await.unwrap().asked.unwrap()).await;
+    ids.iter().map(|id| node.records.ballot_of(*id).unwrap().to_string()).collect()
+}
+
+async fn items(node: &TestNode, id: &str) -> Vec<ItemView> {
+    node.approvals.approval_items(&approver(), id, &ItemQuery { size: 500, ..ItemQuery::default() }).await.unwrap().0
+}
+
+async fn edit(node: &TestNode, id: RecordId) {
+    let version = node.stored(id).await.version;
+    node.records.update_record(&operator(), id, version, document("ZELLWEGER, Ida").as_bytes()).await.unwrap();
+}
+
+fn striking(numbers: &[usize]) -> SetDecision {
+    SetDecision { struck: numbers.iter().copied().collect(), ..SetDecision::default() }
+}
+
+fn reasons(set: &AskedSet) -> Vec<Reason> {
+    set.left_out.iter().map(|left| left.reason).collect()
+}
+
+fn failure(item: &ItemView) -> Option<Reason> {
+    match Outcome::from_raw(item.outcome.as_ref()?.code.as_ref()?)? {
+        Outcome::Failed { reason, .. } => reason,
+        _ => None,
+    }
+}
+
+#[tokio::test]
+async fn a_changed_draft_fails_alone_and_a_struck_one_is_not_tabled() {
+    let node = TestNode::new().await;
+    let ids = drafts(&node, &NAMES).await;
+    let id = waiting_tablings(&node, &ids).await;
+    let action = node.approvals.approval(&approver(), &id).await.unwrap().action;
+    let etag = node.approvals.approval_details(&approver(), &action).await.unwrap().etag;
+    edit(&node, ids[2]).await;
+    let shown = items(&node, &id).await;
+    assert_eq!((shown[0].number, &shown[0].attention), (3, &vec![Attention::Changed]));
+    assert_eq!(Details::from_json(&shown[1].details).unwrap().new_text().unwrap().subject.primary_name(), NAMES[0]);
+    assert_eq!(node.approvals.approval_etag(&approver(), &action).await.unwrap(), etag);
+
+    let done = node.approve_with(&id, striking(&[2])).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, SetCounts { items: 4, done: 2, not_done: 1, struck: 1 });
+    let ended = items(&node, &id).await;
+    let states: Vec<_> = ended.iter().map(|item| item.state).collect();
+    assert_eq!(states, [ItemState::Done, ItemState::Struck, ItemState::NotDone, ItemState::Done]);
+    assert_eq!(failure(&ended[2]), Some(Reason::VersionChanged));
+    assert_eq!(node.ballots.ballots(true, None, 10).await.unwrap().len(), 2);
+    assert_eq!(
+        (node.stored(ids[0]).await.state, node.stored(ids[1]).await.state),
+        (RecordState::Tabled, RecordState::Draft)
+    );
+}
+
+#[tokio::test]
+async fn duplicates_count_once_and_what_cannot_be_tabled_is_left_out() {
+    let node = TestNode::new().await;
+    let good = create(&node, &document(NAMES[0])).await;
+    let no_case = create(&node, &document(NAMES[1]).replace(r#","involvement":["uses"]"#, "")).await;
+    let unknown: Vec<RecordId> = (0..1_001).map(|serial| proposal_id(good.originator(), serial)).collect();
+    let set = ask_table(&node, &[good, no_case, good, unknown[0]]).await.unwrap();
+    assert_eq!(reasons(&set), [Reason::FieldInvalid, Reason::NotFound]);
+    assert_eq!((set.left_out[0].name.as_str(), &set.left_out[0].problem), (NAMES[1], &Some(FieldProblem::NoCase)));
+    assert_eq!(set.asked.unwrap().action.commands().len(), 1);
+    assert!(ask_table(&node, &unknown[..1_000]).await.unwrap().asked.is_none());
+    assert!(matches!(ask_table(&node, &unknown).await, Err(AppError::Invalid(_))));
+}
+
+#[tokio::test]
+async fn second_listings_and_secret_words_come_first_and_pages_keep_their_order() {
+    let node = TestNode::new().await;
+    tabled(&node, &[NAMES[3]]).await;
+    let mut ids = drafts(&node, &[NAMES[0], NAMES[1], NAMES[3], NAMES[1]]).await;
+    let words = "He signed for the precursors on 4 April at night.";
+    let leaking = document(NAMES[2]).replace(r#""The case.""#, &format!(r#""{words}","assessment":"{words}""#));
+    ids.push(create(&node, &leaking).await);
+    let id = waiting_tablings(&node, &ids).await;
+    let shown = items(&node, &id).await;
+    let codes: Vec<_> = shown.iter().map(|item| (item.number, item.attention.first().map(Attention::code))).collect();
+    let same = Some("SAME_SUBJECT");
+    assert_eq!(codes, [(2, same), (3, Some("TABLED_ALREADY")), (4, same), (5, Some("SECRET_WORDS")), (1, None)]);
+
+    let (mut query, mut numbers) = (ItemQuery { size: 2, ..ItemQuery::default() }, Vec::new());
+    for _ in 0..3 {
+        let (page, token) = node.approvals.approval_items(&approver(), &id, &query).await.unwrap();
+        numbers.extend(page.iter().map(|item| item.number));
+        query.token = token;
+        edit(&node, ids[0]).await;
+    }
+    assert_eq!((numbers, query.token.as_str()), (vec![2, 3, 4, 5, 1], ""));
+}
+
+#[tokio::test]
+async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
+    let (node, author) = (TestNode::new().await, operator());
+    let mut ballots = tabled(&node, &NAMES[..3]).await;
+    let motion = node.ballots.ask_motion(&author, br#"{"suspend":{"target":"DE"}}"#, "The reasons.".to_owned());
+    node.approve(motion.await.unwrap()).await;
+    ballots.push(node.ballots.ballots(true, None, 1).await.unwrap()[0].ballot.id.to_string());
+    ballots.push(ballots[0][..10].to_owned());
+    let to_acknowledge =
+        ballots[2..4].iter().map(|id| BallotToAcknowledge { ballot: id.clone(), signed: None }).collect();
+    let left = node.ballots.acknowledge_ballots(&author, to_acknowledge).await.unwrap().left_out;
+    assert_eq!((left[0].reason, left[1].reason), (Reason::NoSilence, Reason::NotAListing));
+
+    let set = node.ballots.ask_votes(&author, ballots.clone(), Choice::Yes, None, false).await.unwrap();
+    assert_eq!(reasons(&set), [Reason::NotAListing]);
+    let id = store(&node, set).await;
+    assert_eq!(node.approvals.approvals(&author, false, Some(&ballots[1]), "", 10).await.unwrap().0.len(), 1);
+    assert!(node.approvals.approvals(&author, false, Some(&ballots[3]), "", 10).await.unwrap().0.is_empty());
+    node.approve(node.ballots.ask_vote(&author, &ballots[1], Choice::No, None, false).await.unwrap()).await;
+    let shown = items(&node, &id).await;
+    assert_eq!(shown[0].attention, [Attention::VoteAdopts]);
+    assert_eq!(shown[1].attention, [Attention::BallotClosed { outcome: BallotOutcome::RejectedByVotes }]);
+
+    let done = node.approve_with(&id, SetDecision::default()).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, SetCounts { items: 3, done: 2, not_done: 1, struck: 0 });
+    assert_eq!(failure(&items(&node, &id).await[1]), Some(Reason::BallotClosed));
+    assert_eq!(node.agreed_list.listed_count(), 2);
+}
+
+#[tokio::test]
+async fn a_measure_id_is_used_once_in_a_set() {
+    let (node, author) = (TestNode::new().await, operator());
+    let ballots = tabled(&node, &NAMES[..2]).await;
+    node.approve(node.ballots.ask_votes(&author, ballots, Choice::Yes, None, false).await.unwrap().asked.unwrap())
+        .await;
+    let entries = node.agreed_list.entries(None, false, 10).await.unwrap();
+    let measure = |entry: usize, id: &str| -> (EntryId, Measure) {
+        let json = format!(
+            r#"{{"id":"{id}","programme":"p","legal_act":"Act 1","imposes":["asset_freeze"],"from":"2017-04-24"}}"#
+        );
+        (entries[entry].entry.id.clone(), serde_json::from_str(&json).unwrap())
+    };
+    let measures = vec![measure(0, "m-1"), measure(0, "m-1"), measure(1, "m-1"), measure(1, "m-2")];
+    let set = node.ballots.ask_attach_measures(&author, measures).await.unwrap();
+    assert_eq!(reasons(&set), [Reason::MeasureIdUsed]);
+    let done = node.approve_with(&store(&node, set).await, SetDecision::default()).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, SetCounts { items: 2, done: 2, not_done: 0, struck: 0 });
+}
+
+#[tokio::test]
+async fn after_a_crash_the_rest_is_done_once_and_submitted_items_cannot_be_struck() {
+    let node = TestNode::new().await;
+    let ids = drafts(&node, &NAMES).await;
+    let id = waiting_tablings(&node, &ids).await;
+    // Item 1 reached the log, item 2 was about to, and item 4 was struck. No result was stored.
+    let (stored, action) =
+        (node.approvals.store.approvals(), node.approvals.approval(&approver(), &id).await.unwrap().action);
+    stored.claim_set(&id, &approver(), [4].into(), fresh::now()).await.unwrap();
+    stored.mark_submitted(&id, vec![1, 2]).await.unwrap();
+    node.ballots.submit(node.ballots.prepare(&action.commands()[0]).await.unwrap(), Vec::new()).await.unwrap();
+    stored.put_back(&id, Some(Outcome::Interrupted)).await.unwrap();
+    edit(&node, ids[0]).await;
+
+    let refused = node.approvals.decide(&approver(), &id, Decided::No("no".to_owned())).await;
+    assert_eq!(refused.unwrap_err().reason(), Reason::ApprovalUnderway);
+    assert_eq!(node.approve_with(&id, striking(&[2])).await.unwrap_err().reason(), Reason::ApprovalUnderway);
+    let done = node.approve_with(&id, SetDecision::default()).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, SetCounts { items: 4, done: 3, not_done: 0, struck: 1 });
+    assert_eq!(node.ballots.ballots(false, None, 10).await.unwrap().len(), 3);
+}
+
+#[tokio::test]
+async fn a_submitted_draft_that_was_edited_may_still_take_effect_and_an_unsent_one_can_be_struck() {
+    let node = TestNode::new().await;
+    let ids = drafts(&node, &NAMES[..3]).await;
+    let (id, stored) = (waiting_tablings(&node, &ids).await, node.approvals.store.approvals());
+    stored.claim_set(&id, &approver(), [].into(), fresh::now()).await.unwrap();
+    stored.mark_submitted(&id, vec![1, 2]).await.unwrap();
+    stored.mark_unsent(&id, vec![2]).await.unwrap();
+    stored.put_back(&id, Some(Outcome::Submitted)).await.unwrap();
+    edit(&node, ids[0]).await;
+    assert_eq!(items(&node, &id).await[0].attention, [Attention::ChangedAndSubmitted]);
+
+    let set = node.approve_with(&id, striking(&[2])).await.unwrap().set.unwrap();
+    assert_eq!((set.counts, set.struck), (SetCounts { items: 3, done: 1, not_done: 1, struck: 1 }, [2].into()));
+    assert_eq!(items(&node, &id).await[0].outcome.as_ref().unwrap().code, Some(Outcome::Submitted.to_raw()));
+}
+
+#[tokio::test]
+async fn only_a_set_that_was_begun_can_be_approved_after_it_expired() {
+    let node = TestNode::new().await;
+    let id = waiting_tablings(&node, &drafts(&node, &NAMES[..2]).await).await;
+    let (stored, person) = (node.approvals.store.approvals(), approver());
+    let late = stored.get(&id).await.unwrap().unwrap().expires;
+    assert!(matches!(stored.claim_set(&id, &person, [].into(), late).await, Err(ApprovalError::Expired { .. })));
+    stored.claim_set(&id, &person, [].into(), fresh::now()).await.unwrap();
+    assert!(!stored.put_back(&id, Some(Outcome::Interrupted)).await.unwrap().has_expired(late));
+    stored.claim_set(&id, &person, [].into(), late).await.unwrap();
+}
+
+#[tokio::test]
+async fn an_item_that_is_read_alone_is_compared_with_the_others() {
+    let node = TestNode::new().await;
+    let id = waiting_tablings(&node, &drafts(&node, &[NAMES[0], NAMES[1], NAMES[0]]).await).await;
+    let query = ItemQuery { size: 20, numbers: [3].into(), ..ItemQuery::default() };
+    let page = node.approvals.approval_items(&approver(), &id, &query).await.unwrap().0;
+    assert_eq!(
+        (page.len(), &page[0].attention),
+        (1, &vec![Attention::SameSubject { item: 1, name: NAMES[0].to_owned() }])
+    );
+}
+
+#[tokio::test]
+async fn a_set_is_not_approved_blindly_by_its_author_or_with_wrong_numbers() {
+    let node = TestNode::new().await;
+    let id = waiting_tablings(&node, &drafts(&node, &NAMES[..2]).await).await;
+    let refused = async |who: SpiffeId, decided| node.approvals.decide(&who, &id, decided).await.unwrap_err().reason();
+    assert_eq!(refused(approver(), Decided::Yes(None)).await, Reason::ApprovalIsASet);
+    assert_eq!(
+        refused(person("approver", operator().name()), Decided::YesToSet(striking(&[]))).await,
+        Reason::SamePerson
+    );
+    for numbers in [&[0][..], &[3], &[1, 2]] {
+        assert_eq!(refused(approver(), Decided::YesToSet(striking(numbers))).await, Reason::FieldInvalid);
+    }
+    let stale = node.approvals.decide_as_seen(&approver(), &id, Decided::YesToSet(striking(&[])), Some("other")).await;
+    assert_eq!(stale.unwrap_err().reason(), Reason::ApprovalChanged);
+    assert_eq!(node.approvals.item_states(&id).await.unwrap(), BTreeMap::new());
+}
+
+#[tokio::test]
+async fn a_repeated_request_gets_the_same_set_even_after_it_was_carried_out() {
+    let node = TestNode::new().await;
+    let ids = drafts(&node, &NAMES[..2]).await;
+    let request = async || {
+        let request = RequestId { text: "request-1".to_owned(), digest: Hex32([1; 32]) };
+        let set = ask_table(&node, &ids).await.unwrap();
+        let (view, left_out) = node.approvals.set_once(&operator(), Some(request), set).await.unwrap();
+        (view.unwrap().approval.id, left_out)
+    };
+    let first = request().await;
+    node.approve_with(&first.0, SetDecision::default()).await.unwrap();
+    assert_eq!(request().await, first);
+}
+
+#[tokio::test]
+async fn whoever_is_not_cleared_for_one_item_learns_nothing_of_the_set() {
+    let node = TestNode::new().await;
+    let open = create(&node, &document(NAMES[0])).await;
+    let secret = create(&node, &document(NAMES[1]).replace("confidential", "secret")).await;
+    let id = waiting_tablings(&node, &[open, secret]).await;
+    assert_eq!(
+        node.approvals.approval(&approver(), &id).await.unwrap().banner,
+        node.stored(secret).await.document.marking().to_string()
+    );
+    let people = br#"{"default":{"tier":"confidential"}}"#;
+    node.approve(node.policies.ask_people(&policy_officer(), people, None).await.unwrap()).await;
+
+    let (approvals, query) = (&node.approvals, ItemQuery { size: 10, ..ItemQuery::default() });
+    assert!(approvals.approvals(&approver(), false, Some(&open.to_string()), "", 10).await.unwrap().0.is_empty());
+    assert!(approvals.decidable_by(&approver(), fresh::now()).await.unwrap().is_empty());
+    assert!(matches!(approvals.approval_items(&approver(), &id, &query).await, Err(AppError::NotFound("approval"))));
+    assert!(matches!(node.approve_with(&id, striking(&[2])).await, Err(AppError::NotFound("approval"))));
+    let left = ask_table(&node, &[secret]).await.unwrap().left_out;
+    assert_eq!((left[0].reason, left[0].name.as_str()), (Reason::NotFound, ""));
+}
+
+#[tokio::test]
+async fn a_set_of_several_steps_is_carried_out_whole() {
+    let node = TestNode::new().await;
+    let ids = drafts(&node, &[NAMES[0]; 130]).await;
+    let done = node.approve_with(&waiting_tablings(&node, &ids).await, striking(&[130])).await.unwrap();
+    assert_eq!(done.set.unwrap().counts, SetCounts { items: 130, done: 129, not_done: 0, struck: 1 });
+    assert_eq!(node.ballots.ballots(true, None, 200).await.unwrap().len(), 129);
+}

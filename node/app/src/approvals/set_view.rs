@@ -1,0 +1,63 @@
+//! Counts the items of a set.
+
+use std::collections::BTreeMap;
+
+use comity_core::action::{Action, SetAction};
+use comity_core::approval::{ItemState, SetCounts};
+use comity_store::approvals::{Approval, ApprovalState};
+
+use crate::approvals::Approvals;
+use crate::approvals::view::{ApprovalView, SetView};
+use crate::ballots::set_items::SetItem;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+
+impl Approvals {
+    /// `None` if the action is not a set. No text is read for it.
+    pub(super) async fn set_view(&self, approval: &Approval, action: &Action) -> Result<Option<SetView>, AppError> {
+        let Action::Set(set) = action else { return Ok(None) };
+        let states = self.item_states(&approval.id).await?;
+        let is_open = matches!(approval.state, ApprovalState::Pending | ApprovalState::Running);
+        let open =
+            set.numbered().filter(|(number, _)| is_open && states.get(number).is_none_or(|state| state.is_open()));
+        Ok(Some(SetView {
+            counts: counts(set, &states),
+            struck: states
+                .iter()
+                .filter(|(_, state)| **state == ItemState::Struck)
+                .map(|(number, _)| *number)
+                .collect(),
+            resources: open.map(|(_, item)| item.about().resource).collect(),
+        }))
+    }
+
+    /// How many items need attention. 0 for anything but a set that waits.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn attention_count(&self, view: &ApprovalView) -> Result<usize, AppError> {
+        let (ApprovalState::Pending, Action::Set(set)) = (view.approval.state, &view.action) else { return Ok(0) };
+        Ok(self.ballots.attention(&self.all_items(&view.approval.id, set).await?).await?.len())
+    }
+
+    pub(super) async fn item_states(&self, id: &str) -> Result<BTreeMap<usize, ItemState>, AppError> {
+        Ok(self.store.approvals().item_states(id).await.map_err(InternalError::Store)?)
+    }
+
+    /// In the order of their numbers.
+    pub(super) async fn all_items(&self, id: &str, set: &SetAction) -> Result<Vec<SetItem>, AppError> {
+        let numbers: Vec<usize> = (1..=set.items().len()).collect();
+        self.ballots.set_items(set, &self.item_states(id).await?, &numbers, |_| true).await
+    }
+}
+
+pub(super) fn counts(set: &SetAction, states: &BTreeMap<usize, ItemState>) -> SetCounts {
+    let count = |wanted| states.values().filter(|state| **state == wanted).count();
+    SetCounts {
+        items: set.items().len(),
+        done: count(ItemState::Done),
+        not_done: count(ItemState::NotDone),
+        struck: count(ItemState::Struck),
+    }
+}

@@ -1,0 +1,62 @@
+//! Compares the subjects of a set with each other, with the entries and with the open ballots.
+
+use std::collections::{BTreeMap, HashMap};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use comity_core::approval::Attention;
+use comity_core::canonical::Hex32;
+use comity_core::same_subject::{Group, Groups, Profile};
+use comity_core::subject::SourceRecord;
+
+/// The most duplicates that are reported for one item.
+const NAMED_MAX: usize = 3;
+
+/// The duplicates of each item, by its number.
+pub(super) type Duplicates = Arc<BTreeMap<usize, Vec<Attention>>>;
+
+/// The newest result and the digest of what was compared. Each page of a set needs the same comparison.
+#[derive(Debug, Default)]
+pub(super) struct LastComparison(Mutex<Option<(Hex32, Duplicates)>>);
+
+impl LastComparison {
+    pub(super) fn get(&self, compared: Hex32) -> Option<Duplicates> {
+        let last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        last.as_ref().filter(|(digest, _)| *digest == compared).map(|(_, found)| Arc::clone(found))
+    }
+
+    pub(super) fn keep(&self, compared: Hex32, found: Duplicates) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = Some((compared, found));
+    }
+}
+
+/// Each profile comes with what is reported if an item seems to be about the same subject. Those of the items have
+/// [`Attention::SameSubject`].
+pub(super) fn duplicates(subjects: Vec<(Profile, Attention)>) -> Duplicates {
+    let reports: HashMap<SourceRecord, Attention> =
+        subjects.iter().map(|(profile, report)| (profile.record().clone(), report.clone())).collect();
+    let number_of = |record: &SourceRecord| match reports.get(record) {
+        Some(Attention::SameSubject { item, .. }) => Some(*item),
+        _ => None,
+    };
+    let profiles: Vec<Profile> = subjects.into_iter().map(|(profile, _)| profile).collect();
+    let groups = Groups::new(profiles, &[]);
+    let mut found: BTreeMap<usize, Vec<Attention>> = BTreeMap::new();
+    let mut report = |group: &Group, other: &Group| {
+        for (own, number) in group.records().filter_map(|record| Some((record, number_of(record)?))) {
+            for other in other.records().filter(|other| *other != own).take(NAMED_MAX) {
+                let named = found.entry(number).or_default();
+                named.extend(reports.get(other).filter(|_| named.len() < NAMED_MAX).cloned());
+            }
+        }
+    };
+    for group in groups.all() {
+        report(group, group);
+    }
+    for candidate in groups.candidates(|group| group.records().any(|record| number_of(record).is_some()), usize::MAX) {
+        if let (Some(a), Some(b)) = (groups.of(&candidate.a), groups.of(&candidate.b)) {
+            report(a, b);
+            report(b, a);
+        }
+    }
+    Arc::new(found)
+}

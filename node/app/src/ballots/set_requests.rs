@@ -1,0 +1,232 @@
+//! Requests for a set of tablings, votes or measures. Each item is checked as a single request is.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::action::{CommandAction, SetAction, SetKind};
+use comity_core::approval::LeftOut;
+use comity_core::list::{Ballot, Choice, EntryId, Measure, MeasureId, Refusal};
+use comity_core::reason::Reason;
+use comity_core::view::Views;
+use comity_core::{FieldProblem, RecordId, SpiffeId, VersionId, Violations, canonical, counted};
+use comity_store::records::StoredRecord;
+
+use crate::action::Asked;
+use crate::ballots::left_out::{distinct, ensure_can_be_in_a_set, left_out};
+use crate::ballots::set_items::{ROWS_PER_STEP, entry_of};
+use crate::ballots::tabling::proposal_of;
+use crate::ballots::{Ballots, subject_name, text_missing};
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+use crate::records::changed;
+
+/// A requested set.
+#[derive(Debug, Clone)]
+pub struct AskedSet {
+    /// `None` if everything is left out.
+    pub asked: Option<Asked>,
+    pub left_out: Vec<LeftOut>,
+}
+
+#[derive(Debug, Clone)]
+pub struct ProposalToTable {
+    pub id: RecordId,
+    /// The version that the author saw.
+    pub expected: Option<VersionId>,
+    /// If `None`: the entry that the proposal was drafted to amend, if any.
+    pub amends: Option<EntryId>,
+}
+
+impl Ballots {
+    /// Asks for one approval of items that are checked already.
+    ///
+    /// # Errors
+    /// They are none, too many, too large, or not of one kind.
+    pub(crate) fn ask_set(&self, author: &SpiffeId, items: Vec<CommandAction>) -> Result<Asked, AppError> {
+        let entry_texts: BTreeMap<_, _> = self.consensus.read(|list| {
+            let entries = items.iter().filter_map(|item| entry_of(list, item));
+            entries.map(|entry| (entry.id.clone(), entry.public_part)).collect()
+        });
+        let set = SetAction::new(items, entry_texts);
+        let set = set.map_err(|error| Violations::one("items", FieldProblem::Invalid.explained(error.to_string())))?;
+        let bytes = canonical::to_vec(&set).len();
+        if bytes > SetAction::MAX_BYTES {
+            return Err(Violations::one("items", FieldProblem::TooLarge { bytes, max: SetAction::MAX_BYTES }).into());
+        }
+        let count = set.items().len();
+        let summary = match set.kind() {
+            SetKind::Table => format!("table {}", counted(count, "proposal")),
+            SetKind::Vote(choice) => format!("vote {choice} on {}", counted(count, "ballot")),
+            SetKind::Measure => format!("attach {}", counted(count, "measure")),
+        };
+        Ok(Asked::new(author, set, summary, None))
+    }
+
+    fn asked_set(
+        &self,
+        author: &SpiffeId,
+        items: Vec<CommandAction>,
+        left_out: Vec<LeftOut>,
+    ) -> Result<AskedSet, AppError> {
+        let asked = if items.is_empty() { None } else { Some(self.ask_set(author, items)?) };
+        Ok(AskedSet { asked, left_out })
+    }
+
+    /// Asks that proposals be tabled.
+    ///
+    /// # Errors
+    /// They are none or too many.
+    #[boxed]
+    pub async fn ask_table_all(
+        &self,
+        author: &SpiffeId,
+        proposals: Vec<ProposalToTable>,
+    ) -> Result<AskedSet, AppError> {
+        let proposals = distinct("proposals", proposals, |proposal| proposal.id)?;
+        let (mut items, mut left, mut amended) = (Vec::new(), Vec::new(), BTreeSet::new());
+        for step in proposals.chunks(ROWS_PER_STEP) {
+            let ids: Vec<RecordId> = step.iter().map(|proposal| proposal.id).collect();
+            let rows = self.records.visible_rows(author, &ids).await?;
+            let visible: Vec<RecordId> = rows.keys().copied().collect();
+            let mut views = self.store.outbox().views(&visible).await.map_err(InternalError::Store)?;
+            for ProposalToTable { id, expected, amends } in step.iter().cloned() {
+                let Some(row) = rows.get(&id) else {
+                    left.push(left_out(&id.to_string(), String::new(), AppError::NotFound(id.kind().as_str()))?);
+                    continue;
+                };
+                let amends = if amends.is_some() { amends } else { self.records.amended(id).await? };
+                let checked = self.tabling_item(row, views.remove(&id), expected, amends.clone()).and_then(|item| {
+                    self.consensus.read(|list| list.has_room_for_ballot(self.members.member(), items.len()))?;
+                    amends.map_or(Ok(()), |entry| ensure_first_amendment(&mut amended, &entry))?;
+                    Ok(item)
+                });
+                match checked {
+                    Ok(item) => items.push(item),
+                    Err(error) => {
+                        let name = proposal_of(row).map(|it| it.subject.primary_name().to_owned()).unwrap_or_default();
+                        left.push(left_out(&id.to_string(), name, error)?);
+                    }
+                }
+            }
+        }
+        self.asked_set(author, items, left)
+    }
+
+    fn tabling_item(
+        &self,
+        row: &StoredRecord,
+        views: Option<Views>,
+        expected: Option<VersionId>,
+        amends: Option<EntryId>,
+    ) -> Result<CommandAction, AppError> {
+        if expected.is_some_and(|expected| expected != row.version) {
+            return Err(changed(row.id));
+        }
+        self.check_tabling(row, amends.clone())?;
+        let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
+        self.ensure_form(&self.prepare_tabling(row, views, row.version, amends.clone(), (command_id, salt))?)?;
+        Ok(CommandAction::Table { proposal: row.id, version: row.version, amends, command_id, salt })
+    }
+
+    /// Asks that this member vote on listings and amendments.
+    ///
+    /// # Errors
+    /// They are none or too many, or the reason is invalid.
+    #[boxed]
+    pub async fn ask_votes(
+        &self,
+        author: &SpiffeId,
+        ballots: Vec<String>,
+        choice: Choice,
+        reason: Option<String>,
+        correct: bool,
+    ) -> Result<AskedSet, AppError> {
+        let ballots = distinct("ballots", ballots, |digits| self.full_id(digits))?;
+        let found = self.named_ballots(&ballots).await?;
+        let (mut items, mut left) = (Vec::new(), Vec::new());
+        for named in found {
+            match named
+                .ballot
+                .and_then(|ballot| self.vote_item(&ballot, named.has_text, (choice, reason.clone()), correct))
+            {
+                Ok(item) => items.push(item),
+                Err(error) => left.push(left_out(&named.id, named.name, error)?),
+            }
+        }
+        // The commands differ only in their ids.
+        if let Some(first) = items.first() {
+            self.ensure_form(&self.prepare(first).await?)?;
+        }
+        self.asked_set(author, items, left)
+    }
+
+    fn vote_item(
+        &self,
+        ballot: &Ballot,
+        has_text: bool,
+        (choice, reason): (Choice, Option<String>),
+        correct: bool,
+    ) -> Result<CommandAction, AppError> {
+        ensure_can_be_in_a_set(ballot)?;
+        let replaces = self.vote_to_replace(ballot, correct)?;
+        if choice != Choice::No && !has_text {
+            return Err(text_missing());
+        }
+        Ok(CommandAction::Vote { ballot: ballot.id, choice, reason, replaces, command_id: fresh::command_id()? })
+    }
+
+    /// Asks that measures of this member be attached to entries.
+    ///
+    /// # Errors
+    /// They are none or too many.
+    #[boxed]
+    pub async fn ask_attach_measures(
+        &self,
+        author: &SpiffeId,
+        measures: Vec<(EntryId, Measure)>,
+    ) -> Result<AskedSet, AppError> {
+        let measures = distinct("measures", measures, canonical::to_vec)?;
+        let (mut items, mut left, mut ids) = (Vec::new(), Vec::new(), BTreeSet::new());
+        for (entry, measure) in measures {
+            match self.measure_item(&entry, measure, &mut ids).await {
+                Ok(item) => items.push(item),
+                Err(error) => {
+                    let name = match self.consensus.read(|list| list.entry(&entry).map(|it| it.public_part)) {
+                        Some(digest) => subject_name(&self.agreed_list.public_bytes(digest).await?),
+                        None => String::new(),
+                    };
+                    left.push(left_out(&entry.to_string(), name, error)?);
+                }
+            }
+            tokio::task::yield_now().await;
+        }
+        self.asked_set(author, items, left)
+    }
+
+    /// `ids` are those of the earlier items.
+    async fn measure_item(
+        &self,
+        entry: &EntryId,
+        measure: Measure,
+        ids: &mut BTreeSet<MeasureId>,
+    ) -> Result<CommandAction, AppError> {
+        let id = measure.id.clone();
+        let item = self.check_measure(entry, measure)?;
+        self.ensure_form(&self.prepare(&item).await?)?;
+        if !ids.insert(id.clone()) {
+            return Err(Refusal::MeasureIdUsed { member: self.members.member(), id }.into());
+        }
+        Ok(item)
+    }
+}
+
+/// Only one ballot about an entry can be open.
+fn ensure_first_amendment(amended: &mut BTreeSet<EntryId>, entry: &EntryId) -> Result<(), AppError> {
+    if amended.insert(entry.clone()) {
+        return Ok(());
+    }
+    Err(AppError::Precondition {
+        reason: Reason::AlreadyTabled,
+        problem: format!("another item of this set amends {entry}"),
+    })
+}

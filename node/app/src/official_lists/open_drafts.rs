@@ -1,0 +1,132 @@
+//! Finds the drafts for gaps that are not decided yet, so that nothing is drafted twice.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::action::{Action, CommandAction};
+use comity_core::approval::ApprovalKind;
+use comity_core::gaps::{Gap, GapId, GapKind};
+use comity_core::list::{BallotState, EntryId};
+use comity_core::{RecordId, SpiffeId, canonical};
+use comity_store::approvals::{Approval, ApprovalState};
+use comity_store::records::RecordState;
+use serde::{Deserialize, Serialize};
+
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+use crate::official_lists::OfficialLists;
+use crate::official_lists::judgements::parse_judgement;
+
+/// The kind of the stored judgement. Its key is the gap's id.
+pub(super) const KIND: &str = "draft";
+/// Approvals or proposals that are read at a time.
+const STEP_ROWS: usize = 200;
+
+/// The stored form of a draft for a gap.
+#[derive(Debug, Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct StoredDraft {
+    /// The proposal's id. Nodes up to 0.2.0 also stored the ids of approvals.
+    pub(super) draft: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) amends: Option<EntryId>,
+}
+
+/// The drafts that are not decided yet.
+#[derive(Debug, Default)]
+pub(crate) struct OpenDrafts {
+    by_gap: BTreeMap<String, String>,
+    /// One amendment of an entry at a time.
+    amendments: BTreeMap<EntryId, String>,
+}
+
+impl OpenDrafts {
+    /// The open draft that would close a gap.
+    pub(crate) fn of(&self, gap: &Gap) -> Option<&str> {
+        let amendment = || self.amendments.get(gap.entry.as_ref().filter(|_| gap.kind == GapKind::MissingDetail)?);
+        // A gap's id changes when its subject is merged with others or leaves a list, so try its other ids, too.
+        let of_others = || gap.known_as.iter().find_map(|id| self.by_gap.get(&id.to_string()));
+        self.by_gap.get(&gap.id.to_string()).or_else(amendment).or_else(of_others).map(String::as_str)
+    }
+}
+
+impl OfficialLists {
+    /// The open drafts. Those that the person may not know of are left out entirely.
+    pub(crate) async fn open_drafts(&self, person: &SpiffeId) -> Result<OpenDrafts, AppError> {
+        let mut open = OpenDrafts::default();
+        let mut drafts = Vec::new();
+        for judgement in self.store.judgements().in_force(KIND).await.map_err(InternalError::Store)? {
+            let StoredDraft { draft, amends } = parse_judgement(&judgement)?;
+            drafts.extend(draft.parse::<RecordId>().ok().map(|id| (judgement.matter, id, amends)));
+        }
+        let undecided = self.undecided_among(person, drafts.iter().map(|(_, id, _)| *id).collect()).await?;
+        for (gap, id, amends) in drafts.into_iter().filter(|(_, id, _)| undecided.contains(id)) {
+            open.amendments.extend(amends.map(|entry| (entry, id.to_string())));
+            open.by_gap.insert(gap, id.to_string());
+        }
+        // Measures are about entries, which all may see. The approvals themselves are read, so those count, too, that somebody
+        // requested without a gap.
+        for state in [ApprovalState::Pending, ApprovalState::Running] {
+            for approval in self.measure_approvals(state).await? {
+                for entry in self.entries_waiting_in(&approval).await? {
+                    let gap = GapId::of_measure(&entry, self.members.member());
+                    open.by_gap.insert(gap.to_string(), approval.id.clone());
+                }
+            }
+        }
+        Ok(open)
+    }
+
+    /// The proposals that can still be adopted, and that this person may see.
+    async fn undecided_among(
+        &self,
+        person: &SpiffeId,
+        ids: BTreeSet<RecordId>,
+    ) -> Result<BTreeSet<RecordId>, AppError> {
+        let ids: Vec<RecordId> = self.consensus.read(|list| {
+            let is_open = |id: &RecordId| list.ballot_of(*id).is_none_or(|ballot| ballot.state == BallotState::Open);
+            ids.into_iter().filter(is_open).collect()
+        });
+        let mut undecided = BTreeSet::new();
+        for ids in ids.chunks(STEP_ROWS) {
+            let rows = self.records.visible_rows(person, ids).await?.into_values();
+            let rows = rows.filter(|row| match row.state {
+                RecordState::Withdrawn => false,
+                RecordState::Draft | RecordState::Shared | RecordState::Tabled => row.recalled.is_none(),
+            });
+            undecided.extend(rows.map(|row| row.id));
+        }
+        Ok(undecided)
+    }
+
+    /// The approvals of measures that are in a state and have not expired.
+    async fn measure_approvals(&self, state: ApprovalState) -> Result<Vec<Approval>, AppError> {
+        let (mut found, mut below, now) = (Vec::new(), None, fresh::now());
+        let is_valid = |approval: &Approval| state != ApprovalState::Pending || approval.expires > now;
+        loop {
+            let page = self.store.approvals().list(Some(state), below, STEP_ROWS).await;
+            let page = page.map_err(InternalError::Store)?;
+            // All approvals have the same lifetime, so those before an expired one have expired, too.
+            below = page.last().filter(|last| page.len() == STEP_ROWS && is_valid(last)).map(|last| last.position);
+            found.extend(page.into_iter().filter(|it| it.kind == ApprovalKind::Measure && is_valid(it)));
+            if below.is_none() {
+                return Ok(found);
+            }
+        }
+    }
+
+    /// The entries to which an approval can still attach a measure. Items that were struck or have failed are left out.
+    async fn entries_waiting_in(&self, approval: &Approval) -> Result<Vec<EntryId>, AppError> {
+        let action: Action = canonical::from_slice(&approval.payload)
+            .map_err(|error| InternalError::Corrupt { what: "approval", problem: error.to_string() })?;
+        let states = if matches!(action, Action::Set(_)) {
+            self.store.approvals().item_states(&approval.id).await.map_err(InternalError::Store)?
+        } else {
+            BTreeMap::new()
+        };
+        let waiting = |(number, item): (usize, &CommandAction)| {
+            let CommandAction::AttachMeasure { entry, .. } = item else { return None };
+            states.get(&number).is_none_or(|state| state.is_open()).then(|| entry.clone())
+        };
+        Ok((1..).zip(action.commands()).filter_map(waiting).collect())
+    }
+}

@@ -1,0 +1,109 @@
+//! Drafts proposals that close gaps: new entries and amendments.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::document::Document;
+use comity_core::gaps::{Gap, GapId, GapKind, amend, draft};
+use comity_core::list::EntryId;
+use comity_core::marking::Marking;
+use comity_core::proposal::Proposal;
+use comity_core::{RecordKind, SpiffeId, Violations, canonical};
+
+use crate::error::AppError;
+use crate::official_lists::OfficialLists;
+use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
+use crate::official_lists::gaps::SurveyResult;
+use crate::official_lists::judgements::judgement;
+use crate::official_lists::open_drafts::{KIND, StoredDraft};
+
+impl OfficialLists {
+    /// Drafts at most `max` proposals for missing entries and details, and adds the result to `done`.
+    pub(super) async fn draft_proposals(
+        &self,
+        author: &SpiffeId,
+        surveyed: &SurveyResult,
+        gaps: &[&Gap],
+        marking: &Marking,
+        max: usize,
+        done: &mut GapDrafts,
+    ) -> Result<(), AppError> {
+        let mut violations = Violations::default();
+        self.records.check_marking(author, marking, &mut violations);
+        violations.within("document").into_result()?;
+        let left_out = details_left_out(surveyed, gaps);
+        let (mut records, mut notes, mut amendments) = (Vec::new(), Vec::new(), Vec::new());
+        for (gap, ids) in by_proposal(gaps) {
+            if records.len() >= max {
+                done.more += ids.len();
+                continue;
+            }
+            let proposal = match &gap.entry {
+                None => draft(&self.sources(&surveyed.subjects, &gap.records).await?, marking.clone()),
+                Some(entry) => self.amendment(surveyed, entry, &left_out, marking).await?,
+            };
+            let Some(proposal) = proposal else { continue };
+            let Ok(document) = Document::from_json(RecordKind::Proposal, &canonical::to_vec(&proposal)) else {
+                // For example, it is too large. It stays a gap, and does not stop the others.
+                tracing::warn!(gap = %gap.id, "the draft for a gap is invalid, and is not stored");
+                continue;
+            };
+            let record = self.records.new_record(author, document)?;
+            let stored = canonical::to_vec(&StoredDraft { draft: record.id.to_string(), amends: gap.entry.clone() });
+            notes.extend(ids.iter().map(|id| judgement(KIND, id.to_string(), stored.clone(), author)));
+            amendments.extend(gap.entry.clone().map(|entry| (record.id, entry)));
+            let subject = if gap.entry.is_some() { proposal.subject.primary_name() } else { &gap.subject }.to_owned();
+            let (entry, what) = (gap.entry.clone(), Drafted::Proposal(record.id));
+            done.drafts.push(GapDraft { gaps: ids, subject, entry, what });
+            records.push(record);
+        }
+        // INVARIANT: the drafts are stored last. A note without its draft does not count, so after a crash each gap has one draft or none.
+        self.store.judgements().add(notes, None).await?;
+        self.records.note_all_amended(author, &amendments).await?;
+        Ok(self.store.records().create_all(records).await?)
+    }
+
+    /// An entry's text with the details that are not left out.
+    async fn amendment(
+        &self,
+        surveyed: &SurveyResult,
+        entry: &EntryId,
+        left_out: &BTreeSet<GapId>,
+        marking: &Marking,
+    ) -> Result<Option<Proposal>, AppError> {
+        let Some(part) = surveyed.entry(entry).and_then(|view| view.public_part.as_ref()) else { return Ok(None) };
+        let part = amend(entry, part, &self.sources_of(&surveyed.subjects, entry).await?, left_out);
+        Ok(Some(Proposal {
+            title: part.subject.primary_name().chars().take(Proposal::TITLE_MAX_CHARS).collect(),
+            marking: marking.clone(),
+            subject: part.subject,
+            statement_of_case: part.statement_of_case,
+            measures: part.measures,
+            incidents: part.incidents,
+            involvement: part.involvement,
+            assessment: None,
+            sources: Vec::new(),
+        }))
+    }
+}
+
+/// For each proposal, its first gap and the ids of all its gaps. One amendment has all details of its entry.
+fn by_proposal<'a>(gaps: &[&'a Gap]) -> Vec<(&'a Gap, Vec<GapId>)> {
+    let (mut proposals, mut details) = (Vec::new(), BTreeMap::new());
+    for gap in gaps.iter().copied() {
+        match &gap.entry {
+            None => proposals.push((gap, vec![gap.id])),
+            Some(entry) => {
+                details.entry(entry).or_insert_with(|| (gap, BTreeSet::new())).1.insert(gap.id);
+            }
+        }
+    }
+    proposals.extend(details.into_values().map(|(gap, ids)| (gap, ids.into_iter().collect())));
+    proposals
+}
+
+/// The details that were dismissed or not requested.
+fn details_left_out(surveyed: &SurveyResult, requested: &[&Gap]) -> BTreeSet<GapId> {
+    let requested: BTreeSet<GapId> = requested.iter().map(|gap| gap.id).collect();
+    let details = surveyed.report.gaps.iter().filter(|gap| gap.kind == GapKind::MissingDetail).map(|gap| gap.id);
+    details.filter(|id| !requested.contains(id)).chain(surveyed.dismissed.iter().copied()).collect()
+}

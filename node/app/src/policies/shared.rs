@@ -1,0 +1,165 @@
+//! One policy for several partners: the request, and what the approver sees of it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_core::action::{PolicyAction, SharedPolicy};
+use comity_core::party_group::{Expansion, GroupName, PartyGroup, PartyOrGroup, UnusableGroup};
+use comity_core::policy_preview::{GainedRecord, GainedRecords, PolicyPreview};
+use comity_core::{FieldProblem, MemberId, SpiffeId, Violations, counted};
+use comity_policy::{Fault, PartnerPolicy};
+use comity_store::policies::PolicyVersion;
+
+use crate::action::Asked;
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::policies::Policies;
+use crate::policies::trials::Simulation;
+
+/// The most gained records that an approver is shown.
+const GAINED_MAX: usize = 1_000;
+
+impl Policies {
+    /// Asks that one text be applied to several partners. Groups are expanded now.
+    ///
+    /// # Errors
+    /// A group is unknown or empty, a party is not a partner, or the text is invalid for one of them.
+    #[boxed]
+    pub async fn ask_policies(
+        &self,
+        author: &SpiffeId,
+        named: &[PartyOrGroup],
+        text: String,
+    ) -> Result<Asked, AppError> {
+        Ok(asked(author, self.shared_policy(self.expand(named).await?, text).await?))
+    }
+
+    /// Asks that a group's policy be applied to parties that joined the group later. If none is named, to all of them.
+    ///
+    /// # Errors
+    /// The group does not exist, a party is not undecided, or the text is invalid for one of them.
+    #[boxed]
+    pub async fn ask_to_extend(
+        &self,
+        author: &SpiffeId,
+        name: GroupName,
+        named: &[MemberId],
+    ) -> Result<Asked, AppError> {
+        let (group, mut parties) = self.group_with_undecided(&name, named).await?;
+        parties.retain(|party| named.is_empty() || named.contains(party));
+        let digest = group.policy_sha256.ok_or(AppError::NotFound("policy"))?;
+        let text = self.store.policies().text(digest).await.map_err(InternalError::Store)?;
+        let expansion = Expansion { groups: BTreeMap::from([(name, parties.clone())]), parties };
+        let shared = self.shared_policy(expansion, text.ok_or(AppError::NotFound("policy"))?).await?;
+        Ok(asked(author, SharedPolicy { is_extension: true, ..shared }))
+    }
+
+    /// What [`Self::ask_policies`] would replace and change. Changes nothing.
+    ///
+    /// # Errors
+    /// As [`Self::ask_policies`].
+    #[boxed]
+    pub async fn preview_policies(
+        &self,
+        officer: &SpiffeId,
+        named: &[PartyOrGroup],
+        text: String,
+    ) -> Result<Vec<PolicyPreview>, AppError> {
+        Ok(self.preview_of(officer, &self.shared_policy(self.expand(named).await?, text).await?).await?.0)
+    }
+
+    /// Compares the text with each partner's policy in force.
+    #[boxed]
+    pub(crate) async fn preview_of(
+        &self,
+        person: &SpiffeId,
+        shared: &SharedPolicy,
+    ) -> Result<(Vec<PolicyPreview>, Option<GainedRecords>), AppError> {
+        let in_force = self.versions_in_force().await?;
+        let mut previews = Vec::with_capacity(shared.replaces.len());
+        let (mut union, mut listed) = (BTreeMap::<_, Vec<MemberId>>::new(), 0);
+        for &party in shared.replaces.keys() {
+            let current = in_force.get(&party);
+            let is_unchanged = current.is_some_and(|current| current.text == shared.text);
+            // If the party was expelled since the request, that is reported at the approval.
+            let Simulation { gained, lost, changes, .. } =
+                if is_unchanged || self.members.ensure_partner(party, "parties").is_err() {
+                    Simulation::default()
+                } else {
+                    self.simulate_policy(person, party, &shared.text).await?.unwrap_or_default()
+                };
+            for change in changes {
+                let Some(sees) = change.after.filter(|_| change.after > change.before) else { continue };
+                if union.len() < GAINED_MAX || union.contains_key(&(change.record, sees)) {
+                    union.entry((change.record, sees)).or_default().push(party);
+                    listed += 1;
+                }
+            }
+            let (replaces, sha256) = (current.map_or(0, |it| it.ordinal), current.map(|it| it.sha256));
+            previews.push(PolicyPreview { party, replaces, sha256, is_unchanged, gained, lost });
+        }
+        let all: u64 = previews.iter().map(|preview| preview.gained).sum();
+        let records = union.into_iter().map(|((record, sees), parties)| GainedRecord { record, sees, parties });
+        Ok((previews, (all > 0).then(|| GainedRecords { records: records.collect(), has_more: listed < all })))
+    }
+
+    /// The text that is replaced, if all the partners have the same one.
+    pub(crate) async fn common_text(&self, shared: &SharedPolicy) -> Result<Option<String>, AppError> {
+        let in_force = self.versions_in_force().await?;
+        let texts: BTreeSet<_> = shared.replaces.keys().map(|party| in_force.get(party).map(|it| &it.text)).collect();
+        Ok(texts.first().filter(|_| texts.len() == 1).and_then(|text| text.cloned()))
+    }
+
+    /// The text as each partner's policy.
+    pub(super) async fn parse_for_all(&self, shared: &SharedPolicy) -> Result<Vec<PartnerPolicy>, AppError> {
+        let mut policies = Vec::with_capacity(shared.replaces.len());
+        for &party in shared.replaces.keys() {
+            self.members.ensure_partner(party, "parties")?;
+            policies.push(PartnerPolicy::parse(party, &shared.text).map_err(|invalid| {
+                let names_a_party = invalid.problems.iter().any(|it| matches!(it.what, Fault::OtherParty { .. }));
+                let hint = if names_a_party {
+                    "a policy for several partners names none: write only `principal`; "
+                } else {
+                    ""
+                };
+                Violations::one("text", FieldProblem::Invalid.explained(format!("{hint}{invalid}")))
+            })?);
+            // Let other tasks run.
+            tokio::task::yield_now().await;
+        }
+        Ok(policies)
+    }
+
+    /// Also has the clearances, under this member's own code.
+    pub(super) async fn versions_in_force(&self) -> Result<BTreeMap<MemberId, PolicyVersion>, AppError> {
+        let all = self.store.policies().all_current().await.map_err(InternalError::Store)?;
+        Ok(all.into_iter().map(|version| (version.party, version)).collect())
+    }
+
+    async fn expand(&self, named: &[PartyOrGroup]) -> Result<Expansion, AppError> {
+        if !(1..=PartyGroup::MEMBERS_MAX).contains(&named.len()) {
+            let problem = FieldProblem::none_or_too_many(named.len(), PartyGroup::MEMBERS_MAX);
+            return Err(Violations::one("parties", problem).into());
+        }
+        Expansion::of(named, &self.groups().await?).map_err(|unusable| {
+            let problem = match unusable {
+                UnusableGroup::Unknown(_) => FieldProblem::NotFound,
+                UnusableGroup::Empty(_) => FieldProblem::Empty,
+            };
+            Violations::one("parties", problem.explained(unusable.to_string())).into()
+        })
+    }
+
+    async fn shared_policy(&self, expansion: Expansion, text: String) -> Result<SharedPolicy, AppError> {
+        let in_force = self.versions_in_force().await?;
+        let replaces = expansion.parties.iter().map(|party| (*party, in_force.get(party).map_or(0, |it| it.ordinal)));
+        let shared = SharedPolicy { text, replaces: replaces.collect(), groups: expansion.groups, is_extension: false };
+        self.parse_for_all(&shared).await?;
+        Ok(shared)
+    }
+}
+
+fn asked(author: &SpiffeId, shared: SharedPolicy) -> Asked {
+    let codes: Vec<&str> = shared.replaces.keys().map(MemberId::as_str).collect();
+    let summary = format!("apply one policy for {}: {}", counted(codes.len(), "partner"), codes.join(", "));
+    Asked::new(author, PolicyAction::Policies(shared), summary, None)
+}

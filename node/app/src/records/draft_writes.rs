@@ -1,0 +1,159 @@
+//! Creates and replaces many proposals in one transaction.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::collections::BTreeSet;
+
+use comity_core::document::Document;
+use comity_core::proposal::Proposal;
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, VersionId, Violations};
+use comity_store::StoreError;
+use comity_store::records::{NewRecord, Revision};
+use comity_store::request_id::{RequestId, RequestKind};
+
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::records::{Records, ensure_not_taken_back};
+
+/// How often a draft can be withdrawn and created again for one key.
+const DRAFTS_OF_KEY_MAX: usize = 100;
+
+/// A proposal to store, as JSON.
+#[derive(Debug, Clone)]
+pub struct DraftWrite {
+    pub target: DraftTarget,
+    pub document: Vec<u8>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum DraftTarget {
+    /// A new draft, unless the author has one for this key.
+    New { key: String },
+    /// The next version after this one. It keeps the assessment and the sources.
+    After { id: RecordId, version: VersionId },
+}
+
+/// The result for one draft.
+#[derive(Debug)]
+pub enum DraftWritten {
+    /// It could be stored, but was not.
+    Valid,
+    Stored {
+        id: RecordId,
+        version: VersionId,
+    },
+    /// This draft was created for the key before.
+    Existing(RecordId),
+    Refused(AppError),
+}
+
+enum Checked {
+    New(Box<NewRecord>),
+    Revised(Box<(RecordId, VersionId, Revision)>),
+    Existing(RecordId),
+}
+
+impl Records {
+    /// Checks each draft as the call for one does. Stores all of them, unless one is refused or `is_check_only`. Returns the result of
+    /// each, and whether they were stored.
+    ///
+    /// # Errors
+    /// There are too many, one was changed by somebody else during this call, or the store failed. Nothing is stored then.
+    #[boxed]
+    pub async fn save_drafts(
+        &self,
+        author: &SpiffeId,
+        drafts: Vec<DraftWrite>,
+        is_check_only: bool,
+    ) -> Result<(Vec<DraftWritten>, bool), AppError> {
+        if drafts.len() > Proposal::MAX_DRAFTS {
+            return Err(Violations::one("drafts", FieldProblem::TooMany { max: Proposal::MAX_DRAFTS }).into());
+        }
+        let (mut checked, mut keys, mut ids) = (Vec::new(), BTreeSet::new(), BTreeSet::new());
+        for DraftWrite { target, document } in &drafts {
+            let result = match target {
+                DraftTarget::New { key } if keys.insert(key) => self.check_new(author, key, document).await,
+                DraftTarget::After { id, version } if ids.insert(id) => {
+                    self.check_revision(author, *id, *version, document).await
+                }
+                _ => {
+                    Err(Violations::one("drafts", FieldProblem::Invalid.explained("an earlier item is the same draft"))
+                        .into())
+                }
+            };
+            match result {
+                Err(error @ AppError::Internal(_)) => return Err(error),
+                result => checked.push(result),
+            }
+        }
+        let is_stored = !is_check_only && checked.iter().all(Result::is_ok);
+        let (mut new, mut revised, mut results) = (Vec::new(), Vec::new(), Vec::new());
+        for result in checked {
+            results.push(match result {
+                Err(error) => DraftWritten::Refused(error),
+                Ok(Checked::Existing(id)) => DraftWritten::Existing(id),
+                Ok(_) if !is_stored => DraftWritten::Valid,
+                Ok(Checked::New(record)) => {
+                    let stored = DraftWritten::Stored { id: record.id, version: record.version };
+                    new.push(*record);
+                    stored
+                }
+                Ok(Checked::Revised(revision)) => {
+                    let stored = DraftWritten::Stored { id: revision.0, version: revision.2.version };
+                    revised.push(*revision);
+                    stored
+                }
+            });
+        }
+        if is_stored {
+            self.store.records().save_all(new, revised).await?;
+        }
+        Ok((results, is_stored))
+    }
+
+    async fn check_new(&self, author: &SpiffeId, key: &str, document: &[u8]) -> Result<Checked, AppError> {
+        let document = self.check_document(author, RecordKind::Proposal, document).await?;
+        for number in 0..DRAFTS_OF_KEY_MAX {
+            let text = format!("key/{number}/{key}");
+            let before = self.store.answered_calls().find(author, RequestKind::Record, &text).await;
+            let Some(before) = before.map_err(InternalError::Store)? else {
+                let request_id = Some(RequestId::of_document(text, &document));
+                return Ok(Checked::New(Box::new(NewRecord { request_id, ..self.new_record(author, document)? })));
+            };
+            let id = std::str::from_utf8(&before.answer).ok().and_then(|id| id.parse().ok());
+            let id = id.ok_or(InternalError::Store(StoreError::Corrupt { column: "answer" }))?;
+            if ensure_not_taken_back(&self.own_row(author, id).await?).is_ok() {
+                return Ok(Checked::Existing(id));
+            }
+        }
+        let problem = format!("{DRAFTS_OF_KEY_MAX} drafts of this key were withdrawn");
+        Err(Violations::one("key", FieldProblem::Invalid.explained(problem)).into())
+    }
+
+    async fn check_revision(
+        &self,
+        author: &SpiffeId,
+        id: RecordId,
+        expected: VersionId,
+        document: &[u8],
+    ) -> Result<Checked, AppError> {
+        let before = self.own_row(author, id).await?;
+        let Document::Proposal(old) = &before.document else {
+            return Err(AppError::NotFound(id.kind().as_str()));
+        };
+        before.expect_revisable(expected)?;
+        let mut proposal = Proposal::from_json(document)?;
+        if proposal.assessment.is_some() || !proposal.sources.is_empty() {
+            let problem = FieldProblem::NotAllowed.explained("the assessment and the sources cannot be changed here");
+            return Err(Violations::one("document", problem).into());
+        }
+        (proposal.assessment, proposal.sources) = (old.assessment.clone(), old.sources.clone());
+        let whole = comity_core::canonical::to_vec(&proposal);
+        let document = self.check_document(author, RecordKind::Proposal, &whole).await?;
+        let NewRecord { version, document, author, at, salts, .. } = self.new_record(author, document)?;
+        Ok(Checked::Revised(Box::new((id, expected, Revision { version, document, author, at, salts }))))
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,65 @@
+use comity_core::canonical;
+use comity_core::reason::Reason;
+
+use super::*;
+use crate::test_node::{TestNode, operator, proposal};
+
+fn new(key: &str) -> DraftWrite {
+    DraftWrite { target: DraftTarget::New { key: key.to_owned() }, document: proposal("New").into_bytes() }
+}
+
+fn stored_id(written: &DraftWritten) -> RecordId {
+    let DraftWritten::Stored { id, .. } = written else { panic!("{written:?}") };
+    *id
+}
+
+#[tokio::test]
+async fn assessments_and_sources_are_not_read_and_stay_when_drafts_are_saved() {
+    let (node, author) = (TestNode::new().await, operator());
+    let mut whole = Proposal::from_json(proposal("First").as_bytes()).unwrap();
+    whole.assessment = Some("He still holds the post.".to_owned());
+    whole.sources = vec![canonical::from_slice(br#"{"description":"A defector"}"#).unwrap()];
+    let first =
+        node.records.create_record(&author, RecordKind::Proposal, &canonical::to_vec(&whole), None).await.unwrap().row;
+    let read = node.records.drafts(&author, &[first.id], "", 1_000).await.unwrap().0;
+    let text = String::from_utf8(read[0].row.document.to_json()).unwrap();
+    assert!(!text.contains("post") && !text.contains("defector"), "{text}");
+
+    let target = DraftTarget::After { id: first.id, version: first.version };
+    let write = DraftWrite { target, document: text.replace("First", "Second").into_bytes() };
+    assert!(!node.records.save_drafts(&author, vec![write.clone()], true).await.unwrap().1);
+    assert!(node.records.save_drafts(&author, vec![write.clone()], false).await.unwrap().1);
+    let expected = String::from_utf8(first.document.to_json()).unwrap().replace("First", "Second");
+    assert_eq!(node.stored(first.id).await.document.to_json(), expected.into_bytes());
+
+    let (results, is_stored) = node.records.save_drafts(&author, vec![new("a"), write], false).await.unwrap();
+    assert!(
+        matches!(&results[..], [DraftWritten::Valid, DraftWritten::Refused(error)] if error.reason() == Reason::VersionChanged)
+    );
+    assert!(!is_stored && node.records.drafts(&author, &[], "", 1_000).await.unwrap().0.len() == 1);
+}
+
+#[tokio::test]
+async fn a_key_makes_one_draft_until_that_is_withdrawn() {
+    let (node, author) = (TestNode::new().await, operator());
+    let save = async |drafts| node.records.save_drafts(&author, drafts, false).await.unwrap().0;
+    assert!(matches!(save(vec![new("a"), new("a")]).await[1], DraftWritten::Refused(_)));
+    let id = stored_id(&save(vec![new("a")]).await[0]);
+    assert!(matches!(save(vec![new("a")]).await[0], DraftWritten::Existing(existing) if existing == id));
+    node.records.withdraw_record(&author, id, None).await.unwrap();
+    assert_ne!(stored_id(&save(vec![new("a")]).await[0]), id);
+}
+
+#[tokio::test]
+async fn drafts_are_read_in_pages_and_a_call_saves_at_most_a_thousand() {
+    let (node, author) = (TestNode::new().await, operator());
+    let many = |count: usize| (0..count).map(|n| new(&n.to_string())).collect();
+    assert!(node.records.save_drafts(&author, many(1_001), false).await.is_err());
+    let ids: Vec<_> =
+        node.records.save_drafts(&author, many(201), false).await.unwrap().0.iter().map(stored_id).collect();
+    for wanted in [&ids[..], &[]] {
+        let (first, token) = node.records.drafts(&author, wanted, "", 200).await.unwrap();
+        let (second, end) = node.records.drafts(&author, wanted, &token, 200).await.unwrap();
+        assert_eq!((first.len(), second.len(), second[0].row.id, end.as_str()), (200, 1, ids[0], ""));
+    }
+}

@@ -1,0 +1,160 @@
+//! Many of this member's proposals, read and saved together.
+
+use comity_core::proposal::Proposal;
+use comity_core::reason::Reason;
+use comity_core::{MemberId, RecordId, VersionId, canonical};
+use comity_proto::v1;
+
+use super::{Record, RecordState};
+use crate::connection::Node;
+use crate::pages::collect;
+use crate::refusal::CallError;
+use crate::wire::parse;
+
+/// The most drafts that are read.
+const DRAFTS_MAX: usize = 100_000;
+const IDS_IN_REQUEST: usize = 200;
+/// The size of the documents in one request. A node accepts 8 MiB.
+const REQUEST_MAX_BYTES: usize = 7 * 1024 * 1024;
+
+/// One of this member's proposals.
+#[derive(Debug, Clone)]
+pub struct Draft {
+    pub id: RecordId,
+    pub version: VersionId,
+    pub state: RecordState,
+    /// The parties that lose it if it is changed.
+    pub shared_with: Vec<MemberId>,
+    /// Without the assessment and the sources.
+    pub proposal: Proposal,
+}
+
+/// A proposal to store.
+#[derive(Debug, Clone)]
+pub enum DraftWrite {
+    /// A new draft, unless this person has one for the key.
+    Create { key: String, proposal: Proposal },
+    /// Replaces a version. Its assessment and its sources stay.
+    Replace { id: RecordId, version: VersionId, proposal: Proposal },
+}
+
+/// The result for one draft.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum DraftWritten {
+    /// It could be stored, but was not.
+    Valid,
+    Stored(RecordId),
+    /// This draft was created for the key before.
+    Existing(RecordId),
+    Refused {
+        reason: Option<Reason>,
+        message: String,
+    },
+}
+
+impl Draft {
+    /// Those of these proposals that the person may see. Without ids, all that can be edited.
+    pub async fn list(node: &Node, ids: &[RecordId]) -> Result<Vec<Self>, CallError> {
+        Self::read_all(ids, |request| async move { Ok(node.records().list_drafts(request).await?.into_inner()) }).await
+    }
+
+    /// Like [`Self::list`], but the node records it as an export.
+    pub async fn export(node: &Node, ids: &[RecordId]) -> Result<Vec<Self>, CallError> {
+        Self::read_all(ids, |request| async move { Ok(node.records().export_drafts(request).await?.into_inner()) })
+            .await
+    }
+
+    pub fn can_be_edited(&self) -> bool {
+        matches!(self.state, RecordState::Draft | RecordState::Shared)
+    }
+
+    async fn read_all<F>(ids: &[RecordId], call: impl Fn(v1::ListDraftsRequest) -> F) -> Result<Vec<Self>, CallError>
+    where
+        F: Future<Output = Result<v1::ListDraftsResponse, CallError>>,
+    {
+        // A node loads all ids of a request for each page.
+        let (call, mut records) = (&call, Vec::new());
+        for ids in ids.chunks(IDS_IN_REQUEST).chain(ids.is_empty().then_some(ids)) {
+            let page = |_, page_token| async move {
+                let request = v1::ListDraftsRequest {
+                    ids: ids.iter().map(ToString::to_string).collect(),
+                    page_token,
+                    page_size: 0,
+                };
+                call(request).await.map(|page| (page.drafts, page.next_page_token))
+            };
+            records.extend(collect(DRAFTS_MAX, page).await?.0);
+        }
+        records.into_iter().map(Self::read).collect()
+    }
+
+    fn read(record: v1::Record) -> Result<Self, CallError> {
+        let record = Record::read(record)?;
+        let proposal = record.own_proposal().map_err(|_| CallError::InvalidAnswer { field: "document" })?;
+        Ok(Self { id: record.id, version: record.etag, state: record.state, shared_with: record.shared_with, proposal })
+    }
+}
+
+impl DraftWrite {
+    /// Checks up to 1,000 drafts, and stores nothing.
+    pub async fn check_all(node: &Node, drafts: &[&Self]) -> Result<Vec<DraftWritten>, CallError> {
+        let mut results = Vec::new();
+        for drafts in requests(drafts) {
+            results.extend(call(node, drafts, true).await?);
+        }
+        Ok(results)
+    }
+
+    /// Stores up to 1,000 drafts. Those of one request are stored together or not at all, and most sets need only one request. Returns
+    /// the results up to the first request that failed, and its error.
+    pub async fn save_all(node: &Node, drafts: &[&Self]) -> (Vec<DraftWritten>, Option<CallError>) {
+        let mut results = Vec::new();
+        for drafts in requests(drafts) {
+            match call(node, drafts, false).await {
+                Ok(written) => results.extend(written),
+                Err(error) => return (results, Some(error)),
+            }
+        }
+        (results, None)
+    }
+
+    fn to_wire(&self) -> v1::DraftWrite {
+        let (id, etag, key, proposal) = match self {
+            Self::Create { key, proposal } => (String::new(), String::new(), key.clone(), proposal),
+            Self::Replace { id, version, proposal } => (id.to_string(), version.to_string(), String::new(), proposal),
+        };
+        v1::DraftWrite { id, etag, key, document: canonical::to_vec(proposal) }
+    }
+}
+
+/// Divides drafts into requests that a node accepts.
+fn requests(drafts: &[&DraftWrite]) -> Vec<Vec<v1::DraftWrite>> {
+    let (mut requests, mut bytes) = (Vec::<Vec<_>>::new(), 0);
+    for draft in drafts.iter().map(|draft| draft.to_wire()) {
+        bytes += draft.document.len();
+        match requests.last_mut() {
+            Some(request) if bytes <= REQUEST_MAX_BYTES => request.push(draft),
+            _ => {
+                bytes = draft.document.len();
+                requests.push(vec![draft]);
+            }
+        }
+    }
+    requests
+}
+
+async fn call(node: &Node, drafts: Vec<v1::DraftWrite>, check_only: bool) -> Result<Vec<DraftWritten>, CallError> {
+    let (count, request_id) = (drafts.len(), if check_only { String::new() } else { node.request_id() });
+    let answer =
+        node.records().save_drafts(v1::SaveDraftsRequest { drafts, check_only, request_id }).await?.into_inner();
+    if answer.drafts.len() != count {
+        return Err(CallError::InvalidAnswer { field: "drafts" });
+    }
+    let read = |draft: v1::DraftWritten| match draft.refusal {
+        Some(code) => Ok(DraftWritten::Refused { reason: Reason::from_code(&code.code), message: draft.message }),
+        None if draft.is_existing => parse("drafts.id", &draft.id).map(DraftWritten::Existing),
+        None if answer.is_stored => parse("drafts.id", &draft.id).map(DraftWritten::Stored),
+        None => Ok(DraftWritten::Valid),
+    };
+    answer.drafts.into_iter().map(read).collect()
+}

@@ -1,0 +1,120 @@
+//! Requests for one approval of many tablings or votes, and what the node left out of them.
+
+use comity_core::list::Choice;
+use comity_core::reason::Reason;
+use comity_core::{FieldProblem, RecordId, VersionId};
+use comity_proto::v1;
+use serde::Serialize;
+
+use crate::answer::approval::Approval;
+use crate::coded::Coded;
+use crate::connection::Node;
+use crate::refusal::CallError;
+use crate::wire::{choice_to_proto, text_or_empty};
+
+/// A released node refuses each of these requests as unimplemented.
+#[derive(Debug, Clone, Serialize)]
+pub struct RequestedSet {
+    /// `None` if everything was left out.
+    #[serde(flatten)]
+    pub approval: Option<Approval>,
+    pub left_out: Vec<LeftOut>,
+}
+
+/// Something that was named in a request and is not in the set.
+#[derive(Debug, Clone, Serialize)]
+pub struct LeftOut {
+    /// Of the proposal, ballot or entry.
+    pub id: String,
+    /// Empty if it has none, does not exist, or the caller may not see it.
+    pub name: String,
+    /// `None` for a reason that this client does not know.
+    #[serde(skip)]
+    pub reason: Option<Reason>,
+    /// The reason as the node sent it, such as `ALREADY_VOTED`.
+    #[serde(rename = "reason")]
+    pub raw_reason: String,
+    /// The first problem, if the reason is [`Reason::FieldInvalid`].
+    #[serde(skip)]
+    pub problem: Option<FieldProblem>,
+    /// In English.
+    pub message: String,
+}
+
+impl RequestedSet {
+    /// Requests approval to table proposals, each in the version that is named or else in its current one. A proposal that was
+    /// drafted to amend an entry is tabled as that amendment.
+    pub async fn table(node: &Node, proposals: &[(RecordId, Option<VersionId>)]) -> Result<Self, CallError> {
+        let to_table = |(id, etag): &(RecordId, Option<VersionId>)| v1::ProposalToTable {
+            id: id.to_string(),
+            etag: text_or_empty(*etag),
+            amends: String::new(),
+        };
+        let proposals = proposals.iter().map(to_table).collect();
+        let request = v1::TableProposalsRequest { proposals, request_id: node.request_id() };
+        Self::read(node.sets().table_proposals(request).await?.into_inner())
+    }
+
+    /// Requests approval of the same vote on many ballots, named by their ids or the first digits. The reason may be empty. With
+    /// `correct`, the votes replace this member's earlier ones.
+    pub async fn vote(
+        node: &Node,
+        ballots: &[impl ToString + Sync],
+        choice: Choice,
+        reason: &str,
+        correct: bool,
+    ) -> Result<Self, CallError> {
+        let request = v1::CastVotesRequest {
+            ballots: ballots.iter().map(ToString::to_string).collect(),
+            choice: choice_to_proto(choice).into(),
+            reason: reason.to_owned(),
+            correct,
+            request_id: node.request_id(),
+        };
+        Self::read(node.sets().cast_votes(request).await?.into_inner())
+    }
+
+    pub(crate) fn read(wire: v1::RequestedSet) -> Result<Self, CallError> {
+        let approval = wire.approval.map(Approval::try_from).transpose()?;
+        Ok(Self { approval, left_out: wire.left_out.into_iter().map(LeftOut::read).collect() })
+    }
+}
+
+impl LeftOut {
+    pub(crate) fn read(wire: v1::LeftOut) -> Self {
+        let raw_reason = wire.reason.map(|reason| reason.code).unwrap_or_default();
+        Self {
+            id: wire.id,
+            name: wire.name,
+            reason: Reason::from_code(&raw_reason),
+            raw_reason,
+            problem: Coded::read(wire.problem, String::new()).code,
+            message: wire.message,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_requested_set_is_its_approval_and_what_was_left_out() {
+        let reason = Some(v1::Code { code: "NEWER".into(), ..Default::default() });
+        let left_out = vec![v1::LeftOut { id: "3f9a".into(), reason, message: "why".into(), ..Default::default() }];
+        let read =
+            |approval| json!(RequestedSet::read(v1::RequestedSet { approval, left_out: left_out.clone() }).unwrap());
+        let expected = json!([{ "id": "3f9a", "name": "", "reason": "NEWER", "message": "why" }]);
+        assert_eq!(read(None), json!({ "left_out": expected }));
+        let requested = read(Some(v1::Approval {
+            id: "A-7K3M9QXT".into(),
+            author: "spiffe://fr.comity.example/operator/desk-1".into(),
+            set: Some(v1::ApprovalSet { items: 2, ..Default::default() }),
+            ..Default::default()
+        }));
+        assert_eq!((&requested["id"], &requested["set"]["items"]), (&json!("A-7K3M9QXT"), &json!(2)));
+        assert_eq!(requested["left_out"], expected);
+    }
+}

@@ -1,0 +1,123 @@
+//! Checks the commands of a set before a person signs them with one confirmation.
+
+use std::collections::BTreeSet;
+
+use comity_core::action::{Action, CommandAction};
+use comity_core::approval::Details;
+use comity_core::list::{Command, Motion};
+
+use crate::answer::{Approval, SetItem};
+use crate::connection::Node;
+use crate::signing::{self, InvalidToSign, ItemSignature, SigningKeyFile, ToSign, WrongCommand};
+use crate::tabled::{Tabled, TabledText};
+
+/// The checked commands of a set, with the numbers of their items.
+#[derive(Debug, Clone)]
+pub struct SetToSign(Vec<(usize, ToSign)>);
+
+impl SetToSign {
+    /// Checks the command of each item that is open and not `struck`. `items` are all items, with their texts.
+    ///
+    /// INVARIANT: each command is the item that the approval names, and is about the text that the item's details show.
+    ///
+    /// # Errors
+    /// One command is wrong. Then none may be signed.
+    pub fn check(
+        node: &Node,
+        approval: &Approval,
+        items: &[SetItem],
+        struck: &BTreeSet<usize>,
+    ) -> Result<Self, InvalidToSign> {
+        let Some(Details { action: Action::Set(set), .. }) = &approval.details else {
+            return Err(WrongCommand::UnknownSet.into());
+        };
+        let numbers: BTreeSet<usize> = items.iter().map(|item| item.number).collect();
+        if items.len() != numbers.len() || !numbers.into_iter().eq(1..=set.items().len()) {
+            return Err(WrongCommand::UnknownSet.into());
+        }
+        let mut commands = Vec::new();
+        for item in items.iter().filter(|item| item.is_open() && !struck.contains(&item.number)) {
+            let Some(to_sign) = item.to_sign(node)? else { continue };
+            let motion = to_sign.tabled.as_ref().map(Tabled::motion);
+            let is_item = set.item(item.number).is_some_and(|action| {
+                is_command_of(action, &to_sign.command, motion)
+                    && item.details.as_ref().is_none_or(|details| is_shown(details, action, &to_sign))
+            });
+            if !is_item || to_sign.ensure_text().is_err() {
+                return Err(WrongCommand::OtherItem(item.number).into());
+            }
+            commands.push((item.number, to_sign));
+        }
+        commands.sort_by_key(|(number, _)| *number);
+        Ok(Self(commands))
+    }
+
+    pub fn commands(&self) -> &[(usize, ToSign)] {
+        &self.0
+    }
+
+    /// Signs each command singly.
+    pub fn sign(&self, key: &SigningKeyFile) -> Vec<ItemSignature> {
+        let sign = |(number, to_sign): &(usize, ToSign)| ItemSignature {
+            number: *number,
+            signature: signing::sign(&to_sign.command, key),
+        };
+        self.0.iter().map(sign).collect()
+    }
+}
+
+/// `motion` is what the command tables, or what its ballot decides.
+///
+/// INVARIANT: a vote on keys, an expulsion or a delisting is never signed among others.
+fn is_command_of(action: &CommandAction, command: &Command, motion: Option<&Motion>) -> bool {
+    match (action, command) {
+        (CommandAction::Table { proposal, amends, command_id, .. }, Command::Table(table)) => {
+            let proposal = *proposal;
+            let asked = amends.clone().map_or(Motion::List { proposal }, |entry| Motion::Amend { entry, proposal });
+            table.motion == asked && table.command_id == *command_id
+        }
+        (CommandAction::Vote { ballot, choice, reason, replaces, command_id }, Command::Vote(vote)) => {
+            (ballot, choice, reason, replaces, command_id)
+                == (&vote.ballot, &vote.choice, &vote.reason, &vote.replaces, &vote.command_id)
+                && matches!(motion, Some(Motion::List { .. } | Motion::Amend { .. }))
+        }
+        (CommandAction::AttachMeasure { entry, measure, command_id }, Command::AttachMeasure(attach)) => {
+            (entry, &**measure, command_id) == (&attach.entry, &attach.measure, &attach.command_id)
+        }
+        _ => false,
+    }
+}
+
+/// Whether the details show this action, and the text that the command depends on.
+fn is_shown(details: &Details, action: &CommandAction, to_sign: &ToSign) -> bool {
+    let has_text = match to_sign.tabled.as_ref().map(Tabled::text) {
+        Some(TabledText::Subject(part)) => details.new_text().as_ref() == Some(&**part),
+        Some(TabledText::Statement(_)) => false,
+        Some(TabledText::Missing) | None => true,
+    };
+    has_text && details.action.commands() == std::slice::from_ref(action)
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::canonical::Hex32;
+    use comity_core::list::{Choice, CommandId, Vote};
+
+    use super::*;
+
+    #[test]
+    fn only_the_vote_of_the_item_on_a_listing_is_signed() {
+        let (ballot, command_id) = (Hex32([9; 32]), CommandId::new([1; 16]));
+        let (choice, member) = (Choice::Yes, "FR".parse().unwrap());
+        let action = CommandAction::Vote { ballot, choice, reason: None, replaces: None, command_id };
+        let vote =
+            Vote { federation: Hex32([7; 32]), command_id, member, ballot, choice, replaces: None, reason: None };
+        let listing = Motion::List { proposal: "FR-P-0000000000000000".parse().unwrap() };
+        let is_signed = |vote: Vote, motion| is_command_of(&action, &Command::Vote(vote), Some(motion));
+        assert!(is_signed(vote.clone(), &listing));
+        assert!(!is_signed(Vote { choice: Choice::No, ..vote.clone() }, &listing));
+        assert!(!is_signed(Vote { ballot: Hex32([8; 32]), ..vote.clone() }, &listing));
+        assert!(!is_signed(Vote { replaces: Some(command_id), ..vote.clone() }, &listing));
+        assert!(!is_command_of(&action, &Command::Vote(vote), Some(&Motion::Suspend { target: member })));
+    }
+}

@@ -1,0 +1,123 @@
+//! An item of a set in words: its name, why it needs attention, and its result.
+
+use comity_client::Coded;
+use comity_client::answer::{ItemState, SetItem};
+use comity_core::RecordId;
+use comity_core::approval::Attention;
+use comity_core::list::{BallotId, EntryId};
+use comity_core::outcome::Outcome;
+
+use super::outcome;
+use crate::ballot_outcome;
+use crate::language::Language;
+use crate::parts::{Cell, Tone};
+use crate::texts::{fill, texts};
+
+texts! { struct Words {
+    name: "Item {}: {}", "Élément {} : {}";
+    listed: "Perhaps on the list already", "Figure peut-être déjà sur la liste";
+    tabled: "Perhaps tabled already", "Fait peut-être déjà l’objet d’un scrutin";
+    same: "Perhaps twice in this set", "Figure peut-être deux fois dans ce lot";
+    secret: "Has words from the assessment or the sources", "Contient des mots de l’évaluation ou des sources";
+    adopts: "This vote adopts the ballot", "Ce vote entraîne l’adoption";
+    rejects: "This vote rejects the ballot", "Ce vote entraîne le rejet";
+    changed: "Will not be done: it has changed since the request", "Ne sera pas exécuté : il a changé depuis la demande";
+    submitted_changed: "Has changed since the request, but was submitted and may still take effect", "A changé depuis la demande, mais a été soumis et peut encore prendre effet";
+    closed: "Will not be done: the ballot has closed", "Ne sera pas exécuté : le scrutin est clos";
+    voted: "Will not be done: another vote of your state came first", "Ne sera pas exécuté : un autre vote de votre État l’a précédé";
+    cannot: "Will not be done", "Ne sera pas exécuté";
+    unknown: "Needs attention for a reason that this console does not know", "Demande votre attention pour un motif inconnu de cette console";
+    waiting: "pending", "en attente";
+    never: "not carried out", "non exécuté";
+    submitted: "approved, result not known yet", "approuvé, résultat encore inconnu";
+    unconfirmed: "not confirmed: it may still take effect", "non confirmé : il peut encore prendre effet";
+    done: "done", "exécuté";
+    not_done: "not done", "non exécuté";
+    struck: "struck", "écarté";
+    unknown_state: "unknown to this console", "inconnu de cette console";
+} }
+
+pub(super) fn name(language: Language, item: &SetItem) -> String {
+    let name = if item.name.is_empty() { &item.id } else { &item.name };
+    fill(Words::of(language).name, &[&item.number.to_string(), name])
+}
+
+/// Its name, as a link to its proposal, ballot or entry.
+pub(super) fn link(language: Language, item: &SetItem) -> Cell {
+    let to = match item.id.as_str() {
+        id if id.parse::<RecordId>().is_ok() => format!("/proposals/{id}"),
+        id if id.parse::<BallotId>().is_ok() => format!("/ballots/{id}"),
+        id if id.parse::<EntryId>().is_ok() => format!("/list/{id}"),
+        _ => String::new(),
+    };
+    Cell::link(name(language, item), to)
+}
+
+/// The kind of attention, the same for all items.
+pub(super) fn kind(language: Language, attention: &Coded<Attention>) -> &'static str {
+    let words = Words::of(language);
+    match &attention.code {
+        Some(Attention::ListedAlready { .. }) => words.listed,
+        Some(Attention::TabledAlready { .. }) => words.tabled,
+        Some(Attention::SameSubject { .. }) => words.same,
+        Some(Attention::SecretWords { .. }) => words.secret,
+        Some(Attention::VoteAdopts) => words.adopts,
+        Some(Attention::VoteRejects) => words.rejects,
+        Some(Attention::ChangedAndSubmitted) => words.submitted_changed,
+        Some(Attention::Changed) => words.changed,
+        Some(Attention::BallotClosed { .. }) => words.closed,
+        Some(Attention::VotedSince { .. }) => words.voted,
+        Some(Attention::CannotBeDone { .. }) => words.cannot,
+        None => words.unknown,
+    }
+}
+
+/// What there is to say beyond the [`kind`].
+pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option<Cell> {
+    Some(match &attention.code {
+        Some(Attention::ListedAlready { entry, name }) => {
+            Cell::link(format!("{entry} ({name})"), format!("/list/{entry}"))
+        }
+        Some(Attention::TabledAlready { ballot, name }) => Cell::link(name, format!("/ballots/{ballot}")),
+        Some(Attention::SameSubject { item, name }) => {
+            fill(Words::of(language).name, &[&item.to_string(), name]).into()
+        }
+        Some(Attention::SecretWords { words }) => words.into(),
+        Some(Attention::BallotClosed { outcome }) => ballot_outcome::sentence(language, outcome).into(),
+        Some(Attention::CannotBeDone { reason, message }) => {
+            language.with_detail(language.reason(*reason), message).into()
+        }
+        Some(
+            Attention::VoteAdopts
+            | Attention::VoteRejects
+            | Attention::ChangedAndSubmitted
+            | Attention::Changed
+            | Attention::VotedSince { .. },
+        ) => {
+            return None;
+        }
+        None => language.in_english(&attention.english).into(),
+    })
+}
+
+/// Its status, with what it did or why it was not done. `has_ended` is about the set.
+pub(super) fn result(language: Language, item: &SetItem, has_ended: bool) -> Cell {
+    let words = Words::of(language);
+    if item.outcome.as_ref().is_some_and(|outcome| outcome.code == Some(Outcome::Submitted)) {
+        return Cell::tag(words.unconfirmed, Tone::Alarm);
+    }
+    let (text, tone) = match item.state {
+        ItemState::Waiting if has_ended => (words.never, Tone::Calm),
+        ItemState::Waiting => (words.waiting, Tone::Waiting),
+        ItemState::Submitted => (words.submitted, Tone::Waiting),
+        ItemState::Done => (words.done, Tone::Calm),
+        ItemState::NotDone => (words.not_done, Tone::Alarm),
+        ItemState::Struck => (words.struck, Tone::Waiting),
+        ItemState::Unknown => (words.unknown_state, Tone::Waiting),
+    };
+    let why = item.outcome.as_ref().filter(|_| !item.is_open()).map(|outcome| match &outcome.code {
+        Some(code) => outcome::sentences(language, code).join(" "),
+        None => language.in_english(&outcome.english),
+    });
+    Cell::tag(text, tone).note(why.unwrap_or_default())
+}

@@ -1,0 +1,233 @@
+//! What an approver reads of one action: `approvals/warnings.html` and `approvals/content.html`.
+
+use comity_client::changes::differences;
+use comity_client::signing::ToSign;
+use comity_client::{Coded, TabledText};
+use comity_core::action::ActKind;
+use comity_core::approval::Details;
+use comity_core::code::Code as _;
+use comity_core::common_words::{common_words, in_public};
+use comity_core::document::Document;
+use comity_core::obstacle::Obstacle;
+use comity_core::proposal::{Proposal, PublicPart};
+use comity_core::reached::Reached;
+use comity_core::{RecordId, release};
+use serde_json::Value;
+
+use super::stated::stated;
+use super::{documents, policies};
+use crate::case::Case;
+use crate::language::Language;
+use crate::pages::partners;
+use crate::parts::{Cell, Change, Fact, Table, Tone, facts_of};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { pub(crate) struct Words {
+    common: "These words for publication also appear in the assessment or the sources. Check that they give nothing away:", "Ces mots destinés à la publication figurent aussi dans l’évaluation ou les sources. Vérifiez qu’ils ne révèlent rien :";
+    see_both: "See them in both places", "Les voir aux deux endroits";
+    stated: "What others will read", "Ce que d’autres liront";
+    changes: "What changes", "Ce qui change";
+    new: "What is new", "Ce qui est nouveau";
+    reaches: "Whom it reaches", "Qui est concerné";
+    party: "Partner", "Partenaire";
+    sees: "What they will see", "Ce qu’il verra";
+    nothing: "nothing", "rien";
+    not_allowed: "Your ministry’s policy for this partner does not allow it. Your policy officer can change it.", "La politique de votre ministère pour ce partenaire ne le permet pas. Votre responsable des politiques peut la modifier.";
+    discover: "that it exists, and its marking", "son existence et son marquage";
+    read: "the text, without its sources", "le texte, sans ses sources";
+    read_assessment: "the text with your assessment, without your sources", "le texte avec votre évaluation, sans vos sources";
+    read_all: "the text with your assessment and your sources", "le texte avec votre évaluation et vos sources";
+    read_sources: "the text with its sources", "le texte avec ses sources";
+    details: "Every detail of what is decided, as your ministry’s node has it", "Tous les détails de ce qui est décidé, tels que le nœud de votre ministère les a (noms techniques en anglais)";
+    other_text: "it shows another text than the one that it asks you to sign", "il montre un autre texte que celui qu’il vous demande de signer";
+    more_records: "Only {} of {} records are shown here. You approve all of them. Their ids are in the details below.", "Seuls {} dossiers sur {} sont affichés ici. Vous les approuvez tous. Leurs identifiants figurent dans les détails ci-dessous.";
+    more_reached: "This policy affects more records than are listed here. Not listed: {}.", "Cette politique concerne plus de dossiers que ceux qui sont affichés ici. Non affichés : {}.";
+    unknown_details: "This request has details that this version of the console does not know. They are all shown below, as the node sent them. Read them before you decide, or ask your administrator to upgrade the console.", "Cette demande contient des détails que cette version de la console ne connaît pas. Ils sont tous affichés ci-dessous, tels que le nœud les a envoyés. Lisez-les avant de décider, ou demandez à votre administrateur de mettre la console à jour.";
+} }
+
+pub(super) struct Content {
+    pub(super) words: &'static Words,
+    /// The level of its headings.
+    pub(super) level: u8,
+    /// The texts that others will read.
+    pub(super) stated: Vec<Fact>,
+    /// What a policy for several partners replaces.
+    pub(super) policies: Option<Table>,
+    pub(super) change: Option<Change>,
+    pub(super) cases: Vec<Case>,
+    /// Words for publication that are also in the assessment or the sources.
+    pub(super) common: Vec<String>,
+    /// The link to the page that marks them in both places.
+    pub(super) proposal: Option<Cell>,
+    pub(super) documents: Vec<(String, Vec<Fact>)>,
+    pub(super) reaches: Option<Table>,
+    pub(super) details: Vec<Fact>,
+    /// Then `details` are the only description, and are not folded away.
+    pub(super) has_unknown_details: bool,
+    /// What is approved without being on the page.
+    pub(super) omissions: Vec<String>,
+}
+
+/// An approval, or an item of a set.
+pub(super) struct Source<'a> {
+    pub(super) details: Option<&'a Details>,
+    pub(super) details_json: Option<&'a Value>,
+    pub(super) to_sign: Option<&'a ToSign>,
+    /// The record that it is about.
+    pub(super) record: Option<RecordId>,
+    pub(super) is_pending: bool,
+}
+
+impl Content {
+    pub(super) fn new(visit: &Visit, source: &Source<'_>, level: u8) -> Result<Self, Problem> {
+        let (language, words, details) = (visit.language, Words::of(visit.language), source.details);
+        let text = text_to_show(language, source.to_sign, details)?;
+        let change = details.and_then(|details| change(language, details));
+        let is_text_in_change = change.is_some() && text == details.and_then(Details::new_text);
+        let (proposals, pending) = (proposals(details), details.filter(|_| source.is_pending));
+        let cases = if is_text_in_change { Vec::new() } else { cases(language, text, &proposals) };
+        Ok(Self {
+            words,
+            level,
+            stated: details.map(|it| stated(language, it)).unwrap_or_default(),
+            policies: pending.and_then(|details| policies::replaced(language, details)),
+            change: change.map(|change| Change { level, ..change }),
+            cases: cases.into_iter().map(|case| Case { level, ..case }).collect(),
+            common: proposals.iter().flat_map(|(_, proposal)| in_public(proposal, &common_words(proposal))).collect(),
+            proposal: source.record.map(|id| Cell::link(words.see_both, format!("/proposals/{id}"))),
+            documents: details
+                .iter()
+                .flat_map(|it| &it.records)
+                .filter_map(|record| documents::section(language, visit.node().member(), record))
+                .collect(),
+            reaches: details
+                .and_then(|details| reaches(language, details, &proposals))
+                .or_else(|| policies::gained(language, pending?)),
+            details: source.details_json.map(facts_of).unwrap_or_default(),
+            has_unknown_details: details.is_none() && source.details_json.is_some(),
+            omissions: pending.map(|details| omissions(language, details)).unwrap_or_default(),
+        })
+    }
+}
+
+/// The new text of a ballot or an entry.
+///
+/// INVARIANT: the text on the page has the digest that is signed. Otherwise the page is not shown.
+fn text_to_show(
+    language: Language,
+    to_sign: Option<&ToSign>,
+    details: Option<&Details>,
+) -> Result<Option<PublicPart>, Problem> {
+    let shown = details.and_then(Details::new_text);
+    let tabled = to_sign.and_then(|to_sign| to_sign.tabled.as_ref());
+    let Some(TabledText::Subject(signed)) = tabled.map(|tabled| tabled.text()) else { return Ok(shown) };
+    match shown {
+        Some(shown) if shown != **signed => Err(Problem::NotProved(Words::of(language).other_text.to_owned())),
+        _ => Ok(Some(PublicPart::clone(signed))),
+    }
+}
+
+fn omissions(language: Language, details: &Details) -> Vec<String> {
+    let words = Words::of(language);
+    let records =
+        details.partly_shown().map(|(shown, all)| fill(words.more_records, &[&shown.to_string(), &all.to_string()]));
+    let reached = details.reaches_more.map(|more| fill(words.more_reached, &[&more.to_string()]));
+    records.into_iter().chain(reached).collect()
+}
+
+/// The old and the new text, if something is replaced. New texts alone are shown by [`cases`].
+fn change(language: Language, details: &Details) -> Option<Change> {
+    let words = Words::of(language);
+    // A measure that ends is shown in words.
+    let change = details.change.as_ref().filter(|_| !matches!(details.action.act().kind, ActKind::EndMeasure(_)))?;
+    let (before, after) = (change.before.as_ref(), change.after.as_ref());
+    match change.public_parts() {
+        (Some(before), Some(after)) => Some(Case::change(language, words.changes, &before, &after)),
+        (None, Some(_)) if before.is_none() => None,
+        _ => {
+            let title = if before.is_some() { words.changes } else { words.new };
+            Some(Change::new(language, title, differences(before, after)))
+        }
+    }
+}
+
+/// The own proposals that it is about. The node gives them only to those who are cleared for all their parts.
+fn proposals(details: Option<&Details>) -> Vec<(RecordId, Proposal)> {
+    let records = details.into_iter().flat_map(|details| &details.records);
+    let proposals = records.filter_map(|record| match record.own_document()? {
+        Document::Proposal(proposal) => Some((record.id, Proposal::clone(&proposal))),
+        _ => None,
+    });
+    proposals.collect()
+}
+
+/// The text of the ballot or entry, or else the proposals. Words that are also in their secret parts are marked.
+fn cases(language: Language, text: Option<PublicPart>, proposals: &[(RecordId, Proposal)]) -> Vec<Case> {
+    let mut proposals = proposals.iter().map(|(_, proposal)| proposal);
+    match text {
+        Some(part) => vec![Case::new(language, &part).mark(&proposals.next().map(common_words).unwrap_or_default())],
+        None => proposals.map(|it| Case::whole(language, it).mark(&common_words(it))).collect(),
+    }
+}
+
+/// The first obstacle. Released nodes give no codes, and no node explains every record of a long list.
+fn why_nothing(language: Language, reached: &Reached) -> String {
+    match (reached.missing_codes.first(), reached.missing.first()) {
+        (Some(code), Some(english)) => {
+            language.obstacle(&Coded { code: Obstacle::from_raw(code), english: english.clone() })
+        }
+        _ => Words::of(language).not_allowed.to_owned(),
+    }
+}
+
+/// What each partner will see, according to the policies.
+fn reaches(language: Language, details: &Details, proposals: &[(RecordId, Proposal)]) -> Option<Table> {
+    let (words, records) = (Words::of(language), details.records.len());
+    let rows = details.reaches.iter().map(|reached| {
+        let has_assessment =
+            proposals.iter().any(|(id, proposal)| *id == reached.record && proposal.assessment.is_some());
+        let sees = match reached.sees {
+            None => {
+                let tone = if reached.is_held_back() { Tone::Waiting } else { Tone::Alarm };
+                Cell::tag(words.nothing, tone).note(why_nothing(language, reached))
+            }
+            Some(release::Action::Discover) => Cell::from(words.discover),
+            // The approval of a policy has the ids of records, without their texts.
+            level if records == 0 => Cell::from(partners::sees(language, reached.record, level.into())),
+            Some(release::Action::Read) if has_assessment => Cell::from(words.read_assessment),
+            Some(release::Action::Read) => Cell::from(words.read),
+            Some(release::Action::ReadSources) if has_assessment => Cell::from(words.read_all),
+            Some(release::Action::ReadSources) => Cell::from(words.read_sources),
+        };
+        // A single record is on the page already.
+        let record = if records == 1 { String::new() } else { reached.record.to_string() };
+        vec![Cell::from(language.member(reached.party.as_str())).note(record), sees]
+    });
+    (!details.reaches.is_empty())
+        .then(|| Table::new(language, words.reaches, &[words.party, words.sees], rows.collect()))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    fn share(shown: usize, all: usize) -> Details {
+        let id = "FR-P-0000000000000000";
+        let shared = vec![json!({ "record": id, "version": "cd".repeat(16) }); all];
+        let records = vec![json!({ "id": id, "kind": "proposal", "document": {} }); shown];
+        let action = json!({ "share": { "records": shared, "parties": ["DE"] } });
+        serde_json::from_value(json!({ "action": action, "records": records })).unwrap()
+    }
+
+    #[test]
+    fn the_approver_is_warned_of_records_that_are_not_shown() {
+        let english = |details: Details| omissions(Language::English, &details).join(" ");
+        assert!(english(share(20, 25)).starts_with("Only 20 of 25 records are shown"));
+        assert_eq!(english(share(20, 20)), "");
+        assert!(english(Details { reaches_more: Some(7), ..share(0, 1) }).ends_with("Not listed: 7."));
+    }
+}

@@ -1,0 +1,179 @@
+//! The texts of a set, page by page, with a box to strike each item.
+
+use std::collections::BTreeSet;
+
+use askama::Template;
+use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
+use comity_core::Role;
+use comity_core::approval::ApprovalId;
+
+use super::attention;
+use super::content::{Content, Source};
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::parts::{Cell, Form, NextPage};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    position: "Page {} of {}.", "Page {} sur {}.";
+    hint: "Tick an item to strike it: it will not be done. Leave this page by the buttons at its end, which keep your ticks.", "Cochez un élément pour l’écarter : il ne sera pas exécuté. Quittez cette page par les boutons à la fin, qui conservent vos choix.";
+    strike: "Strike this item", "Écarter cet élément";
+    pages: "Pages of this set", "Pages de ce lot";
+    next: "Next page", "Page suivante";
+    previous: "Previous page", "Page précédente";
+    decide: "Go to the summary and the decision", "Aller au résumé et à la décision";
+    summary: "Go to the summary", "Aller au résumé";
+} }
+
+const PAGE_SIZE: usize = 20;
+/// The value of the button that leads to the summary. The others have the number of a page.
+const SUMMARY: &str = "summary";
+
+#[derive(Template)]
+#[template(path = "approvals/items.html")]
+struct Items {
+    words: &'static Words,
+    page: usize,
+    position: String,
+    items: Vec<ItemText>,
+    /// `None` for a person who only reads. They get links instead of buttons.
+    form: Option<Form>,
+    buttons: Vec<Button>,
+}
+
+struct ItemText {
+    number: usize,
+    name: String,
+    /// The kind of each, and what else there is to say.
+    attention: Vec<(&'static str, Option<Cell>)>,
+    result: Option<Cell>,
+    content: Content,
+    can_strike: bool,
+    is_struck: bool,
+}
+
+struct Button {
+    text: &'static str,
+    value: String,
+    to: String,
+}
+
+/// The address of the page with the item at this place in the order, from 0.
+pub(super) fn address(id: &ApprovalId, place: usize) -> String {
+    target(id, &(place / PAGE_SIZE + 1).to_string())
+}
+
+fn target(id: &ApprovalId, button: &str) -> String {
+    match button.parse::<usize>() {
+        Ok(1) => format!("/approvals/{id}/items"),
+        Ok(page) => format!("/approvals/{id}/items?{}={page}", NextPage::TOKEN),
+        Err(_) => format!("/approvals/{id}"),
+    }
+}
+
+pub(super) fn can_strike(visit: &Visit, approval: &Approval) -> bool {
+    let is_second_person = visit.person.role == Role::Approver && !approval.is_by(visit.node().caller());
+    is_second_person && approval.state == ApprovalState::Pending
+}
+
+pub(super) fn has_ended(approval: &Approval) -> bool {
+    !matches!(approval.state, ApprovalState::Pending | ApprovalState::Running)
+}
+
+/// The numbers of all items, in the order in which this person reads them.
+async fn order(visit: &Visit, id: &ApprovalId) -> Result<Vec<usize>, Problem> {
+    let known = visit.review(id, |review| review.order.clone());
+    if !known.is_empty() {
+        return Ok(known);
+    }
+    let order: Vec<usize> = SetItem::without_texts(visit.node(), id).await?.iter().map(|item| item.number).collect();
+    visit.review(id, |review| review.order.clone_from(&order));
+    Ok(order)
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (words, id) = (Words::of(visit.language), &visit.parsed_id::<ApprovalId>("id")?);
+    // The page's own call comes first, so that the node refuses the roles that may not read items.
+    let order = order(visit, id).await?;
+    let approval = Approval::get(visit.node(), id).await?;
+    if approval.set.is_none() {
+        return Err(Problem::Missing);
+    }
+    let pages = order.len().div_ceil(PAGE_SIZE);
+    let asked = [visit.typed(NextPage::TOKEN), visit.asked(NextPage::TOKEN)].into_iter().find_map(|it| it.parse().ok());
+    let page: usize = asked.unwrap_or(1);
+    let numbers = page.checked_sub(1).and_then(|index| order.chunks(PAGE_SIZE).nth(index)).ok_or(Problem::Missing)?;
+    let mut items = SetItem::numbered(visit.node(), id, numbers).await?;
+    items.sort_by_key(|item| numbers.iter().position(|number| *number == item.number));
+
+    // A form that could not be accepted is shown again with its ticks.
+    let is_repeated = !visit.typed.is_empty();
+    let struck = if is_repeated { typed(visit, "strike") } else { visit.review(id, |review| review.struck.clone()) };
+    let texts = items.iter().map(|item| text(visit, &approval, item, &struck)).collect::<Result<_, _>>()?;
+    visit.review(id, |review| {
+        items.iter().for_each(|item| review.open(item.number, item.digest_to_sign(), item.is_prevented()))
+    });
+
+    let can_strike = can_strike(visit, &approval);
+    // The first button is the one that the Enter key presses.
+    let buttons = [
+        (page < pages).then(|| (words.next, (page + 1).to_string())),
+        Some((if can_strike { words.decide } else { words.summary }, SUMMARY.to_owned())),
+        (page > 1).then(|| (words.previous, (page - 1).to_string())),
+    ];
+    let content = Items {
+        words,
+        page,
+        position: fill(words.position, &[&page.to_string(), &pages.to_string()]),
+        items: texts,
+        form: can_strike.then(|| visit.form()),
+        buttons: buttons
+            .into_iter()
+            .flatten()
+            .map(|(text, value)| Button { text, to: target(id, &value), value })
+            .collect(),
+    };
+    let markings = items.iter().map(|item| HighestMarking::within(item.details_json.as_ref()));
+    let marking = markings.fold(HighestMarking::of([approval.banner.as_str()]), |all, one| all.and(&one));
+    PageContent::new(visit.approval(&approval).await, marking, &content)
+}
+
+fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<usize>) -> Result<ItemText, Problem> {
+    let (language, to_sign) = (visit.language, item.to_sign(visit.node())?);
+    let source = Source {
+        details: item.details.as_ref(),
+        details_json: item.details_json.as_ref(),
+        to_sign: to_sign.as_ref(),
+        record: item.id.parse().ok(),
+        is_pending: approval.state == ApprovalState::Pending,
+    };
+    let is_waiting = item.state == ItemState::Waiting;
+    Ok(ItemText {
+        number: item.number,
+        name: attention::name(language, item),
+        attention: item
+            .attention
+            .iter()
+            .map(|it| (attention::kind(language, it), attention::detail(language, it)))
+            .collect(),
+        result: (!is_waiting).then(|| attention::result(language, item, has_ended(approval))),
+        content: Content::new(visit, &source, 3)?,
+        can_strike: is_waiting && can_strike(visit, approval),
+        is_struck: struck.contains(&item.number),
+    })
+}
+
+fn typed(visit: &Visit, name: &str) -> BTreeSet<usize> {
+    visit.typed.all(name).filter_map(|number| number.parse().ok()).collect()
+}
+
+/// Keeps the ticks of one page, and opens another. The node learns them only with the decision.
+pub(super) async fn strike(visit: &Visit) -> Result<Done, Problem> {
+    let id: ApprovalId = visit.parsed_id("id")?;
+    // A review is only kept with its order.
+    order(visit, &id).await?;
+    visit.review(&id, |review| review.strike(&typed(visit, "item"), &typed(visit, "strike")));
+    Ok(Done::go_on(target(&id, visit.typed("go"))))
+}

@@ -1,0 +1,104 @@
+//! A policy for several partners: whom its groups stood for, and what it replaces for each partner.
+
+use comity_core::action::{Action, PolicyAction};
+use comity_core::approval::Details;
+use comity_core::policy_preview::{GainedRecord, PolicyPreview};
+use comity_core::release;
+
+use crate::act::party_names;
+use crate::language::Language;
+use crate::parts::{Cell, Fact, Table};
+use crate::texts::{fill, texts};
+
+texts! { struct Words {
+    group: "Group {}", "Groupe {}";
+    fixed: "Whoever joins the group later does not get the policy through this approval.", "Un partenaire qui rejoint le groupe plus tard n’obtient pas la politique par cette approbation.";
+    extension: "These joined the group after its policy was applied, and now get the same text.", "Ceux-ci ont rejoint le groupe après l’application de sa politique, et obtiennent maintenant le même texte.";
+    title: "What it changes for each partner. Records that you may not see are not counted", "Ce qui change pour chaque partenaire. Les dossiers que vous ne pouvez pas voir ne sont pas comptés";
+    party: "Partner", "Partenaire";
+    replaces: "Replaces", "Remplace";
+    gained: "Records of which it sees more", "Dossiers dont il voit davantage";
+    lost: "Records of which it sees less", "Dossiers dont il voit moins";
+    none: "nothing: it has no policy", "rien : il n’a pas de politique";
+    same: "nothing: it has this text already", "rien : il a déjà ce texte";
+    version: "version {} of its policy", "la version {} de sa politique";
+    suspended: "Suspended members", "Membres suspendus";
+    keep: "They do not get this policy. Any earlier one stays, and applies again on readmission. To replace it too, the policy officer names them by their codes.", "Ils n’obtiennent pas cette politique. Toute politique antérieure reste en place et s’applique de nouveau à leur réadmission. Pour la remplacer aussi, il faut les nommer par leur code dans la demande.";
+    newly: "What partners will newly see", "Ce que les partenaires verront en plus";
+    partly: "What partners will newly see. They gain more records than are listed here", "Ce que les partenaires verront en plus. Les dossiers concernés ne sont pas tous affichés ici";
+    record: "Record", "Dossier";
+    sees: "What they will see", "Ce qu’ils verront";
+    parties: "Partners", "Partenaires";
+    discover: "that it exists, and its marking", "son existence et son marquage";
+    read: "the text, without its sources", "le texte, sans ses sources";
+    read_sources: "the text with its sources", "le texte avec ses sources";
+} }
+
+/// The groups that the author named, with their partners at the time of the request.
+pub(super) fn groups(language: Language, details: &Details) -> Vec<Fact> {
+    let words = Words::of(language);
+    let Action::Policy(PolicyAction::Policies(shared)) = &details.action else { return Vec::new() };
+    let note = if shared.is_extension { words.extension } else { words.fixed };
+    let facts = shared.groups.iter().map(|(name, parties)| {
+        Fact::new(fill(words.group, &[&name.to_string()]), Cell::from(party_names(language, parties)).note(note))
+    });
+    let suspended = Fact::new(words.suspended, Cell::from(party_names(language, &details.suspended)).note(words.keep));
+    facts.chain((!details.suspended.is_empty()).then_some(suspended)).collect()
+}
+
+/// The records of which partners will see more.
+pub(super) fn gained(language: Language, details: &Details) -> Option<Table> {
+    let (words, gained) = (Words::of(language), details.gained.as_ref()?);
+    let row = |it: &GainedRecord| {
+        let sees = match it.sees {
+            release::Action::Discover => words.discover,
+            release::Action::Read => words.read,
+            release::Action::ReadSources => words.read_sources,
+        };
+        vec![Cell::from(it.record.to_string()), Cell::from(sees), Cell::from(party_names(language, &it.parties))]
+    };
+    let title = if gained.has_more { words.partly } else { words.newly };
+    let rows: Vec<_> = gained.records.iter().map(row).collect();
+    Some(Table::new(language, title, &[words.record, words.sees, words.parties], rows))
+}
+
+/// `None` for any other action. The node compares with the policies that are in force now, so this is only true before the decision.
+pub(super) fn replaced(language: Language, details: &Details) -> Option<Table> {
+    let words = Words::of(language);
+    let row = |preview: &PolicyPreview| {
+        let replaces = match preview.replaces {
+            _ if preview.is_unchanged => Cell::from(words.same),
+            0 => Cell::from(words.none),
+            version => Cell::link(fill(words.version, &[&version.to_string()]), format!("/partners/{}", preview.party)),
+        };
+        let party = Cell::from(language.member(preview.party.as_str())).note(preview.party.as_str());
+        vec![party, replaces, preview.gained.to_string().into(), preview.lost.to_string().into()]
+    };
+    let columns = [words.party, words.replaces, words.gained, words.lost];
+    let rows: Vec<_> = details.policies.iter().map(row).collect();
+    (!rows.is_empty()).then(|| Table::new(language, words.title, &columns, rows))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn the_approver_sees_the_partners_of_a_group_and_each_policy_that_is_replaced() {
+        let preview = |party, replaces| json!({ "party": party, "replaces": replaces, "is_unchanged": false, "gained": 3, "lost": 0 });
+        let action =
+            json!({ "policies": { "text": "", "replaces": { "CA": 0, "DE": 2 }, "groups": { "@all": ["CA", "DE"] } } });
+        let record = json!({ "record": "FR-P-0000000000000000", "sees": "read", "parties": ["CA"] });
+        let gained = json!({ "records": [record], "has_more": false });
+        let details = json!({ "action": action, "policies": [preview("CA", 0), preview("DE", 2)], "suspended": ["AU"], "gained": gained });
+        let details: Details = serde_json::from_value(details).unwrap();
+        let group = &groups(Language::English, &details)[0];
+        assert_eq!((group.label.as_str(), group.values[0].text.as_str()), ("Group @all", "Canada, Germany"));
+        assert_eq!(groups(Language::English, &details)[1].values[0].text, "Australia");
+        assert_eq!(super::gained(Language::English, &details).unwrap().rows[0][2].text, "Canada");
+        let rows = replaced(Language::English, &details).unwrap().rows;
+        assert_eq!([&rows[0][1].text, &rows[1][1].text], ["nothing: it has no policy", "version 2 of its policy"]);
+    }
+}

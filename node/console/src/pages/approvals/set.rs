@@ -1,0 +1,158 @@
+//! The first page of a set: its summary and the form for the decision, and afterwards the result of each item.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use askama::Template;
+use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
+
+use super::about::about;
+use super::attention;
+use super::content::{Content, Source};
+use super::decision::{Decision, Offer};
+use super::items::{self, can_strike, has_ended};
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::parts::{Cell, Fact, Item, NextPage, Table};
+use crate::problem::Problem;
+use crate::reviews::Review;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    summary: "Summary", "Résumé";
+    items: "Items", "Éléments";
+    attention: "Items that need attention", "Éléments qui demandent votre attention";
+    none: "none", "aucun";
+    opened: "Items that you have opened", "Éléments que vous avez ouverts";
+    of: "{} of {}", "{} sur {}";
+    to_do: "Carried out if you approve", "Exécutés si vous approuvez";
+    progress: "Items with a result", "Éléments ayant un résultat";
+    read: "Read every text", "Lire tous les textes";
+    read_and_strike: "Read every text, and strike items. Those that need attention come first", "Lire tous les textes, et écarter des éléments. Ceux qui demandent votre attention viennent en premier";
+    read_on: "Continue with the items that you have not opened", "Continuer avec les éléments que vous n’avez pas ouverts";
+    reload: "It is being carried out. See how far it is now", "L’exécution est en cours. Voir où elle en est";
+    not_opened: "Items that you have not opened here: {}. A yes approves them too.", "Éléments que vous n’avez pas ouverts ici : {}. Un oui les approuve aussi.";
+    struck: "Struck by you: these will not be done", "Écartés par vous : ils ne seront pas exécutés";
+    results: "The result of each item, first those that were not done", "Le résultat de chaque élément, d’abord ceux qui n’ont pas été exécutés";
+    item: "Item", "Élément";
+    result: "Result", "Résultat";
+    signs: "one command for each item that is carried out ({}), each checked against its text", "une commande pour chaque élément exécuté ({}), chacune vérifiée par rapport à son texte";
+} }
+
+#[derive(Template)]
+#[template(path = "approvals/set.html")]
+struct Summary {
+    words: &'static Words,
+    about: Vec<Fact>,
+    summary: Vec<Fact>,
+    links: Vec<Cell>,
+    /// The details of the whole set, if this version cannot read them.
+    unknown: Option<Content>,
+    struck: Option<Table>,
+    results: Option<(Table, NextPage)>,
+    not_opened: String,
+    decision: Decision,
+}
+
+pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageContent, Problem> {
+    let (language, words, id) = (visit.language, Words::of(visit.language), &approval.id);
+    let (items, title) = (SetItem::without_texts(visit.node(), id).await?, visit.approval(approval).await);
+    let can_strike = can_strike(visit, approval);
+    let review = if can_strike { review(visit, approval, &items) } else { Review::default() };
+    let open: Vec<&SetItem> = items.iter().filter(|it| it.is_open() && !review.struck.contains(&it.number)).collect();
+    let to_do = open.iter().filter(|item| !item.is_prevented()).count().to_string();
+    let of_all = |count: usize| fill(words.of, &[&count.to_string(), &items.len().to_string()]);
+
+    let mut summary = vec![Fact::new(words.items, items.len().to_string())];
+    let read = if can_strike { words.read_and_strike } else { words.read };
+    let mut links = vec![Cell::link(read, items::address(id, 0))];
+    if approval.state == ApprovalState::Pending {
+        summary.push(attention_summary(language, &open));
+    }
+    if approval.state == ApprovalState::Running {
+        summary.push(Fact::new(words.progress, of_all(items.iter().filter(|item| !item.is_open()).count())));
+        links.insert(0, Cell::link(words.reload, format!("/approvals/{id}")));
+    }
+    let unopened: BTreeSet<usize> = open
+        .iter()
+        .map(|item| item.number)
+        .filter(|number| can_strike && !review.opened.contains_key(number))
+        .collect();
+    if can_strike {
+        summary.extend([Fact::new(words.opened, of_all(review.opened.len())), Fact::new(words.to_do, &to_do)]);
+        let next = review.order.iter().position(|number| unopened.contains(number));
+        links.extend(next.map(|place| Cell::link(words.read_on, items::address(id, place))));
+    }
+
+    let struck = review.struck_text();
+    let offer = Offer {
+        signs: (approval.signatures_needed > 0).then(|| fill(words.signs, &[&to_do])),
+        options: if struck.is_empty() { String::new() } else { format!(" --strike {struck}") },
+        shown: vec![("struck", struck)],
+    };
+    let details_json = approval.details_json.as_ref();
+    let source = Source { details: None, details_json, to_sign: None, record: None, is_pending: false };
+    let page = Summary {
+        words,
+        about: about(language, approval),
+        summary,
+        links,
+        unknown: approval.has_unknown_details().then(|| Content::new(visit, &source, 2)).transpose()?,
+        struck: struck_table(language, &items, &review),
+        results: results(visit, approval, &items),
+        not_opened: if unopened.is_empty() {
+            String::new()
+        } else {
+            fill(words.not_opened, &[&unopened.len().to_string()])
+        },
+        decision: Decision::new(visit, approval, &title, offer),
+    };
+    PageContent::new(title, HighestMarking::of([approval.banner.as_str()]), &page)
+}
+
+/// Items that another approver has submitted meanwhile are no longer struck.
+fn review(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Review {
+    let waiting: BTreeSet<usize> =
+        items.iter().filter(|it| it.state == ItemState::Waiting).map(|it| it.number).collect();
+    visit.review(&approval.id, |review| {
+        review.struck.retain(|number| waiting.contains(number));
+        review.clone()
+    })
+}
+
+/// How many items need attention, for each reason.
+fn attention_summary(language: Language, items: &[&SetItem]) -> Fact {
+    let words = Words::of(language);
+    let mut numbers: BTreeMap<&str, BTreeSet<usize>> = BTreeMap::new();
+    for item in items {
+        for attention in &item.attention {
+            numbers.entry(attention::kind(language, attention)).or_default().insert(item.number);
+        }
+    }
+    let counts = numbers.iter().map(|(kind, numbers)| format!("{kind} ({})", numbers.len()));
+    Fact::several(words.attention, counts).unwrap_or_else(|| Fact::new(words.attention, words.none))
+}
+
+fn struck_table(language: Language, items: &[SetItem], review: &Review) -> Option<Table> {
+    let words = Words::of(language);
+    let struck = items.iter().filter(|item| review.struck.contains(&item.number));
+    let rows: Vec<_> = struck.map(|item| vec![attention::link(language, item)]).collect();
+    (!rows.is_empty()).then(|| Table::new(language, words.struck, &[words.item], rows))
+}
+
+/// `None` as long as no item was approved.
+fn results(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Option<(Table, NextPage)> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    if items.iter().all(|item| item.state == ItemState::Waiting) {
+        return None;
+    }
+    let mut items: Vec<&SetItem> = items.iter().collect();
+    items.sort_by_key(|item| (item.state != ItemState::NotDone, item.state == ItemState::Done, item.number));
+    let (shown, pages) = visit.part_of(items);
+    let row = |item| vec![attention::link(language, item), attention::result(language, item, has_ended(approval))];
+    Some((
+        Table::new(language, words.results, &[words.item, words.result], shown.into_iter().map(row).collect()),
+        pages,
+    ))
+}

@@ -1,0 +1,63 @@
+//! Approves a set, without the items that the person has struck.
+
+use comity_client::SetToSign;
+use comity_client::answer::{Approval, ApprovalState, SetItem};
+use comity_client::signing::ItemSignature;
+use comity_core::approval::ApprovalId;
+
+use crate::problem::Problem;
+use crate::reviews::Review;
+use crate::signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    other_strikes: "The struck items are not the ones that this page showed. Nothing was done: read it again below.", "Les éléments écartés ne sont pas ceux que cette page affichait. Rien n’a été exécuté : relisez ci-dessous.";
+    all_struck: "You have struck every item. Choose no, and give a reason.", "Vous avez écarté tous les éléments. Choisissez non, et indiquez le motif.";
+    changed: "Item {} has changed since you read it. Nothing was signed and nothing was done: read it again.", "L’élément {} a changé depuis que vous l’avez lu. Rien n’a été signé ni exécuté : relisez-le.";
+} }
+
+pub(super) async fn approve(visit: &Visit, id: &ApprovalId) -> Result<Approval, Problem> {
+    let words = Words::of(visit.language);
+    let approval = Approval::get(visit.node(), id).await?;
+    let is_own = approval.decided_by.as_ref().is_some_and(|person| person.is_same_person(visit.node().caller()));
+    // The form was sent twice.
+    if is_own && matches!(approval.state, ApprovalState::Running | ApprovalState::Done | ApprovalState::Failed) {
+        return Ok(approval);
+    }
+    let review = visit.review(id, |review| review.clone());
+    // INVARIANT: the items that are struck are those that the page of the decision named.
+    if review.struck_text() != visit.typed("struck") {
+        return Err(Problem::field("approve", words.other_strikes));
+    }
+    if approval.set.as_ref().is_some_and(|set| review.struck.len() + set.struck >= set.items) {
+        return Err(Problem::field("approve", words.all_struck));
+    }
+    // INVARIANT: an item that was shown as one that will not be done is not approved once its obstacle is gone.
+    if approval.state == ApprovalState::Pending && !review.prevented.is_empty() {
+        let items = SetItem::without_texts(visit.node(), id).await?;
+        let mut possible = items.iter().filter(|item| item.is_open() && !item.is_prevented());
+        if let Some(item) = possible.find(|item| review.was_shown_prevented(item.number)) {
+            return Err(Problem::field("approve", fill(words.changed, &[&item.number.to_string()])));
+        }
+    }
+    let signatures = signatures(visit, &approval, &review).await?;
+    Ok(Approval::approve_set(visit.node(), id, visit.typed("etag"), &review.struck, &signatures).await?)
+}
+
+async fn signatures(visit: &Visit, approval: &Approval, review: &Review) -> Result<Vec<ItemSignature>, Problem> {
+    // The node refuses a set that has ended, or that is not the one that was shown.
+    if approval.signatures_needed == 0
+        || approval.state != ApprovalState::Pending
+        || approval.etag != visit.typed("etag")
+    {
+        return Ok(Vec::new());
+    }
+    let items = SetItem::all(visit.node(), &approval.id).await?;
+    // INVARIANT: nothing is signed that differs from what the person was shown.
+    let mut signed = items.iter().filter(|item| !review.struck.contains(&item.number));
+    if let Some(item) = signed.find(|item| review.was_shown_otherwise(item.number, &item.digest_to_sign())) {
+        return Err(Problem::field("approve", fill(Words::of(visit.language).changed, &[&item.number.to_string()])));
+    }
+    Ok(SetToSign::check(visit.node(), approval, &items, &review.struck)?.sign(&signatures::key(visit)?))
+}

@@ -1,0 +1,45 @@
+//! Why an approver should look at an item of a set first.
+
+use crate::list::{BallotId, BallotOutcome, Choice, EntryId};
+use crate::reason::Reason;
+
+crate::code::codes! {
+    /// `Display` writes the English text that is sent beside the code.
+    #[derive(thiserror::Error)]
+    pub enum Attention {
+        #[error("the subject seems to be listed already, as {entry} ({name})")]
+        ListedAlready = "LISTED_ALREADY" { entry: EntryId, name: String },
+        #[error("the subject seems to be tabled already, in ballot {:.10} ({name})", .ballot.to_string())]
+        TabledAlready = "TABLED_ALREADY" { ballot: BallotId, name: String },
+        /// `item` is the number of another item of the same set.
+        #[error("item {item} ({name}) seems to be about the same subject")]
+        SameSubject = "SAME_SUBJECT" { item: usize, name: String },
+        /// `words` are the first such words, as the public part has them.
+        #[error("the public part has words from the assessment or the sources: {words}")]
+        SecretWords = "SECRET_WORDS" { words: String },
+        #[error("this vote adopts the ballot")]
+        VoteAdopts = "VOTE_ADOPTS",
+        #[error("this vote rejects the ballot")]
+        VoteRejects = "VOTE_REJECTS",
+        /// The proposal was edited or withdrawn, or the entry has another text. The item cannot be struck any more.
+        #[error("it has changed since the request, but it was submitted and may still take effect")]
+        ChangedAndSubmitted = "CHANGED_AND_SUBMITTED",
+        /// The proposal, or the text of the entry.
+        #[error("it has changed since the request, and will not be done")]
+        Changed = "CHANGED",
+        #[error("the ballot is closed ({outcome}), so the vote will not count")]
+        BallotClosed = "BALLOT_CLOSED" { outcome: BallotOutcome },
+        #[error("this member has voted {choice} since the request, so this vote will not count")]
+        VotedSince = "VOTED_SINCE" { choice: Choice },
+        /// Any other reason, for example a proposal that was withdrawn. `message` is in English.
+        #[error("it will not be done: {message}")]
+        CannotBeDone = "CANNOT_BE_DONE" { reason: Reason, message: String },
+    }
+}
+
+impl Attention {
+    /// Whether the item fails even if it is approved. It then has no command to sign.
+    pub const fn prevents(&self) -> bool {
+        matches!(self, Self::Changed | Self::BallotClosed { .. } | Self::VotedSince { .. } | Self::CannotBeDone { .. })
+    }
+}

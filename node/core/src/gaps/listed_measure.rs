@@ -1,0 +1,206 @@
+//! Derives a member's measure from an official list, and from what a person gives for many entries.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::collections::BTreeSet;
+
+use crate::designation::Designation;
+use crate::edtf::PartialDate;
+use crate::list::{Measure, MeasureId};
+use crate::subject::{Slug, SourceRecord, Subject, check_text};
+use crate::violation::Violations;
+
+/// Leaves room for a number in a measure's id.
+const ID_BASE_MAX_CHARS: usize = 36;
+const ID_DIGEST_CHARS: usize = 8;
+
+/// What a person gives for all measures that are drafted together.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+pub struct GivenParts {
+    pub legal_act: Option<String>,
+    pub from: Option<PartialDate>,
+    pub imposes: Vec<Slug>,
+    /// Whether they replace what a list says. Otherwise they only fill in what it lacks.
+    pub overwrite: bool,
+}
+
+/// What neither the list nor the person says about a measure.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+pub struct MissingParts {
+    pub legal_act: bool,
+    pub from: bool,
+    pub imposes: bool,
+}
+
+/// A measure as far as it is known.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct ListedMeasure {
+    /// The record that it is based on.
+    pub record: SourceRecord,
+    /// The codes of the record's programmes.
+    pub programmes: Vec<String>,
+    legal_act: Option<String>,
+    from: Option<PartialDate>,
+    imposes: Vec<Slug>,
+}
+
+impl GivenParts {
+    /// Adds to `v` every part that no measure can have.
+    pub fn check(&self, field: &str, v: &mut Violations) {
+        if let Some(act) = &self.legal_act {
+            check_text(v, &format!("{field}.legal_act"), act, Subject::TEXT_MAX_CHARS);
+        }
+        if !self.imposes.is_empty() {
+            Measure::check_imposed_count(&self.imposes, field, v);
+            Measure::check_kinds(&self.imposes, field, v);
+        }
+    }
+
+    fn or_listed<T>(&self, given: Option<T>, listed: Option<T>) -> Option<T> {
+        if self.overwrite { given.or(listed) } else { listed.or(given) }
+    }
+}
+
+impl ListedMeasure {
+    /// The measure in one subject's designations, from the member's own list or from a body whose measures it implements. The act and
+    /// the date are those of one record: one under `programmes` if there is one, and of those the one that says most.
+    pub fn of(sources: &[Designation], programmes: &BTreeSet<String>, given: &GivenParts) -> Option<Self> {
+        let codes =
+            |source: &Designation| source.subject.programmes.iter().map(|it| it.code.clone()).collect::<Vec<_>>();
+        let is_wanted = |code: &String| programmes.iter().any(|wanted| wanted.eq_ignore_ascii_case(code));
+        let source = sources.iter().min_by_key(|source| {
+            (!codes(source).iter().any(is_wanted), source.first_listed_on().is_none(), source.legal_act().is_none())
+        })?;
+        // Lists name other things, too, such as the programme.
+        let listed: BTreeSet<&Slug> =
+            sources.iter().flat_map(|source| &source.imposes).filter(|imposed| Measure::is_kind(imposed)).collect();
+        let listed: Vec<Slug> = listed.into_iter().take(Measure::MAX_IMPOSED).cloned().collect();
+        let if_any = |kinds: Vec<Slug>| Some(kinds).filter(|kinds| !kinds.is_empty());
+        Some(Self {
+            record: source.record.clone(),
+            programmes: codes(source),
+            legal_act: given.or_listed(given.legal_act.clone(), source.legal_act()),
+            from: given.or_listed(given.from, source.first_listed_on()),
+            imposes: given.or_listed(if_any(given.imposes.clone()), if_any(listed)).unwrap_or_default(),
+        })
+    }
+
+    /// An id made from the record's name, and numbered if it is taken. A long name is shortened and ends with its digest, because many
+    /// records of a list begin alike.
+    pub fn unused_id(&self, is_used: impl Fn(&MeasureId) -> bool) -> Option<MeasureId> {
+        let record = self.record.to_string();
+        let fits = |c: char| if c.is_ascii_alphanumeric() || "-._/".contains(c) { c } else { '-' };
+        let mut base: String = record.chars().map(fits).collect();
+        if base.len() > ID_BASE_MAX_CHARS {
+            base.truncate(ID_BASE_MAX_CHARS - ID_DIGEST_CHARS - 1);
+            base.push('-');
+            base.extend(hex::encode(crate::sha256(record.as_bytes())).chars().take(ID_DIGEST_CHARS));
+        }
+        let names = std::iter::once(base.clone()).chain((2..100).map(|n| format!("{base}-{n}")));
+        names.filter_map(|name| name.parse().ok()).find(|id| !is_used(id))
+    }
+
+    /// The whole measure.
+    ///
+    /// # Errors
+    /// A person must still give some parts.
+    pub fn measure(&self, id: MeasureId) -> Result<Measure, MissingParts> {
+        let (Some(legal_act), Some(from), false) = (self.legal_act.clone(), self.from, self.imposes.is_empty()) else {
+            return Err(MissingParts {
+                legal_act: self.legal_act.is_none(),
+                from: self.from.is_none(),
+                imposes: self.imposes.is_empty(),
+            });
+        };
+        let programme = match self.programmes.as_slice() {
+            [] => self.record.list.to_string(),
+            codes => codes.join(", ").chars().take(Subject::TEXT_MAX_CHARS).collect(),
+        };
+        let (reference, imposes) = (Some(self.record.id.clone()), self.imposes.clone());
+        Ok(Measure { id, programme, legal_act, reference, imposes, from, until: None })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    fn designation(id: &str, programme: &str, mut more: Value) -> Designation {
+        more["record"] = json!({"list": "ca-sema", "id": id});
+        more["subject"] = json!({
+            "kind": "person",
+            "names": [{"full": "DOE, Ada", "kind": "primary"}],
+            "programmes": [{"authority": "CA-GAC", "code": programme}],
+            "source_records": [more["record"]],
+        });
+        Designation::from_json(more.to_string().as_bytes()).unwrap()
+    }
+
+    fn measure(sources: &[Designation], given: &GivenParts) -> Result<Measure, MissingParts> {
+        let listed = ListedMeasure::of(sources, &BTreeSet::new(), given).unwrap();
+        listed.measure(listed.unused_id(|_| false).unwrap())
+    }
+
+    fn complete() -> Designation {
+        let stated = json!({"listed_on": "2011-05-24", "legal_basis": ["SOR/2011-114"], "imposes": ["travel_ban"]});
+        designation("Syria:Part 2:23", "Syria", stated)
+    }
+
+    fn given(overwrite: bool) -> GivenParts {
+        let imposes = vec!["asset_freeze".parse().unwrap()];
+        GivenParts { legal_act: Some("Act 7".to_owned()), from: "2020".parse().ok(), imposes, overwrite }
+    }
+
+    fn parts(measure: &Measure) -> String {
+        let imposes: Vec<&str> = measure.imposes.iter().map(Slug::as_str).collect();
+        format!("{}; {}; {}", measure.legal_act, measure.from, imposes.join(","))
+    }
+
+    #[test]
+    fn the_measure_has_the_fields_of_the_record_that_says_most() {
+        let silent = designation("1", "Iran", json!({"imposes": ["asset_freeze"]}));
+        let measure = measure(&[silent, complete()], &GivenParts::default()).unwrap();
+        assert_eq!(parts(&measure), "SOR/2011-114; 2011-05-24; asset_freeze,travel_ban");
+        assert_eq!((measure.id.as_str(), measure.programme.as_str()), ("ca-sema-Syria-Part-2-23", "Syria"));
+        assert_eq!(measure.reference.as_deref(), Some("Syria:Part 2:23"));
+    }
+
+    #[test]
+    fn a_record_under_the_wanted_programme_comes_first() {
+        let (sources, wanted) =
+            ([complete(), designation("1", "Iran", json!({}))], BTreeSet::from(["IRAN".to_owned()]));
+        assert_eq!(ListedMeasure::of(&sources, &wanted, &GivenParts::default()).unwrap().record.id, "1");
+    }
+
+    #[test]
+    fn given_parts_fill_in_or_overwrite() {
+        let silent = [designation("1", "Syria", json!({}))];
+        let all = MissingParts { legal_act: true, from: true, imposes: true };
+        assert_eq!(measure(&silent, &GivenParts::default()), Err(all));
+        assert_eq!(parts(&measure(&silent, &given(false)).unwrap()), "Act 7; 2020; asset_freeze");
+        assert_eq!(parts(&measure(&[complete()], &given(false)).unwrap()), "SOR/2011-114; 2011-05-24; travel_ban");
+        assert_eq!(parts(&measure(&[complete()], &given(true)).unwrap()), "Act 7; 2020; asset_freeze");
+    }
+
+    #[test]
+    fn a_remark_gives_the_date_and_neither_it_nor_the_programme_is_the_act() {
+        let stated = json!({"legal_basis": ["Listed on: 17 Aug. 2017"], "imposes": ["travel_ban"]});
+        let remark = [designation("1", "Syria", stated)];
+        let missing = MissingParts { legal_act: true, ..MissingParts::default() };
+        assert_eq!(measure(&remark, &GivenParts::default()), Err(missing));
+        assert_eq!(parts(&measure(&remark, &given(false)).unwrap()), "Act 7; 2017-08-17; travel_ban");
+    }
+
+    #[test]
+    fn no_id_is_used_twice() {
+        let listed = |source| ListedMeasure::of(&[source], &BTreeSet::new(), &GivenParts::default()).unwrap();
+        let second = listed(complete()).unused_id(|id| id.as_str() == "ca-sema-Syria-Part-2-23");
+        assert_eq!(second.unwrap().as_str(), "ca-sema-Syria-Part-2-23-2");
+        let long =
+            |item| designation(&format!("Justice for Victims of Corrupt Foreign Officials:{item}"), "J", json!({}));
+        let ids: BTreeSet<_> = (0..200).map(|item| listed(long(item)).unused_id(|_| false).unwrap()).collect();
+        assert_eq!(ids.len(), 200);
+    }
+}

@@ -1,0 +1,57 @@
+//! An approver reads a set in pages, strikes an item, and approves the rest.
+
+use comity_core::Role::Operator;
+use comity_testkit::wait_until;
+
+use crate::console::visitor::{Visitor, keys};
+use crate::support::Setup;
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_set_is_approved_without_its_struck_item() {
+    let setup = Setup::start(&["FR", "DE"], "unanimity").await;
+    let mut proposals = Vec::new();
+    for name in ["QASRELI, Bahur", "TALVERI, Nadja", "OSTREVAN, Milo"] {
+        proposals.push(setup.draft_of("FR", name, &format!("The case against {name}.")).await);
+    }
+    let asked = setup.ok("FR", Operator, &["proposal", "table", &proposals[0], &proposals[1], &proposals[2]]).await;
+    let page = format!("/approvals/{}", asked["id"].as_str().unwrap());
+    let mut visitor = Visitor::at(&setup).await;
+
+    visitor.act_as("fr-operator-desk-1");
+    assert!(visitor.get(&format!("/proposals/{}", proposals[1])).text.contains(&page));
+    let start = visitor.get("/").text;
+    assert!(start.contains(&page) && !start.contains(&format!("href=\"/proposals/{}", proposals[1])), "{start}");
+
+    visitor.act_as("fr-approver-desk-2");
+    let before = visitor.get(&page).text;
+    assert!(before.contains("Items that you have not opened here: 3."), "{before}");
+    let items = format!("{page}/items");
+    let texts = visitor.get(&items).text;
+    assert!(texts.contains("Item 2: TALVERI, Nadja") && texts.contains("The case against OSTREVAN, Milo."), "{texts}");
+    let summary = visitor.send(&items, "strike=2&go=summary").text;
+    assert!(summary.contains("Item 2: TALVERI, Nadja") && !summary.contains("not opened here"), "{summary}");
+
+    // The form that was opened before the item was struck does nothing.
+    let old = visitor.ask("POST", &page, &format!("{}&approve=yes", keys(&before, &page)));
+    assert!(old.status == 422 && old.text.contains("not the ones that this page showed"), "{}", old.text);
+    for _ in 0..2 {
+        let sent = visitor.ask("POST", &page, &format!("{}&approve=yes", keys(&summary, &page)));
+        assert_eq!(sent.goes_on.as_ref(), Some(&page), "{}", sent.text);
+    }
+    let shown = async |visitor: &Visitor, page: &str, words: &str| {
+        wait_until(words, async || {
+            let text = visitor.get(page).text;
+            if text.contains(words) { Ok(text) } else { Err(text) }
+        })
+        .await
+    };
+    shown(&visitor, &page, "Done: 2. Not done: 0. Struck: 1.").await;
+
+    visitor.act_as("de-operator-desk-1");
+    let start = shown(&visitor, "/", "has not answered 2 ballots that were tabled together").await;
+    let together = start.split('"').find(|part| part.ends_with("/together")).unwrap().to_owned();
+    shown(&visitor, &together, "OSTREVAN, Milo").await;
+    visitor.read_in("fr");
+    let ballots = visitor.get("/ballots").text;
+    assert!(ballots.contains("2 scrutins déposés ensemble") && !ballots.contains("TALVERI"), "{ballots}");
+}
