@@ -8,9 +8,12 @@ use comity_client::{CallError, StatusCode};
 use comity_core::action::SetAction;
 
 use crate::failure::Failure;
-use crate::page::{Style, one_line, table};
+use crate::page::{Page, Style, one_line, table};
 use crate::refusal::Asked;
 use crate::wire;
+
+/// From this many items on, a message is not repeated for each.
+const SAME_MESSAGE_MIN: usize = 3;
 
 /// Refuses too many items before anything is requested. `what` is a plural, and `next` says how to choose fewer.
 pub(crate) fn ensure_fits(count: usize, what: &str, next: &str) -> Result<(), Failure> {
@@ -39,14 +42,31 @@ pub(crate) fn name_in_cell(name: &str) -> String {
     if name.is_empty() { "-".to_owned() } else { one_line(name) }
 }
 
-/// A table, with the rarest reasons last, where they stay on the screen.
+/// The items, with the rarest reasons last, where they stay on the screen. A message that many have is given once, after their names.
 pub(crate) fn left_out_table(style: &Style, left_out: &[LeftOut]) -> String {
-    let mut by_reason = BTreeMap::<&str, Vec<&LeftOut>>::new();
-    left_out.iter().for_each(|item| by_reason.entry(&item.raw_reason).or_default().push(item));
-    let mut groups: Vec<_> = by_reason.into_values().collect();
-    groups.sort_by_key(|group| Reverse(group.len()));
-    let row = |item: &LeftOut| vec![name_in_cell(&item.name), id_in_cell(&item.id), one_line(&item.message)];
-    table(style, &["LEFT OUT", "ID", "WHY"], groups.into_iter().flatten().map(row).collect())
+    let mut by_message = BTreeMap::<(&str, String), Vec<&LeftOut>>::new();
+    for item in left_out {
+        // The id has its own column.
+        let message = if item.id.is_empty() { item.message.clone() } else { item.message.replace(&item.id, "…") };
+        by_message.entry((&item.raw_reason, one_line(&message))).or_default().push(item);
+    }
+    let mut groups: Vec<_> = by_message.into_iter().collect();
+    groups.sort_by_key(|(_, items)| Reverse(items.len()));
+    let (mut parts, mut rows) = (Vec::new(), Vec::new());
+    for ((_, message), items) in groups {
+        let names = items.iter().map(|item| vec![name_in_cell(&item.name), id_in_cell(&item.id)]);
+        if items.len() < SAME_MESSAGE_MIN {
+            rows.extend(names.map(|name| [name, vec![message.clone()]].concat()));
+            continue;
+        }
+        let mut why = Page::new(style);
+        why.field(&format!("why, for {}", items.len()), message);
+        parts.push(format!("{}\n{}", table(style, &["LEFT OUT", "ID"], names.collect()), why.finish().trim_end()));
+    }
+    if !rows.is_empty() {
+        parts.push(table(style, &["LEFT OUT", "ID", "WHY"], rows));
+    }
+    parts.join("\n\n")
 }
 
 #[cfg(test)]
@@ -54,6 +74,21 @@ mod tests {
     use comity_client::Refusal;
 
     use super::*;
+
+    #[test]
+    fn a_message_that_many_items_have_is_shown_once() {
+        let item = |number: usize| LeftOut {
+            id: format!("CW-2026-{number:04}"),
+            name: format!("Name {number}"),
+            reason: None,
+            raw_reason: "FIELD_INVALID".to_owned(),
+            problem: None,
+            message: format!("entry CW-2026-{number:04} is {}", if number == 0 { "rare" } else { "common" }),
+        };
+        let text = left_out_table(&Style { colour: false, is_terminal: false }, &Vec::from_iter((0..400).map(item)));
+        assert_eq!((text.matches("Name ").count(), text.matches("is common").count()), (400, 1));
+        assert!(text.contains("why, for 399") && text.trim_end().ends_with("is rare"), "{text}");
+    }
 
     #[test]
     fn a_released_node_and_a_set_that_is_too_large_are_explained() {

@@ -1,6 +1,6 @@
 //! `comity gaps draft` and `comity gaps --apply drafts`.
 
-use comity_client::answer::{GapDrafts, GapFilter, NewDraft};
+use comity_client::answer::{GapDraft, GapDrafts, GapFilter, NewDraft};
 use comity_core::gaps::{GapKind, GivenParts};
 use comity_core::marking::Marking;
 use comity_core::{Violations, counted};
@@ -9,6 +9,7 @@ use super::drafts_view::DraftsView;
 use super::incomplete;
 use super::options::{DraftOptions, FilterOptions};
 use crate::failure::Failure;
+use crate::matching::Undecided;
 use crate::refusal::Asked;
 use crate::session::Session;
 
@@ -74,6 +75,16 @@ pub(super) async fn together(options: DraftOptions, session: &mut Session<'_>) -
     summarise(&made, &filter, &given, session);
     if marking.is_none() && made.drafts.is_empty() && made.incomplete.is_empty() {
         session.output.note("without --tier, only this member's measures are drafted");
+    }
+    let is_proposal = |draft: &&GapDraft| matches!(draft.what, NewDraft::Proposal(_));
+    if ended.is_ok() && made.drafts.iter().filter(is_proposal).count() > 1 {
+        let undecided = Undecided::get(&node).await?.count();
+        if undecided > 0 {
+            session.output.note(&format!(
+                "undecided: whether {} may be one subject, which may now have two drafts: comity match review",
+                counted(undecided, "pair of records")
+            ));
+        }
     }
     ended
 }

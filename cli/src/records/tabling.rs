@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{Record, RecordFilter, RecordState, RequestedSet};
+use comity_client::answer::{LeftOut, Record, RecordFilter, RecordState, RequestedSet};
 use comity_core::list::{Command, EntryId, Motion};
-use comity_core::{RecordId, RecordKind, VersionId};
+use comity_core::{FieldProblem, RecordId, RecordKind, VersionId};
 
 use super::{asked, ensure_kind, get};
 use crate::exit::Exit;
@@ -69,7 +69,13 @@ pub(super) async fn table(session: &mut Session<'_>, options: TableOptions) -> R
     let requested = RequestedSet::table(&node, &proposals).await.map_err(|error| set_refused("proposals", error))?;
     let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
     let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
-    approve::deferred_set(session, &node, requested, is_asked).await
+    let is_incomplete = |item: &LeftOut| matches!(item.problem, Some(FieldProblem::NoCase | FieldProblem::Unfinished));
+    let has_incomplete = requested.left_out.iter().any(is_incomplete);
+    let reported = approve::deferred_set(session, &node, requested, is_asked).await;
+    if has_incomplete {
+        session.output.note("for the incomplete drafts:  comity proposal export drafts.xlsx --incomplete");
+    }
+    reported
 }
 
 async fn table_one(session: &mut Session<'_>, id: RecordId, amends: Option<EntryId>) -> Result<(), Failure> {
