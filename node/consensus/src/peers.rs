@@ -160,6 +160,8 @@ pub(crate) struct Peers {
     peers: Arc<RwLock<BTreeMap<NodeId, Arc<Peer>>>>,
     /// The members have not admitted this node yet, so it is normal that the others reject it.
     awaited: Arc<AtomicBool>,
+    /// It outlives a peer's channel: openraft remembers a node while its role or address changes, and a new node may answer in its place.
+    confirmed: Arc<Mutex<BTreeMap<NodeId, ConfirmedEntries>>>,
 }
 
 struct Peer {
@@ -169,7 +171,6 @@ struct Peer {
     channel: Channel,
     detour: SharedDetour,
     backoff: Mutex<CallBackoff>,
-    confirmed: Mutex<ConfirmedEntries>,
 }
 
 /// Delays calls to a peer that cannot be reached.
@@ -218,8 +219,8 @@ impl fmt::Display for Unheard {
 impl Peers {
     /// Without peers. [`Self::follow`] adds them.
     pub(crate) fn new(federation: Hex32, own: NodeId, dial: Dial) -> Self {
-        let (peers, awaited) = (Arc::default(), Arc::default());
-        Self { own: Sender { federation, node: own }, dial, peers, awaited }
+        let (peers, awaited, confirmed) = (Arc::default(), Arc::default(), Arc::default());
+        Self { own: Sender { federation, node: own }, dial, peers, awaited, confirmed }
     }
 
     /// From now on, has connections to the nodes of the voting members and recipients in this roster, and to no others. Unchanged nodes
@@ -275,8 +276,7 @@ impl Peers {
             .initial_connection_window_size(CONNECTION_WINDOW_BYTES);
         let detour = SharedDetour::default();
         let channel = self.dial.channel(row, &endpoint, role, self.relay_candidates(member), Arc::clone(&detour))?;
-        let (backoff, confirmed) = (Mutex::default(), Mutex::default());
-        Ok(Peer { member, address, role, channel, detour, backoff, confirmed })
+        Ok(Peer { member, address, role, channel, detour, backoff: Mutex::default() })
     }
 
     /// The nodes that may relay a connection to this member's node.
@@ -355,9 +355,8 @@ impl Peers {
         asked: &SentEntries,
         answer: &AppendResponse,
     ) -> Result<(), ImplausibleAnswer> {
-        self.known().get(&node).map_or(Ok(()), |peer| {
-            peer.confirmed.lock().unwrap_or_else(PoisonError::into_inner).append_answer(asked, answer)
-        })
+        let mut confirmed = self.confirmed.lock().unwrap_or_else(PoisonError::into_inner);
+        confirmed.entry(node).or_default().append_answer(asked, answer)
     }
 
     /// Makes one call with a time limit.
