@@ -19,7 +19,7 @@ use comity_client::answer::{Entry, EntryFilter, ListStatus};
 use comity_core::list::{Command, EntryId, Ground, Motion};
 
 pub(crate) use self::entries::get as entry;
-pub(crate) use self::proven::{FILE_MAX_BYTES, proven};
+pub(crate) use self::proven::{proven, proven_file};
 
 use crate::failure::Failure;
 use crate::member_codes::joined;
@@ -146,7 +146,7 @@ pub(crate) enum ListCommand {
         /// Include the whole command log, so that the reader can replay every decision
         #[arg(long)]
         commands: bool,
-        /// The file to write [default: stdout, unless it is a terminal]
+        /// The file to write, compressed if its name ends in .gz [default: stdout, unless it is a terminal]
         #[arg(short = 'O', long, value_name = "FILE")]
         out: Option<PathBuf>,
         /// Replace the file if it exists

@@ -59,7 +59,7 @@ pub(crate) enum MemberCommand {
     /// compare the federation's name through a separate channel.
     #[command(after_long_help = "Examples:\n  comity member invite -O invite.json")]
     Invite {
-        /// The file to write
+        /// The file to write, compressed if its name ends in .gz
         #[arg(short = 'O', long, value_name = "FILE")]
         out: PathBuf,
         /// Replace the file if it exists
@@ -156,7 +156,7 @@ pub(crate) enum MemberCommand {
     ///
     /// The command first explains the consequences for others, and names the members whose nodes do not support the
     /// version yet.
-    #[command(after_long_help = "Examples:\n  comity member raise-version 2 --statement 'All nodes can follow it.'")]
+    #[command(after_long_help = "Examples:\n  comity member raise-version 3 --statement 'All nodes can follow it.'")]
     RaiseVersion {
         /// The next version
         #[arg(value_name = "VERSION")]

@@ -6,9 +6,11 @@ mod partner;
 use clap::Subcommand;
 use comity_client::Node;
 use comity_client::answer::{
-    self, Archived, ArchivedSegment, LostLeaves, NodeStatus, NodeWarning, ServingState, StoreKeyRotation,
+    self, Archived, ArchivedSegment, CommandHistory, LostLeaves, NodeStatus, NodeWarning, ServingState,
+    StoreKeyRotation,
 };
 use comity_core::counted;
+use comity_core::disk_usage::ByteSize;
 use serde::Serialize;
 
 use crate::failure::Failure;
@@ -21,7 +23,7 @@ use crate::when::{When, span};
 /// The verbs of `comity node`.
 #[derive(Debug, Clone, Subcommand)]
 pub(crate) enum NodeCommand {
-    /// Show the node's status: list, access log, how far partners are behind, and which document version each reads
+    /// Show the node's status: list, access log, disk, how far partners are behind, and which document version each reads
     Status,
     /// Replace the store key, which encrypts the keys of records, while the node runs
     ///
@@ -71,6 +73,9 @@ pub(crate) enum NodeCommand {
     /// members have cosigned are moved, and none that are newer than the node's access_log.archive_after_days. Proofs
     /// and checkpoints do not change, because all hashes stay in the store. Searches do not include archives. Keep the
     /// files: they are the only copy of these leaves.
+    ///
+    /// The node does the same by itself, with compressed files, for leaves that are older than its
+    /// access_log.auto_archive_after_days (400 by default). Use this command to archive them sooner.
     #[command(
         after_long_help = "Examples:\n  comity node archive --before 365d\n  comity node archive --before 2026-01-01"
     )]
@@ -291,7 +296,7 @@ fn details_page(style: &Style, view: &NodeStatus) -> String {
         page.field("part", "receives; has no vote and holds no list");
         let roster = match view.commands {
             0 => "that of the genesis".to_owned(),
-            commands => format!("as of command {commands} of the list, as this node was given it"),
+            commands => format!("as of command {commands} of the list"),
         };
         page.field("roster", roster);
     } else {
@@ -301,6 +306,7 @@ fn details_page(style: &Style, view: &NodeStatus) -> String {
         };
         page.field("leader", leader);
         page.field("commands", view.commands.to_string());
+        page.fields("history", view.history.filter(|history| history.segments > 0).map(history_line));
         page.field("publications", format!("{}, of which {} agreed", view.publications, view.agreed_publications));
         crate::quorum::add_lines(&mut page, view.quorum.as_ref());
     }
@@ -318,12 +324,24 @@ fn details_page(style: &Style, view: &NodeStatus) -> String {
     }
     page.field("witnessed", witnessed(view));
     page.fields("MISSING", view.lost.iter().map(lost_range));
+    for disk in &view.disks {
+        page.field("data", disk.size_text());
+        page.field("growth", disk.growth_text());
+    }
     let mut text = page.finish();
     if !view.peers.is_empty() {
         text.push('\n');
         text.push_str(&partner::partners(style, &view.peers));
     }
     text
+}
+
+fn history_line(history: CommandHistory) -> String {
+    let missing = match history.missing {
+        0 => "all here".to_owned(),
+        missing => format!("{missing} MISSING"),
+    };
+    format!("{}, {missing}; {} in archives", counted(history.segments, "segment"), ByteSize(history.archive_bytes))
 }
 
 /// How far others have cosigned the access log, in one line.
@@ -336,7 +354,7 @@ fn witnessed(node: &NodeStatus) -> String {
     let failing: Vec<&str> = node.witnesses.iter().filter(|w| w.problem.is_some()).map(|w| w.member.as_str()).collect();
     let failing = if failing.is_empty() { String::new() } else { format!("; not by {}", failing.join(", ")) };
     format!(
-        "{} by {needed} of {}, {behind} since; every {} s{failing}",
+        "{} by {needed} of {}, {behind} since; every {} s, routine calls hourly{failing}",
         counted(node.access_log_witnessed, "leaf"),
         counted(of, "member"),
         node.checkpoint_interval_seconds

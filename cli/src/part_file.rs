@@ -16,22 +16,18 @@ pub(crate) struct PartFile {
 }
 
 impl PartFile {
-    /// Creates it with the default permissions.
-    pub(crate) fn create(path: &Path) -> Result<Self, Failure> {
-        Self::open(path, fs::OpenOptions::new().write(true).create(true).truncate(true))
-    }
-
     /// Creates it so that only its owner can read it.
     pub(crate) fn create_private(path: &Path) -> Result<Self, Failure> {
         use std::os::unix::fs::OpenOptionsExt as _;
-        // Remove the leftover of a killed run, which would keep its permissions.
-        fs::remove_file(part_of(path)).ok();
-        Self::open(path, fs::OpenOptions::new().write(true).create_new(true).mode(0o600))
-    }
-
-    fn open(path: &Path, options: &fs::OpenOptions) -> Result<Self, Failure> {
         let part = part_of(path);
-        let file = options.open(&part).map_err(|e| failed(path, &e))?;
+        // Remove the leftover of a killed run, which would keep its permissions.
+        fs::remove_file(&part).ok();
+        let file = fs::OpenOptions::new()
+            .write(true)
+            .create_new(true)
+            .mode(0o600)
+            .open(&part)
+            .map_err(|e| failed(path, &e))?;
         Ok(Self { path: path.to_owned(), part, file })
     }
 

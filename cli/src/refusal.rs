@@ -98,6 +98,7 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         // The party may not be a member at all.
         Reason::MemberStanding => "comity member list",
         Reason::NoSuchEntry => "comity list list --all",
+        Reason::SegmentsMissing => "comity node status, and repeat this once no segment is missing",
         Reason::NothingAgreed => "comity list status",
         Reason::RecipientHoldsNoList => "comity list verify FILE, with a member's export",
         Reason::RulesTooOld => "comity member raise-version --help",

@@ -21,7 +21,7 @@ import published_files
 
 KINDS = "list amend delist merge admit suspend expel replace_keys change_rule raise_version".split()
 ANNULLING = ("court_annulment", "mistaken_identity")
-RULES_VERSION = 2
+RULES_VERSION = 3
 
 
 class Unproven(Exception):

@@ -1,5 +1,6 @@
 //! Benchmarks: their command line.
 
+mod age;
 mod audit;
 mod audit_bundle;
 mod batch;
@@ -27,7 +28,8 @@ use std::process::ExitCode;
 use clap::{CommandFactory as _, Parser, Subcommand};
 
 use self::options::Options;
-pub use self::process::COMMAND;
+pub use self::process::{COMMAND, peak_rss_mib};
+use crate::Problem;
 
 /// Measures comity. Use a release build.
 #[derive(Debug, Parser)]
@@ -61,6 +63,12 @@ enum Bench {
     /// A case is the number of entries: 10000, 100000. There is a row for each tenth of the growth, then one for restarting a node with
     /// that history and one for the first start of an empty node. For these two, an operation is a command that the node has afterwards.
     ListGrow(list_grow::GrowOptions),
+    /// Forty members with 1,000 entries and a generated past: the invitation, a restart, growth and traffic while idle
+    ///
+    /// A case is the age in months: 1, 12. The oldest federation then runs idle for three minutes, beside one of ten members. What happens
+    /// only a few times an hour is made to happen once, and counted as often as with the default settings. The growth includes the
+    /// compressed archives of commands, and the access log as it is before it is archived. --seconds has no effect.
+    Age(age::AgeOptions),
     /// Records from one node process to another, with decisions, access records, signatures and receipts
     ///
     /// A case is the number of records: 100000. `access-log` shows the cost of the log in the exchange: what both nodes recorded about
@@ -128,6 +136,10 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
         Err(error) => return failed(&error.to_string()),
     };
     let (options, measured) = match line.bench {
+        Bench::Age(age) => {
+            let results = runtime.block_on(age::run(&age));
+            return ended(results.and_then(|results| Ok(results.write(age.options.json.as_deref())?)));
+        }
         Bench::ListCommit(commit) => {
             let rows = runtime.block_on(list_commit::run(&commit));
             (commit.options, rows.map(|rows| (rows, Vec::new())))
@@ -181,13 +193,11 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
             (options, measured)
         }
     };
-    match measured {
-        Ok((rows, lines)) => match report::write(&rows, &lines, options.json.as_deref()) {
-            Ok(()) => ExitCode::SUCCESS,
-            Err(error) => failed(&error.to_string()),
-        },
-        Err(error) => failed(&error.to_string()),
-    }
+    ended(measured.and_then(|(rows, lines)| Ok(report::write(&rows, &lines, options.json.as_deref())?)))
+}
+
+fn ended(result: Result<(), Problem>) -> ExitCode {
+    result.map_or_else(|error| failed(&error.to_string()), |()| ExitCode::SUCCESS)
 }
 
 fn failed(problem: &str) -> ExitCode {

@@ -21,7 +21,7 @@ use crate::signed::Signed;
 
 const CALL_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// The members of a federation, with their decision keys.
+/// The members of a federation, with their keys.
 #[derive(Debug, Clone)]
 pub struct Authors {
     federation: Hex32,
@@ -34,6 +34,7 @@ pub struct Authors {
 struct Author {
     member: MemberId,
     decision: SigningKey,
+    node: SigningKey,
     /// The keys of people who must sign, too.
     people: Vec<SigningKey>,
 }
@@ -46,8 +47,9 @@ impl Authors {
     pub fn of(federation: &Federation) -> Result<Self, SigningKeyError> {
         let mut members = Vec::new();
         for host in federation.voters() {
-            let key = SigningKeyFile::load(&host.folder.join("signing-decision.key"))?;
-            members.push(Author { member: host.member, decision: key.signing_key().clone(), people: Vec::new() });
+            let key = |name: &str| SigningKeyFile::load(&host.folder.join(name)).map(|file| file.signing_key().clone());
+            let (decision, node) = (key("signing-decision.key")?, key("signing-node.key")?);
+            members.push(Author { member: host.member, decision, node, people: Vec::new() });
         }
         Ok(Self { federation: federation.genesis.federation(), members, public_part: public_part() })
     }
@@ -59,7 +61,7 @@ impl Authors {
     pub async fn require_people(&mut self, federation: &Federation) -> Result<(), Problem> {
         let mut random = SeededRandom::fresh()?;
         let genesis = self.federation;
-        for Author { member, decision, people } in &mut self.members {
+        for Author { member, decision, people, .. } in &mut self.members {
             let member = *member;
             for (person, role) in [("desk-1", Role::Operator), ("desk-2", Role::Approver)] {
                 let key = SigningKey::from_bytes(&random.bytes());
@@ -102,8 +104,13 @@ impl Authors {
 
     /// Member number `n` tables an invented proposal.
     pub fn table(&self, n: usize, random: &mut SeededRandom) -> Option<Signed> {
-        let Author { member, decision, people } = self.author(n)?;
-        let text = PublicText { salt: Hex32(random.bytes()), bytes: self.public_part.clone() };
+        self.table_text(n, self.public_part.clone(), random)
+    }
+
+    /// Member number `n` tables a proposal with this public part.
+    pub fn table_text(&self, n: usize, public_part: Vec<u8>, random: &mut SeededRandom) -> Option<Signed> {
+        let Author { member, decision, people, .. } = self.author(n)?;
+        let text = PublicText { salt: Hex32(random.bytes()), bytes: public_part };
         let command = Command::Table(Table {
             federation: self.federation,
             command_id: CommandId::new(random.bytes()),
@@ -117,9 +124,17 @@ impl Authors {
         Some(Signed::new(&command, decision, people, ballot, Some(text)))
     }
 
+    /// The node of member number `n` attests a time, and the newest version of the rules that it supports.
+    pub fn attest(&self, n: usize, time: Timestamp, supports: u32, random: &mut SeededRandom) -> Option<Signed> {
+        let Author { member, node, .. } = self.author(n)?;
+        let command_id = CommandId::new(random.bytes());
+        let attest = AttestTime { federation: self.federation, command_id, member: *member, time, supports };
+        Some(Signed::new(&Command::AttestTime(attest), node, &[], Hex32([0; 32]), None))
+    }
+
     /// Member number `n` votes.
     pub fn vote(&self, n: usize, ballot: BallotId, choice: Choice, random: &mut SeededRandom) -> Option<Signed> {
-        let Author { member, decision, people } = self.author(n)?;
+        let Author { member, decision, people, .. } = self.author(n)?;
         let command = Command::Vote(Vote {
             federation: self.federation,
             command_id: CommandId::new(random.bytes()),

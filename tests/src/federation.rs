@@ -14,6 +14,13 @@ use tonic::transport::{Channel, Endpoint};
 
 use crate::Problem;
 
+/// The members of the largest federation that is tested.
+pub const FORTY: [&str; 40] = [
+    "FR", "DE", "CA", "AU", "JP", "AL", "AT", "BE", "BG", "CH", "CI", "CY", "CZ", "DK", "EE", "ES", "FI", "GB", "GH",
+    "GR", "HR", "HU", "IE", "IT", "KR", "KW", "LT", "LU", "LV", "MA", "MX", "NL", "NO", "NZ", "PL", "PT", "RO", "SE",
+    "SN", "US",
+];
+
 /// Members with one rule for all ballots, and settings that make nodes fast.
 pub fn plan(members: &[&str], rule: &str) -> Result<Plan, String> {
     plan_by(members, Rules::uniform(rule.parse().map_err(|e| format!("{e}"))?))

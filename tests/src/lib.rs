@@ -13,6 +13,7 @@ pub mod drafts;
 pub mod failing_disk;
 pub mod federation;
 pub mod freeze;
+pub mod history;
 pub mod initial_data;
 pub mod liar;
 pub mod load;

@@ -53,7 +53,7 @@ pub(crate) struct Period {
     /// Up to this instant, the end of this day, or so long ago
     #[arg(long, value_name = "WHEN")]
     pub(crate) until: Option<Last>,
-    /// Search this bundle or archive file instead of the node's log; may be given several times
+    /// Search this bundle or archive file, or all in this folder, instead of the node's log; may be given several times
     #[arg(long = "in", value_name = "FILE")]
     pub(crate) files: Vec<PathBuf>,
 }

@@ -1,11 +1,14 @@
 //! Searches bundles and archives instead of a node's log. Each file is verified before any of it is shown.
 
 use std::ops::ControlFlow;
+use std::path::{Path, PathBuf};
 
 use comity_client::accesses::{LoggedAccess, search};
 use comity_client::bundle::{self, Trust};
+use comity_client::bundle_file;
 
 use super::filter::Filter;
+use super::segments;
 use super::trust::{TrustOptions, unproven};
 use crate::failure::Failure;
 use crate::session::Session;
@@ -18,15 +21,20 @@ where
     let node = session.node().await?;
     let (trust, wanted) = (Trust::of_genesis(&node), filter.at(&node)?);
     drop(node);
-    for path in &filter.time.files {
+    let mut archives = None;
+    for path in &files_of(&filter.time.files)? {
         let what = path.display().to_string();
         // INVARIANT: nothing of an invalid file is shown. It may be too large for memory, so it is read twice.
-        let verified = bundle::verify(path, &trust, Vec::new(), |_| {}).map_err(|problem| unproven(&what, &problem))?;
-        TrustOptions::default().expect_witnesses(
-            &what,
-            &verified.attested,
-            "comity audit export again, when its peers have cosigned",
-        )?;
+        if let Err(failure) = verify(path, &what, &trust) {
+            // Keys and members change over the years. An archive that the node's log names is as reliable as a search at the node.
+            if archives.is_none() {
+                archives = segments::all(&session.node().await?).await.ok();
+            }
+            let digest = bundle_file::digest(path).ok().map(|digest| digest.to_string());
+            if !archives.iter().flatten().any(|archive| Some(&archive.sha256) == digest.as_ref()) {
+                return Err(failure);
+            }
+        }
         let ended = search(path, &wanted, |access| match take(session, access) {
             Ok(flow) => flow.map_break(Ok),
             Err(failure) => ControlFlow::Break(Err(failure)),
@@ -36,4 +44,30 @@ where
         }
     }
     Ok(())
+}
+
+fn verify(path: &Path, what: &str, trust: &Trust) -> Result<(), Failure> {
+    let verified = bundle::verify(path, trust, Vec::new(), |_| {}).map_err(|problem| unproven(what, &problem))?;
+    let next = "comity audit export again, when its peers have cosigned";
+    TrustOptions::default().expect_witnesses(what, &verified.attested, next)
+}
+
+/// A folder stands for the bundles in it.
+fn files_of(paths: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
+    let mut files = Vec::new();
+    for path in paths {
+        if !path.is_dir() {
+            files.push(path.clone());
+            continue;
+        }
+        let failed = |problem: String| Failure::error(format!("{}: {problem}", path.display()));
+        let found = bundle_file::in_folder(path).map_err(|error| failed(format!("cannot be read: {error}")))?;
+        if found.is_empty() {
+            return Err(
+                failed("has no file whose name ends in .bundle or .bundle.gz".to_owned()).next("comity audit segments")
+            );
+        }
+        files.extend(found);
+    }
+    Ok(files)
 }

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use clap::ValueEnum;
 use comfy_table::Table;
 use comity_client::accesses::host;
+use comity_core::access::routine::calls_by_member;
 use comity_core::access::{AccessRecord, Outcome, Touched};
 use comity_core::counted;
 use comity_core::{MemberId, RecordId};
@@ -112,7 +113,18 @@ impl Summary {
         Self { by, zone, counts: BTreeMap::new(), days: BTreeMap::new(), accesses: 0, left_out: 0 }
     }
 
+    /// A leaf that several nodes share is counted for each of their members.
     fn take(&mut self, access: &Access) {
+        let Some(calls) = calls_by_member(&access.record) else { return self.count(access) };
+        for (member, count) in calls {
+            let from = format!("node of {member}");
+            let record =
+                AccessRecord { member: Some(member), from, count, touched: Vec::new(), ..access.record.clone() };
+            self.count(&Access { leaf: access.leaf, record });
+        }
+    }
+
+    fn count(&mut self, access: &Access) {
         let record = &access.record;
         self.accesses = self.accesses.saturating_add(record.count);
         let day = record.at.to_jiff().to_zoned_datetime(self.zone.clone()).date();
@@ -328,6 +340,18 @@ mod tests {
         assert_eq!(counted(By::Policy), [row("b", 2, 0, 1), row("a", 1, 0, 2)]);
         assert_eq!(counted(By::Record), [row("FR-P-0000000000000000", 2, 0, 1), row("FR-P-0000000000000001", 1, 0, 1)]);
         assert_eq!(counted(By::Action), [row("handshake", 7, 7, 0), row("Get", 2, 0, 2)]);
+    }
+
+    #[test]
+    fn a_shared_leaf_is_counted_for_each_partner() {
+        let callers = vec![Touched::resource("callers").by("CA 90, DE 88")];
+        let mut shared = access(1, "", "LineService/Greet", callers);
+        (shared.record.member, shared.record.from, shared.record.count) = (None, "several nodes".to_owned(), 178);
+        let mut summary = Summary::new(By::Partner, TimeZone::UTC);
+        summary.take(&shared);
+        let rows = summary.view(Period::default()).rows;
+        let counts: Vec<_> = rows.iter().map(|row| (row.key.as_str(), row.accesses)).collect();
+        assert_eq!((counts, summary.accesses), (vec![("CA", 90), ("DE", 88)], 178));
     }
 
     #[test]

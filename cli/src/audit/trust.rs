@@ -9,17 +9,15 @@ use comity_client::continuity::NotContinued;
 use comity_client::heads::{UnverifiedHeads, VerifiedHeads, WrongSignatures};
 use comity_client::list_export::NoList;
 use comity_client::log_proof::Older;
-use comity_client::{Node, read_bounded, read_genesis};
+use comity_client::{Node, read_genesis};
 use comity_core::access::{Attested, LogRoster};
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::export::{ListExport, VerifiedList};
-use comity_core::genesis::Genesis;
 
 use super::heads::{fetch, read_note};
 use super::remembered::Remembered;
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::list::{FILE_MAX_BYTES, proven};
+use crate::list::{proven, proven_file};
 use crate::refusal::Asked;
 use crate::session::Session;
 
@@ -66,7 +64,7 @@ impl TrustOptions {
         let genesis = Arc::new(read_genesis(&path)?);
         let roster = match &self.list {
             None => LogRoster::of_genesis(&genesis),
-            Some(list) => read_list(list, &genesis)?.logs,
+            Some(list) => proven_file(list, &genesis)?.logs,
         };
         Ok(Trust { federation: genesis.federation(), roster })
     }
@@ -91,7 +89,7 @@ impl TrustOptions {
         let last_verified = remembered.read()?;
         let heads = fetch(node).await?;
         let given = match &self.list {
-            Some(list) => Some(Trust::of_list(read_list(list, &Arc::new(node.genesis().clone()))?, node)),
+            Some(list) => Some(Trust::of_list(proven_file(list, &Arc::new(node.genesis().clone()))?, node)),
             None => None,
         };
         let heads = explained(node, heads.verify(node, given, &named, self.accept_uncosigned).await)?;
@@ -100,11 +98,6 @@ impl TrustOptions {
         older.extend(last_verified.map(|note| remembered.older(note)));
         Ok((heads, older))
     }
-}
-
-fn read_list(path: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedList, Failure> {
-    let bytes = read_bounded(path, FILE_MAX_BYTES)?;
-    proven(path, genesis, ListExport::verify(&bytes, genesis))
 }
 
 /// Verifies a checkpoint that was read from `path`.

@@ -53,7 +53,7 @@ pub(super) fn note_archived(session: &mut Session<'_>, archived: u64) {
         session
             .output
             .note(&format!(
-                "leaves before {archived} are archived and are not searched: comity audit segments names the files, --in FILE searches one"
+                "leaves before {archived} are archived and are not searched: comity audit segments names the files, --in FILE searches one, or a folder of them"
             ));
     }
 }

@@ -43,7 +43,10 @@ fn page(style: &Style, view: &WitnessesView) -> String {
             counted(view.witnesses.len(), "member")
         ),
     );
-    page.field("offered", format!("every {} s while it grows", view.interval_seconds));
+    page.field(
+        "offered",
+        format!("every {} s while it grows; counts of routine calls alone within an hour", view.interval_seconds),
+    );
     let mut text = page.finish();
     if !view.witnesses.is_empty() {
         let rows = view.witnesses.iter().map(|witness| {

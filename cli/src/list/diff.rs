@@ -5,17 +5,17 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use comity_client::answer::ListStatus;
-use comity_client::{Node, answer, read_bounded, read_genesis};
+use comity_client::{Node, answer, read_genesis};
 use comity_core::MemberId;
 use comity_core::edtf::PartialDate;
-use comity_core::export::{ListExport, PublicEntry, PublicList, PublishedStatus};
+use comity_core::export::{PublicEntry, PublicList, PublishedStatus};
 use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, Measure, MeasureId};
 use serde::Serialize;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::list::proven::{FILE_MAX_BYTES, proven};
+use crate::list::proven::proven_file;
 use crate::list::publication::leaves;
 use crate::measure::lines::in_one_line;
 use crate::page::{Page, Style};
@@ -76,8 +76,7 @@ impl Positions {
                 genesis
             }
         };
-        let bytes = read_bounded(path, FILE_MAX_BYTES)?;
-        Ok(proven(path, &genesis, ListExport::verify(&bytes, &genesis))?.list)
+        Ok(proven_file(path, &genesis)?.list)
     }
 
     async fn of_node(&mut self, session: &Session<'_>, at: &str) -> Result<PublicList, Failure> {

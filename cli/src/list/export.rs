@@ -1,13 +1,13 @@
 //! `comity list export`: the agreed list as one file, which is written completely or not at all.
 
+use std::io::Write as _;
 use std::path::{Path, PathBuf};
 
 use comity_client::list_export::{ExportStream, LIST_MAX_BYTES, NoList, exported_list};
+use comity_client::list_file::ListWriter;
 
-use super::proven::FILE_MAX_BYTES;
 use crate::failure::Failure;
 use crate::following::{Ended, retry_or_fail, retry_or_refuse};
-use crate::part_file::PartFile;
 use crate::refusal::Asked;
 use crate::session::Session;
 
@@ -75,17 +75,10 @@ async fn to_stdout(session: &mut Session<'_>, mut chunks: ExportStream, asked: &
 }
 
 async fn to_file(path: &Path, mut chunks: ExportStream, asked: &Asked) -> Result<u64, Failure> {
-    let mut file = PartFile::create(path)?;
-    let mut bytes = 0;
+    let failed = |error| Failure::error(format!("{}: cannot be written: {error}", path.display()));
+    let mut file = ListWriter::create(path).map_err(failed)?;
     while let Some(chunk) = chunks.next().await.map_err(|error| asked.refused(error))? {
-        bytes += chunk.len() as u64;
-        if bytes > FILE_MAX_BYTES {
-            return Err(Failure::error(format!(
-                "the export is larger than {FILE_MAX_BYTES} bytes: nothing was written"
-            )));
-        }
-        file.write(&chunk)?;
+        file.write_all(&chunk).map_err(failed)?;
     }
-    file.finish()?;
-    Ok(bytes)
+    file.finish().map_err(failed)
 }

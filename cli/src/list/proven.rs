@@ -3,8 +3,9 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use comity_client::list_file;
 use comity_core::canonical::{self, Hex32};
-use comity_core::export::UnprovenExport;
+use comity_core::export::{UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_publish::{UnprovenFolder, VerifiedFolder};
 
@@ -13,14 +14,19 @@ use crate::failure::Failure;
 use crate::member::genesis::written;
 use crate::output::in_shell;
 
-/// The largest export that is read or written, in bytes.
-pub(crate) const FILE_MAX_BYTES: u64 = 1024 * 1024 * 1024;
+/// Verifies the file of an export.
+pub(crate) fn proven_file(file: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedList, Failure> {
+    proven(file, genesis, list_file::verify(&mut list_file::open(file)?, genesis))
+}
 
 /// Converts a verification error into a failure that names the file.
 pub(crate) fn proven<T>(file: &Path, genesis: &Genesis, result: Result<T, UnprovenExport>) -> Result<T, Failure> {
     result.map_err(|unproven| {
         if let Some(failure) = genesis_saved_again(file, genesis, &unproven) {
             return failure;
+        }
+        if let UnprovenExport::Io(problem) = &unproven {
+            return Failure::error(format!("{}: {problem}", file.display()));
         }
         Failure::new(Exit::VerificationFailed, format!("{}: NOT PROVEN: {unproven}", file.display())).next(
             "comity list export -O FILE from another member's node, then comity list verify FILE --genesis GENESIS",

@@ -4,9 +4,9 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_client::answer::Measure;
-use comity_client::{read_bounded, read_genesis};
+use comity_client::read_genesis;
 use comity_core::counted;
-use comity_core::export::{ListExport, PublicEntry, PublishedStatus, VerifiedList};
+use comity_core::export::{PublicEntry, PublishedStatus, StateUse, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::{MemberId, canonical};
 use comity_publish::{Index, VerifiedFolder};
@@ -14,7 +14,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::editions;
-use super::proven::{FILE_MAX_BYTES, proven, proven_folder};
+use super::proven::{proven_file, proven_folder};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::measure::lines::in_one_line;
@@ -46,11 +46,7 @@ pub(crate) fn run(
         (view.pages, view.pages_proven) = (Some(folder.pages), Some(folder.pages_proven));
         return session.output.show(&view, |style| page(style, folder.proven.list(), &view, shown));
     }
-    let bytes = read_bounded(file, FILE_MAX_BYTES)?;
-    if bytes.len() as u64 > FILE_MAX_BYTES {
-        return Err(Failure::error(format!("{}: larger than {FILE_MAX_BYTES} bytes", file.display())));
-    }
-    let verified = proven(file, &genesis, ListExport::verify(&bytes, &genesis))?;
+    let verified = proven_file(file, &genesis)?;
     if require_pages {
         let message = format!("{}: NOT PROVEN: pages are required, and an exported list has none", file.display());
         return Err(
@@ -96,11 +92,19 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
     page.fields("annulled", view.withheld.iter().map(|id| format!("{id}: withheld, not yet agreed")));
     page.field(
         "commands",
-        match view.replayed_commands {
-            Some(commands) => format!("{commands}, all replayed: they lead to these publications and no others"),
-            None => "not in this file: the decisions were not replayed (comity list export --commands)".to_owned(),
+        match (view.replayed_commands, view.state_commands) {
+            (Some(commands), Some(before)) => {
+                format!("{commands} replayed, after a cosigned state that replaces the first {before}")
+            }
+            (Some(commands), None) => {
+                format!("{commands}, all replayed: they lead to these publications and no others")
+            }
+            (None, _) => "not in this file: the decisions were not replayed (comity list export --commands)".to_owned(),
         },
     );
+    if let Some(commands) = view.compared_state_commands {
+        page.field("cosigned state", format!("it is the result of the first {commands} commands"));
+    }
     if let Some(index) = &view.folder {
         let (files, deltas) = (index.files.len() + 1, index.deltas.len());
         page.field(
@@ -170,6 +174,12 @@ struct VerifiedView {
     voters: Vec<String>,
     latest_cosignature_seconds: u64,
     replayed_commands: Option<u64>,
+    /// How many commands a cosigned state replaces.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    state_commands: Option<u64>,
+    /// How many of the replayed commands lead to the state that the members cosigned.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    compared_state_commands: Option<u64>,
     entries: Vec<EntryView>,
     /// The entries that signed commands have annulled since the cosigned position.
     withheld: Vec<String>,
@@ -249,6 +259,11 @@ impl EntryView {
 impl VerifiedView {
     fn new(verified: &VerifiedList, genesis: &Genesis, folder: Option<Index>) -> Self {
         let members = |members: &[MemberId]| members.iter().map(ToString::to_string).collect();
+        let (state_commands, compared_state_commands) = match verified.state_use {
+            Some(StateUse::StartedFrom(commands)) => (Some(commands), None),
+            Some(StateUse::Compared(commands)) => (None, Some(commands)),
+            None => (None, None),
+        };
         Self {
             proven: true,
             federation: genesis.federation().to_string(),
@@ -260,6 +275,8 @@ impl VerifiedView {
             voters: members(&verified.voters),
             latest_cosignature_seconds: verified.latest_cosignature_seconds,
             replayed_commands: verified.replayed,
+            state_commands,
+            compared_state_commands,
             entries: verified.list.entries().map(EntryView::new).collect(),
             withheld: verified.list.withheld().map(ToString::to_string).collect(),
             folder,

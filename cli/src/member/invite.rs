@@ -1,106 +1,19 @@
 //! Invitations: the genesis and the list in one file. The list is verified from the genesis.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use comity_client::answer::ListStatus;
-use comity_client::invitation::{Invitation, NoInvitation};
-use comity_client::{read_bounded, write_whole};
-use comity_core::MemberId;
+use comity_client::invitation::{self, InvalidInvitation, Invitation, NoInvitation};
+use comity_core::canonical::Hex32;
 use comity_core::counted;
-use comity_core::export::{ListExport, ReplayedList};
-use comity_core::genesis::Genesis;
-use comity_core::list::ListState;
-use serde::{Deserialize, Serialize};
+use comity_core::export::{ReadError, ReplayedList, UnprovenExport};
+use serde::Serialize;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::list::FILE_MAX_BYTES;
 use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
-
-/// An invitation file. Only `genesis` and `export` are verified; the other fields are information.
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct Invite {
-    /// [`Invite::FORMAT`].
-    format: String,
-    /// Who invites, and where its node listens.
-    pub(super) inviter: Inviter,
-    /// The genesis, exactly.
-    genesis: String,
-    /// The exported list, with all commands.
-    export: String,
-}
-
-#[derive(Debug, Clone, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct Inviter {
-    pub(super) member: MemberId,
-    pub(super) endpoint: String,
-}
-
-/// What an invitation proves.
-pub(super) struct Proven {
-    pub(super) inviter: Inviter,
-    pub(super) genesis_bytes: Vec<u8>,
-    pub(super) genesis: Arc<Genesis>,
-    pub(super) export: Vec<u8>,
-    pub(super) state: ListState,
-    /// How many of its commands are agreed.
-    agreed_commands: u64,
-}
-
-impl Proven {
-    /// The warning for an invitation with commands that are not agreed.
-    pub(super) fn warning(&self) -> Option<String> {
-        not_agreed(self.state.commands().size(), self.agreed_commands)
-    }
-}
-
-fn not_agreed(commands: u64, agreed: u64) -> Option<String> {
-    (agreed < commands).then(|| {
-        format!(
-            "warning: the invitation ends with {} that too few nodes have cosigned. Their signatures are valid, but only the inviting \
-             member confirms that none is missing. Versions before 0.3.0 cannot read it",
-            counted(commands - agreed, "command")
-        )
-    })
-}
-
-impl Invite {
-    const FORMAT: &'static str = "comity-invite/1";
-
-    /// Reads an invitation and proves its list from its genesis. Only a person can tell whether it is the right genesis.
-    pub(super) fn read(path: &Path) -> Result<Proven, Failure> {
-        let bytes = read_bounded(path, FILE_MAX_BYTES)?;
-        if bytes.len() as u64 > FILE_MAX_BYTES {
-            return Err(Failure::error(format!("{}: larger than {FILE_MAX_BYTES} bytes", path.display())));
-        }
-        let read: Result<Self, _> = serde_json::from_slice(&bytes);
-        let invite = read.map_err(|e| {
-            Failure::error(format!("{}: not an invitation: {e}", path.display()))
-                .next("ask the inviting member for  comity member invite -O invite.json")
-        })?;
-        if invite.format != Self::FORMAT {
-            let message =
-                format!("{}: format `{}`: this software reads {}", path.display(), invite.format, Self::FORMAT);
-            return Err(Failure::error(message).next("comity --version"));
-        }
-        let genesis_bytes = invite.genesis.into_bytes();
-        let genesis = Genesis::from_bytes(&genesis_bytes).map_err(|violations| {
-            Failure::error(format!("{}: its genesis is invalid", path.display())).fields(&violations)
-        })?;
-        let (genesis, export) = (Arc::new(genesis), invite.export.into_bytes());
-        let ReplayedList { state, agreed_commands, .. } =
-            ListExport::replay(&export, &genesis).map_err(|unproven| {
-                let message = format!("{}: NOT PROVEN: {unproven}", path.display());
-                Failure::new(Exit::VerificationFailed, message).next("ask another member for an invitation")
-            })?;
-        Ok(Proven { inviter: invite.inviter, genesis_bytes, genesis, export, state, agreed_commands })
-    }
-}
 
 pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> Result<(), Failure> {
     if out.exists() && !force {
@@ -110,21 +23,16 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
     let node = session.node().await?;
     // Without a quorum the latest position is unknown.
     let decided = ListStatus::get(&node).await.map_or(0, |status| status.commands);
-    let Invitation { genesis, export, endpoint, commands, agreed_commands, publications } =
-        Invitation::fetch(&node).await.map_err(not_fetched)?;
-    let inviter = Inviter { member: node.member(), endpoint };
-    let invite = Invite { format: Invite::FORMAT.to_owned(), inviter, genesis, export };
-    let bytes = serde_json::to_vec(&invite)
-        .map_err(|e| Failure::error(format!("the invitation cannot be written as JSON: {e}")))?;
-    write_whole(out, &bytes).map_err(|e| Failure::error(format!("{}: cannot be written: {e}", out.display())))?;
+    session.output.working("fetching and verifying the list");
+    let (list, bytes) = invitation::write(&node, out).await.map_err(|error| not_written(out, error))?;
     let view = InviteView {
         file: out.display().to_string(),
-        bytes: bytes.len(),
+        bytes,
         federation: node.genesis().federation().to_string(),
         name: node.genesis().document().name.clone(),
-        commands,
-        agreed_commands,
-        publications,
+        commands: CommandsView::of(&list),
+        agreed_commands: list.agreed_commands,
+        publications: list.state.public_log().size(),
     };
     session.output.show(&view, |style| {
         let mut page = Page::new(style);
@@ -133,19 +41,19 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
         page.field(
             "contains",
             format!(
-                "{}, {}; all replayed",
-                counted(view.commands, "command"),
-                counted(view.publications, "publication")
+                "{}, {}; {}",
+                view.commands.count(),
+                counted(view.publications, "publication"),
+                view.commands.replayed()
             ),
         );
+        view.commands.add_state(&mut page);
         page.field("size", format!("{} bytes", view.bytes));
         page.finish()
     })?;
-    if let Some(warning) = not_agreed(commands, agreed_commands) {
-        session.output.note(&warning);
-    }
+    warn(session, &list);
     // A node before 0.3.0 sends only agreed commands.
-    if view.commands < decided {
+    if view.commands.commands < decided {
         session.output.note(&format!(
             "the latest decisions are not in it: too few members have cosigned them. Once comity list status shows {decided} commands agreed:  \
              comity member invite -O {} --force",
@@ -160,11 +68,13 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
     Ok(())
 }
 
-fn not_fetched(error: NoInvitation) -> Failure {
+fn not_written(out: &Path, error: NoInvitation) -> Failure {
     match error {
         NoInvitation::Call(error) => Asked::about("invitation", "comity list status").refused(error),
-        NoInvitation::TooLarge => Failure::error(format!("{error}: nothing was written")),
-        NoInvitation::OtherGenesis | NoInvitation::Unproven(_) | NoInvitation::NotText => {
+        NoInvitation::Write(_) | NoInvitation::Unproven(UnprovenExport::Io(_)) => {
+            Failure::error(format!("{}: {error}", out.display()))
+        }
+        NoInvitation::OtherGenesis | NoInvitation::Unproven(_) => {
             Failure::new(Exit::VerificationFailed, format!("invitation: NOT PROVEN: {error}; nothing was written"))
                 .next("comity list export --commands -O FILE, and comity list verify FILE --genesis GENESIS")
         }
@@ -174,10 +84,86 @@ fn not_fetched(error: NoInvitation) -> Failure {
 #[derive(Debug, Clone, Serialize)]
 struct InviteView {
     file: String,
-    bytes: usize,
+    bytes: u64,
     federation: String,
     name: String,
-    commands: u64,
+    #[serde(flatten)]
+    commands: CommandsView,
     agreed_commands: u64,
     publications: u64,
+}
+
+/// The commands of an invitation.
+#[derive(Debug, Clone, Serialize)]
+pub(super) struct CommandsView {
+    commands: u64,
+    /// How many of them a cosigned state replaces.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    state_commands: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    state_digest: Option<Hex32>,
+}
+
+impl CommandsView {
+    pub(super) fn of(list: &ReplayedList) -> Self {
+        let state = list.start.as_ref().map(|start| &start.note.checkpoint);
+        Self {
+            commands: list.state.commands().size(),
+            state_commands: state.map(|state| state.size),
+            state_digest: state.map(|state| state.root),
+        }
+    }
+
+    pub(super) fn count(&self) -> String {
+        counted(self.commands, "command")
+    }
+
+    /// Which of them were replayed.
+    pub(super) fn replayed(&self) -> String {
+        let after_state = |before| format!("{} replayed after a cosigned state", self.commands - before);
+        self.state_commands.map_or_else(|| "all replayed".to_owned(), after_state)
+    }
+
+    pub(super) fn add_state(&self, page: &mut Page) {
+        if let Some((digest, commands)) = self.state_digest.zip(self.state_commands) {
+            page.field("cosigned state", format!("{digest} at command {commands}"));
+        }
+    }
+}
+
+/// Reads an invitation and proves its list from its genesis.
+pub(super) fn read(session: &mut Session<'_>, path: &Path) -> Result<Invitation, Failure> {
+    session.output.working("verifying the invitation");
+    let file = path.display();
+    Invitation::read(path).map_err(|invalid| match &invalid {
+        InvalidInvitation::Read(ReadError::Io(_)) => Failure::error(format!("{file}: cannot be read: {invalid}")),
+        InvalidInvitation::Read(ReadError::Json(_)) => Failure::error(format!("{file}: not an invitation: {invalid}"))
+            .next("ask the inviting member for  comity member invite -O invite.json"),
+        InvalidInvitation::Format(_) => Failure::error(format!("{file}: {invalid}")).next("comity --version"),
+        InvalidInvitation::Genesis(violations) => Failure::error(format!("{file}: {invalid}")).fields(violations),
+        InvalidInvitation::Unproven(UnprovenExport::Io(_)) => Failure::error(format!("{file}: {invalid}")),
+        InvalidInvitation::Unproven(_) => {
+            Failure::new(Exit::VerificationFailed, format!("{file}: NOT PROVEN: {invalid}"))
+                .next("ask another member for an invitation")
+        }
+    })
+}
+
+/// Warns of what the signatures in an invitation do not prove.
+pub(super) fn warn(session: &mut Session<'_>, list: &ReplayedList) {
+    let not_agreed = list.state.commands().size().saturating_sub(list.agreed_commands);
+    if not_agreed > 0 {
+        session.output.note(&format!(
+            "warning: the invitation ends with {} that too few nodes have cosigned. Their signatures are valid, but only the inviting \
+             member confirms that none is missing. Versions before 0.3.0 cannot read it",
+            counted(not_agreed, "command")
+        ));
+    }
+    if let Some(start) = list.start.as_ref().filter(|start| start.voters_depend_on_silence) {
+        session.output.note(&format!(
+            "warning: members, keys or rules were changed by silence, and no invitation can prove that nobody objected. Ask a second \
+             member whether its invitation also has the cosigned state {}",
+            start.note.checkpoint.root
+        ));
+    }
 }

@@ -8,6 +8,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use comity_client::invitation::Invitation;
 use comity_client::{Context, ContextsFile, read_row, write_whole};
 use comity_core::counted;
 use comity_core::genesis::RosterMember;
@@ -19,7 +20,7 @@ use serde::Serialize;
 use self::files::{CONFIG_FILE, CONTEXTS_FILE, GENESIS_FILE, LIST_FILE};
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::member::invite::{Invite, Proven};
+use crate::member::invite::{self, CommandsView};
 use crate::member::submit::COMMAND_FILE;
 use crate::node_process;
 use crate::page::Page;
@@ -78,21 +79,21 @@ pub(crate) struct JoinOptions {
 }
 
 pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let proven = Invite::read(&options.invite)?;
-    compare(session, &proven, options.federation.as_deref())?;
+    let invitation = invite::read(session, &options.invite)?;
+    compare(session, &invitation, options.federation.as_deref())?;
     let folder = options.dir.clone().unwrap_or_else(|| PathBuf::from(options.member.to_lowercase()));
-    if let Some(standing) = existing::recipient_without_authority(&proven, options.member, &folder) {
-        renew_list(session, &proven, standing, &folder)?;
+    if let Some(standing) = existing::recipient_without_authority(&invitation, options.member, &folder) {
+        renew_list(session, &invitation, standing, &folder)?;
         return run_if_asked(&options, session, &folder.join(CONFIG_FILE)).await;
     }
-    agreed_keys::ensure_here(&proven, options.member, &folder)?;
+    agreed_keys::ensure_here(&invitation, options.member, &folder)?;
     fs::create_dir_all(&folder).map_err(|e| Failure::error(format!("{}: cannot be created: {e}", folder.display())))?;
     let (authority, row) = identity(session, &options, &folder)?;
-    ensure_submitted(&proven, &row, &folder)?;
-    let place = check_roster(&proven, &row)?;
+    ensure_submitted(&invitation, &row, &folder)?;
+    let place = check_roster(&invitation, &row)?;
     let certificates = certificates(&authority, &folder)?;
-    write(&folder.join(GENESIS_FILE), &proven.genesis_bytes)?;
-    write(&folder.join(LIST_FILE), &proven.export)?;
+    write(&folder.join(GENESIS_FILE), &invitation.genesis_bytes)?;
+    write_list(&invitation, &folder.join(LIST_FILE))?;
     let config = folder.join(CONFIG_FILE);
     if config.exists() {
         let known = existing::ensure_fits(&config, &row, place.incarnation)?;
@@ -108,7 +109,7 @@ pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Resu
         write(&config, config_text(&options, &row, place.incarnation).as_bytes())?;
     }
     contexts(&options, &folder)?;
-    report(session, &proven, &options, &row, place, &folder, certificates)?;
+    report(session, &invitation, &options, &row, place, &folder, certificates)?;
     run_if_asked(&options, session, &config).await
 }
 
@@ -121,23 +122,29 @@ async fn run_if_asked(options: &JoinOptions, session: &mut Session<'_>, config: 
 }
 
 /// Writes the invitation's list for a recipient's node, and no other file.
-fn renew_list(session: &mut Session<'_>, proven: &Proven, standing: &Standing, folder: &Path) -> Result<(), Failure> {
+fn renew_list(
+    session: &mut Session<'_>,
+    invitation: &Invitation,
+    standing: &Standing,
+    folder: &Path,
+) -> Result<(), Failure> {
     let (config, list) = (folder.join(CONFIG_FILE), folder.join(LIST_FILE));
     let known = existing::ensure_fits(&config, &standing.row, standing.incarnation)?;
-    write(&list, &proven.export)?;
+    write_list(invitation, &list)?;
     let view = RenewedView {
         member: standing.row.member.to_string(),
-        federation: proven.genesis.federation().to_string(),
+        federation: invitation.genesis.federation().to_string(),
         config: config.display().to_string(),
         list: list.display().to_string(),
-        commands: proven.state.commands().size(),
+        commands: CommandsView::of(&invitation.list),
     };
     session.output.show(&view, |_| {
         format!(
-            "{}: the list for the node of {}; {}, all replayed",
+            "{}: the list for the node of {}; {}, {}",
             view.list,
             view.member,
-            counted(view.commands, "command")
+            view.commands.count(),
+            view.commands.replayed()
         )
     })?;
     session.output.note(&format!("{}: {known}", view.config));
@@ -145,11 +152,13 @@ fn renew_list(session: &mut Session<'_>, proven: &Proven, standing: &Standing, f
 }
 
 /// All trust depends on the genesis, so a person compares its hash with one received through another channel.
-pub(super) fn compare(session: &mut Session<'_>, proven: &Proven, expected: Option<&str>) -> Result<(), Failure> {
-    if let Some(warning) = proven.warning() {
-        session.output.note(&warning);
-    }
-    let name = proven.genesis.federation().to_string();
+pub(super) fn compare(
+    session: &mut Session<'_>,
+    invitation: &Invitation,
+    expected: Option<&str>,
+) -> Result<(), Failure> {
+    invite::warn(session, &invitation.list);
+    let name = invitation.genesis.federation().to_string();
     if let Some(expected) = expected {
         let expected = expected.trim().to_ascii_lowercase();
         if expected.len() >= COMPARED_DIGITS && name.starts_with(&expected) {
@@ -166,10 +175,10 @@ pub(super) fn compare(session: &mut Session<'_>, proven: &Proven, expected: Opti
     }
     session.output.note(&format!(
         "{}: founded by {}; invited by {} at {}\nfederation {name}",
-        proven.genesis.document().name,
-        proven.genesis.members().keys().map(ToString::to_string).collect::<Vec<_>>().join(", "),
-        proven.inviter.member,
-        proven.inviter.endpoint,
+        invitation.genesis.document().name,
+        invitation.genesis.members().keys().map(ToString::to_string).collect::<Vec<_>>().join(", "),
+        invitation.inviter.member,
+        invitation.inviter.endpoint,
     ));
     if !session.output.can_ask() {
         return Err(Failure::usage("there is no terminal to confirm that this is the right federation")
@@ -220,9 +229,9 @@ fn identity(
 }
 
 /// A replacement node needs an invitation made after the replacement. An older one has the lost node's keys.
-fn ensure_submitted(proven: &Proven, row: &RosterMember, folder: &Path) -> Result<(), Failure> {
+fn ensure_submitted(invitation: &Invitation, row: &RosterMember, folder: &Path) -> Result<(), Failure> {
     let command = folder.join(COMMAND_FILE);
-    if !command.exists() || proven.state.roster().keyring().knows(row.node_key) {
+    if !command.exists() || invitation.list.state.roster().keyring().knows(row.node_key) {
         return Ok(());
     }
     let message = format!("the invitation is from before {} was submitted", command.display());
@@ -241,9 +250,9 @@ struct RosterStatus {
 }
 
 /// Checks that the row is compatible with the roster in the invitation.
-fn check_roster(proven: &Proven, row: &RosterMember) -> Result<RosterStatus, Failure> {
+fn check_roster(invitation: &Invitation, row: &RosterMember) -> Result<RosterStatus, Failure> {
     let member = row.member;
-    let roster = proven.state.roster();
+    let roster = invitation.list.state.roster();
     let known = roster.get(member);
     if let Some(standing) = known.filter(|standing| standing.status != MemberStatus::Expelled) {
         if standing.row.decision_key == row.decision_key && standing.row.endpoint == row.endpoint {
@@ -342,9 +351,13 @@ fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
     write_whole(path, bytes).map_err(|e| Failure::error(format!("{}: cannot be written: {e}", path.display())))
 }
 
+fn write_list(invitation: &Invitation, path: &Path) -> Result<(), Failure> {
+    invitation.write_export(path).map_err(|e| Failure::error(format!("{}: cannot be written: {e}", path.display())))
+}
+
 fn report(
     session: &mut Session<'_>,
-    proven: &Proven,
+    invitation: &Invitation,
     options: &JoinOptions,
     row: &RosterMember,
     place: RosterStatus,
@@ -354,14 +367,14 @@ fn report(
     let at = |name: &str| folder.join(name).display().to_string();
     let view = JoinView {
         member: row.member.to_string(),
-        federation: proven.genesis.federation().to_string(),
-        name: proven.genesis.document().name.clone(),
+        federation: invitation.genesis.federation().to_string(),
+        name: invitation.genesis.document().name.clone(),
         folder: folder.display().to_string(),
         member_file: at(MEMBER_FILE),
         config: at(CONFIG_FILE),
         contexts: at(CONTEXTS_FILE),
-        commands: proven.state.commands().size(),
-        entries: proven.state.entry_count(),
+        commands: CommandsView::of(&invitation.list),
+        entries: invitation.list.state.entry_count(),
         issued,
     };
     session.output.show(&view, |style| {
@@ -370,8 +383,9 @@ fn report(
         page.field("federation", &view.federation);
         page.field(
             "list",
-            format!("{}; {}, all replayed", counted(view.entries, "entry"), counted(view.commands, "command")),
+            format!("{}; {}, {}", counted(view.entries, "entry"), view.commands.count(), view.commands.replayed()),
         );
+        view.commands.add_state(&mut page);
         page.field("folder", &view.folder);
         if !place.is_in_roster {
             page.field("to be admitted", format!("{MEMBER_FILE} (public)"));
@@ -391,7 +405,7 @@ fn report(
     if !place.is_in_roster {
         steps.push(format!(
             "send {} to {}, whose operator runs  comity member admit {MEMBER_FILE} --statement TEXT",
-            view.member_file, proven.inviter.member
+            view.member_file, invitation.inviter.member
         ));
     }
     steps.push(format!("comity --config {} node status", view.contexts));
@@ -407,7 +421,8 @@ struct RenewedView {
     federation: String,
     config: String,
     list: String,
-    commands: u64,
+    #[serde(flatten)]
+    commands: CommandsView,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -419,7 +434,8 @@ struct JoinView {
     member_file: String,
     config: String,
     contexts: String,
-    commands: u64,
+    #[serde(flatten)]
+    commands: CommandsView,
     entries: usize,
     issued: Vec<String>,
 }

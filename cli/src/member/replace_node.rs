@@ -6,6 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use comity_client::invitation::Invitation;
 use comity_client::{signing, write_whole};
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
@@ -18,7 +19,7 @@ use serde::Serialize;
 use self::left_over::LeftOver;
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::member::invite::{Invite, Proven};
+use crate::member::invite;
 use crate::member::join;
 use crate::member::submit::COMMAND_FILE;
 use crate::page::Page;
@@ -55,9 +56,9 @@ pub(crate) struct ReplaceNodeOptions {
 }
 
 pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let proven = Invite::read(&options.invite)?;
-    join::compare(session, &proven, options.federation.as_deref())?;
-    let standing = replaceable(&proven, options.member)?;
+    let invitation = invite::read(session, &options.invite)?;
+    join::compare(session, &invitation, options.federation.as_deref())?;
+    let standing = replaceable(&invitation, options.member)?;
     let recovery = recovery_key(&options.recovery_key, standing)?;
     let incarnation = standing.incarnation + 1;
     let folder = options.dir.clone();
@@ -70,8 +71,8 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
     }
     let kept = LeftOver::find(options.keys.as_deref(), standing)?;
     let parts = NewNode::make(kept, standing, options.endpoint.clone())?;
-    let command = parts.command(&proven, incarnation)?;
-    proven.state.ensure_rules_know(&command).map_err(|refusal| {
+    let command = parts.command(&invitation, incarnation)?;
+    invitation.list.state.ensure_rules_know(&command).map_err(|refusal| {
         Failure::new(Exit::Conflict, format!("{refusal}; nothing was written")).next(by_ballot(options.member))
     })?;
     let mut envelope = command.sign(recovery.signing_key());
@@ -87,8 +88,8 @@ pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Re
 }
 
 /// The member's state in the roster, if its node can be replaced.
-fn replaceable(proven: &Proven, member: MemberId) -> Result<&Standing, Failure> {
-    let standing = proven.state.roster().get(member).ok_or_else(|| {
+fn replaceable(invitation: &Invitation, member: MemberId) -> Result<&Standing, Failure> {
+    let standing = invitation.list.state.roster().get(member).ok_or_else(|| {
         Failure::new(Exit::NotFound, format!("{member} is neither a member nor a recipient of this federation"))
             .next("comity member join --help")
     })?;
@@ -164,9 +165,9 @@ impl NewNode {
         Ok(Self { authority, decision, node, authority_is_new, decision_is_new, endpoint_is_new, row })
     }
 
-    fn command(&self, proven: &Proven, incarnation: u32) -> Result<Command, Failure> {
+    fn command(&self, invitation: &Invitation, incarnation: u32) -> Result<Command, Failure> {
         Ok(Command::ReplaceNode(ReplaceNode {
-            federation: proven.genesis.federation(),
+            federation: invitation.genesis.federation(),
             command_id: signing::command_id()?,
             member: self.row.member,
             incarnation,

@@ -37,8 +37,11 @@ pub(super) fn of(warning: &Warning) -> Option<&'static str> {
         | Warning::NotAgreed { .. }
         | Warning::ListTimeAhead { .. }
         | Warning::ListStopped { .. }
+        | Warning::DiskFullSoon { .. }
+        | Warning::RetentionFailed { .. }
         | Warning::KeysReplaced { .. }
         | Warning::NodeReplaced { .. }
+        | Warning::SegmentsMissing { .. }
         | Warning::DeletedDataRemains
         | Warning::HoldingsUnknown { .. }
         | Warning::PartnerPositionUnknown { .. }

@@ -2,7 +2,8 @@
 //! can forget.
 //!
 //! INVARIANT: an answer leaves only after its access record is durable. Where the log cannot be written, the answer is thrown
-//! away and the caller is refused; what was done is recorded when it can be again.
+//! away and the caller is refused; what was done is recorded when it can be again. Routine calls, which show no record, are
+//! only counted.
 
 use std::collections::BTreeMap;
 use std::convert::Infallible;
@@ -109,7 +110,16 @@ where
 
 /// Whether a call is refused while the access log cannot be written.
 fn needs_log(rpc: &Rpc) -> bool {
-    rpc.recording == Recording::EachCall || rpc.ends_with_log
+    rpc.recording != Recording::ByConnection || rpc.ends_with_log
+}
+
+/// Whether a call is counted and gets no leaf of its own.
+fn is_counted(rpc: &Rpc, outcome: Outcome, touched: &[Touched]) -> bool {
+    match rpc.recording {
+        Recording::EachCall => false,
+        Recording::ByConnection => true,
+        Recording::Routine => outcome == Outcome::Allowed && touched.is_empty(),
+    }
 }
 
 impl Shared {
@@ -160,13 +170,13 @@ impl Shared {
                 unless_request_id_ignored(rpc, &scope, answer)
             }
         };
-        if let Some(rpc) = row.filter(|rpc| rpc.recording == Recording::ByConnection) {
-            info.count(rpc.name, outcome_of(&answer).0 != Outcome::Denied);
+        let (outcome, reason) = outcome_of(&answer);
+        let mut touched = scope.take();
+        if let Some(rpc) = row.filter(|rpc| is_counted(rpc, outcome, &touched)) {
+            info.count(rpc.name, outcome != Outcome::Denied);
             return self.recorded(row, answer);
         }
-        let (outcome, reason) = outcome_of(&answer);
         let action = row.map_or_else(|| format!("unlisted {}", bounded(&path)), |rpc| rpc.name.to_owned());
-        let mut touched = scope.take();
         if outcome != Outcome::Allowed {
             // INVARIANT: the record of a refused call names the ids in its request.
             let ids = asked.map(|asked| asked.ids(&action)).unwrap_or_default();
@@ -323,6 +333,15 @@ fn bounded(path: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_routine_call_is_listed_if_it_fails_or_touches_something() {
+        let recalls = Rpc::named("PeerService/FetchRecalls");
+        assert!(is_counted(recalls, Outcome::Allowed, &[]) && needs_log(recalls));
+        assert!(!is_counted(recalls, Outcome::Allowed, &[Touched::resource("FR-P-0000000000000000")]));
+        assert!(!is_counted(recalls, Outcome::Denied, &[]) && !is_counted(recalls, Outcome::Failed, &[]));
+        assert!(!is_counted(Rpc::named("RecordService/ListRecords"), Outcome::Allowed, &[]));
+    }
 
     #[test]
     fn a_repeatable_call_fails_if_its_handler_ignores_the_request_id() {

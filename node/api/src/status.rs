@@ -154,6 +154,13 @@ pub(crate) fn too_busy() -> Status {
     status(Code::ResourceExhausted, Reason::TooBusy, "the node is busy: try again shortly")
 }
 
+/// A file was not sent completely when its connection had to end.
+pub(crate) fn file_cut() -> Status {
+    let message = "the connection ended before the file was complete: try again, on a faster line or with a higher `connection_age_max_s` \
+                   of the node";
+    status(Code::Unavailable, Reason::NodeNotReady, message)
+}
+
 pub(crate) fn too_slow(rpc: &str, deadline_ms: u64) -> Status {
     status(Code::DeadlineExceeded, Reason::TooSlow, format!("{rpc} took longer than {deadline_ms} ms"))
 }

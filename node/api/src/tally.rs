@@ -1,7 +1,8 @@
 //! Counts the calls that have no access record of their own. The counts are merged, limited in number, and kept until
 //! they are written to the access log.
 //!
-//! A connection's counts are written at fixed intervals and when it ends, so a killed node loses at most one interval.
+//! They are written at fixed intervals and when the node stops, so a killed node loses at most one interval. Counts of
+//! refusals are also written when their connection ends.
 
 use std::collections::BTreeMap;
 use std::net::SocketAddr;
@@ -10,20 +11,21 @@ use std::sync::{Arc, Mutex, PoisonError, Weak};
 use std::time::Duration;
 
 use comity_app::Node;
+use comity_core::access::routine::Combiner;
 use comity_core::access::{AccessRecord, Outcome};
 use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_identity::peer::Peer;
 use tokio::sync::mpsc;
 use tokio::time::{Instant, interval_at};
 
-/// Above this many counters, connections from one address share a counter. Above twice as many, those of one member do.
+/// Above this many counters, further callers of one member share a counter.
 const COUNTERS_MAX: usize = 4_096;
 /// The same limit for the health port. It is low because every local user can call it.
 const HEALTH_COUNTERS_MAX: usize = 16;
 /// How long after a failure it is tried again.
 const RETRY_AFTER: Duration = Duration::from_secs(1);
 
-/// The key of a counter. Each counter becomes one leaf.
+/// The key of a counter. It has no port, so that the connections of one caller share it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 struct CounterKey {
     who: Option<SpiffeId>,
@@ -42,7 +44,7 @@ pub struct Tally {
     counters: Arc<Mutex<Counters>>,
     open: Open,
     next: Arc<AtomicU64>,
-    /// Signals that there are counts to write. Closed when the last clone is dropped.
+    /// Signals that there are refusals to write. Closed when the last clone is dropped.
     wakeup: mpsc::Sender<()>,
 }
 
@@ -52,6 +54,7 @@ pub struct TallyWriter {
     counters: Arc<Mutex<Counters>>,
     open: Open,
     wakeup: mpsc::Receiver<()>,
+    combiner: Combiner,
 }
 
 impl Tally {
@@ -69,7 +72,12 @@ impl Tally {
         let (wakeup, woken) = mpsc::channel(1);
         let counters = Arc::new(Mutex::new(Counters { max, counts: BTreeMap::new() }));
         let open = Open::default();
-        let to_write = TallyWriter { counters: Arc::clone(&counters), open: Arc::clone(&open), wakeup: woken };
+        let to_write = TallyWriter {
+            counters: Arc::clone(&counters),
+            open: Arc::clone(&open),
+            wakeup: woken,
+            combiner: Combiner::default(),
+        };
         (Self { counters, open, next: Arc::default(), wakeup }, to_write)
     }
 
@@ -91,10 +99,13 @@ impl Tally {
         let mut counters = self.counters.lock().unwrap_or_else(PoisonError::into_inner);
         for ((rpc, allowed), count) in counts {
             let who = Some(peer.id.clone());
-            counters.add(CounterKey { who, member: Some(peer.member), from: remote.to_string(), rpc, allowed }, count);
+            counters
+                .add(CounterKey { who, member: Some(peer.member), from: remote.ip().to_string(), rpc, allowed }, count);
+            if !allowed {
+                // If the channel is full, the writer is already signalled.
+                self.wakeup.try_send(()).ok();
+            }
         }
-        // If the channel is full, the writer is already signalled.
-        self.wakeup.try_send(()).ok();
     }
 
     /// Counts a call of an unknown caller. The count is written when the interval is over.
@@ -114,35 +125,32 @@ impl Counters {
     /// INVARIANT: every call is counted exactly once. The number of counters per member is limited by the roster and
     /// the table of RPCs.
     fn add(&mut self, key: CounterKey, count: u64) {
-        let address = key.from.parse::<SocketAddr>().map_or(key.from.clone(), |from| from.ip().to_string());
-        let of_address = CounterKey { from: address, ..key.clone() };
-        let of_member = CounterKey { who: None, from: "several addresses".to_owned(), ..key.clone() };
-        let room = |key: &CounterKey, max| self.counts.len() < max || self.counts.contains_key(key);
-        let key = if room(&key, self.max) {
-            key
-        } else if room(&of_address, 2 * self.max) {
-            of_address
-        } else {
-            of_member
-        };
+        let has_room = self.counts.len() < self.max || self.counts.contains_key(&key);
+        let key = if has_room { key } else { CounterKey { who: None, from: "several addresses".to_owned(), ..key } };
         let sum = self.counts.entry(key).or_default();
         *sum = sum.saturating_add(count);
     }
 }
 
-/// Writes the counts when a connection ends and once per interval, and retries failed writes. Ends when the last
-/// [`Tally`] is dropped.
+/// Writes the counts, and retries failed writes. Ends when the last [`Tally`] is dropped.
 pub(crate) async fn record_connections(node: Arc<Node>, mut tally: TallyWriter, every: Duration) {
     let mut interval = interval_at(Instant::now() + every, every);
+    let mut stopping = node.stopping();
     loop {
-        let open = tokio::select! {
-            woken = tally.wakeup.recv() => woken.is_some(),
+        let (open, only_refusals) = tokio::select! {
+            woken = tally.wakeup.recv() => (woken.is_some(), woken.is_some()),
             _ = interval.tick() => {
                 tally.gather();
-                true
+                (true, false)
+            }
+            // One connection that hangs may keep its tally until the node is gone.
+            Ok(()) = stopping.changed() => {
+                tally.gather();
+                (true, false)
             }
         };
-        while let Err(error) = tally.write(&node).await {
+        let mut leaves = tally.take(only_refusals);
+        while let Err(error) = node.access_log.record_counts(&mut leaves).await {
             if !open {
                 // The node stops, and its log cannot be written.
                 return tracing::error!(%error, "what the last connections came to could not be recorded");
@@ -164,25 +172,23 @@ impl TallyWriter {
         open.iter().filter_map(Weak::upgrade).for_each(|counts| counts.hand_over());
     }
 
-    async fn write(&self, node: &Node) -> Result<(), comity_app::InternalError> {
-        while let Some((key, count)) = self.take() {
-            let record = AccessRecord {
-                who: key.who.clone(),
-                member: key.member,
-                outcome: if key.allowed { Outcome::Allowed } else { Outcome::Denied },
-                count,
-                ..AccessRecord::new(Timestamp::from_jiff(jiff::Timestamp::now()), key.from.as_str(), key.rpc)
-            };
-            if let Err(error) = node.access_log.record_access(record).await {
-                self.counters.lock().unwrap_or_else(PoisonError::into_inner).add(key, count);
-                return Err(error);
+    /// Takes counts out of the tally, as leaves.
+    fn take(&mut self, only_refusals: bool) -> Vec<AccessRecord> {
+        let (now, mut counts) = (Timestamp::from_jiff(jiff::Timestamp::now()), Vec::new());
+        self.counters.lock().unwrap_or_else(PoisonError::into_inner).counts.retain(|key, count| {
+            let stays = only_refusals && key.allowed;
+            if !stays {
+                counts.push(AccessRecord {
+                    who: key.who.clone(),
+                    member: key.member,
+                    outcome: if key.allowed { Outcome::Allowed } else { Outcome::Denied },
+                    count: *count,
+                    ..AccessRecord::new(now, key.from.as_str(), key.rpc)
+                });
             }
-        }
-        Ok(())
-    }
-
-    fn take(&self) -> Option<(CounterKey, u64)> {
-        self.counters.lock().unwrap_or_else(PoisonError::into_inner).counts.pop_first()
+            stays
+        });
+        self.combiner.combine(counts)
     }
 }
 
@@ -252,7 +258,7 @@ mod tests {
         CounterKey {
             who: Some(format!("spiffe://de.comity.example/node/n-{}", n % 20_000).parse().unwrap()),
             member: "DE".parse().ok(),
-            from: format!("10.0.{}.{}:{}", (n >> 8) & 255, n & 255, 1_000 + n % 60_000),
+            from: format!("10.0.{}.{}", (n >> 8) & 255, n & 255),
             rpc: "ConsensusService/Vote",
             allowed: n.is_multiple_of(2),
         }
@@ -265,8 +271,8 @@ mod tests {
             counters.add(key(n), 3);
         }
         assert_eq!(counters.counts.values().sum::<u64>(), 300_000);
-        assert!(counters.counts.len() <= 2 * COUNTERS_MAX + 2, "{}", counters.counts.len());
-        // An early connection keeps its own counter.
+        assert!(counters.counts.len() <= COUNTERS_MAX + 2, "{}", counters.counts.len());
+        // An early caller keeps its own counter.
         let before = counters.counts[&key(0)];
         counters.add(key(0), 1);
         assert_eq!(counters.counts[&key(0)], before + 1);
@@ -280,30 +286,49 @@ mod tests {
         Peer { member: "DE".parse().unwrap(), id, not_after, certificate_sha256: [0; 32] }
     }
 
+    fn written(to_write: &mut TallyWriter, only_refusals: bool) -> Vec<(String, u64)> {
+        to_write.take(only_refusals).into_iter().map(|record| (record.action, record.count)).collect()
+    }
+
+    const VOTE: &str = "ConsensusService/Vote";
+
     #[tokio::test]
     async fn collected_counts_are_not_counted_again() {
-        let (tally, to_write) = Tally::new();
+        let (tally, mut to_write) = Tally::new();
         let counts = Counts::begin(peer(), "10.0.0.1:5".parse().unwrap(), tally);
-        let written = || std::iter::from_fn(|| to_write.take()).map(|(_, count)| count).sum::<u64>();
         counts.called();
-        (0..5).for_each(|_| counts.count("ConsensusService/Vote", true));
-        assert_eq!(written(), 0);
+        (0..5).for_each(|_| counts.count(VOTE, true));
         to_write.gather();
-        assert_eq!(written(), 5);
+        assert_eq!(written(&mut to_write, false), [(VOTE.to_owned(), 5)]);
         to_write.gather();
-        assert_eq!(written(), 0);
-        counts.count("ConsensusService/Vote", true);
+        assert!(written(&mut to_write, false).is_empty());
+        counts.count(VOTE, true);
         drop(counts);
         to_write.gather();
-        assert_eq!((written(), to_write.open.lock().unwrap().len()), (1, 0));
+        assert_eq!(written(&mut to_write, false), [(VOTE.to_owned(), 1)]);
+        assert!(to_write.open.lock().unwrap().is_empty());
+    }
+
+    #[tokio::test]
+    async fn only_refusals_are_written_when_a_connection_ends() {
+        let (tally, mut to_write) = Tally::new();
+        let call = |port: u16, allowed: bool| {
+            let counts = Counts::begin(peer(), SocketAddr::from(([10, 0, 0, 1], port)), tally.clone());
+            counts.called();
+            counts.count(VOTE, allowed);
+        };
+        (1..=15).for_each(|port| call(port, true));
+        assert!(to_write.wakeup.try_recv().is_err());
+        call(16, false);
+        assert!(to_write.wakeup.try_recv().is_ok());
+        assert_eq!(written(&mut to_write, true), [(VOTE.to_owned(), 1)]);
+        assert_eq!(written(&mut to_write, false), [(VOTE.to_owned(), 15)]);
     }
 
     #[tokio::test]
     async fn a_connection_without_calls_is_recorded() {
-        let (tally, to_write) = Tally::new();
+        let (tally, mut to_write) = Tally::new();
         drop(Counts::begin(peer(), "10.0.0.1:5".parse().unwrap(), tally));
-        let (key, count) = to_write.take().unwrap();
-        assert_eq!((key.rpc, key.allowed, count), ("handshake", true, 1));
-        assert!(to_write.take().is_none());
+        assert_eq!(written(&mut to_write, false), [("handshake".to_owned(), 1)]);
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use comity_app::{AppError, Node, ServingState, TakenHead};
+use comity_app::{AppError, Node, ServingState};
 use comity_core::MemberId;
 use comity_core::access::witness::Opening;
 use comity_core::canonical::Hex32;
@@ -16,15 +16,22 @@ use comity_core::warning::Warning;
 use comity_proto::v1;
 use comity_proto::v1::witness_service_client::WitnessServiceClient;
 use tokio::task::JoinSet;
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use tonic::transport::Channel;
 use tonic::{Request, Status};
 use tonic_types::StatusExt as _;
 
+use crate::comparing::compare_in_turns;
+
 /// How long one member may take to answer.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
-/// The timeout for asking other witnesses about a fork. It is short because the log's node waits meanwhile.
-const COMPARISON_TIMEOUT: Duration = Duration::from_secs(1);
+/// How many checkpoint intervals routine leaves wait for a new head, and the longest wait. Calls are counted for a quarter
+/// of an hour before that, by default, so they are cosigned within an hour.
+const ROUTINE_INTERVALS: u32 = 45;
+const ROUTINE_WAIT_MAX: Duration = Duration::from_secs(45 * 60);
+/// How many checkpoint intervals pass between two comparisons with all other witnesses.
+const COMPARISON_INTERVALS: u32 = 5;
 /// The first and the longest pause before members that have not answered are asked again.
 const PAUSE_MIN: Duration = Duration::from_millis(100);
 const PAUSE_MAX: Duration = Duration::from_secs(5);
@@ -124,22 +131,47 @@ async fn hear(node: &Arc<Node>, member: MemberId, answer: v1::GetWitnessedRespon
     node.confirmation.note_witness_heads(member, answer.notes).await
 }
 
-/// Signs a head at fixed intervals while the log grows, and has it cosigned, until shutdown.
+/// Has this node's log cosigned while it grows, and compares the logs of others, until shutdown. `every` is the
+/// checkpoint interval.
 pub async fn witness_forever(node: Arc<Node>, every: Duration, shutdown: CancellationToken) {
+    tokio::select! {
+        () = offer_at_intervals(&node, every) => {}
+        () = compare_in_turns(&node, every * COMPARISON_INTERVALS) => {}
+        () = shutdown.cancelled() => {}
+    }
+}
+
+/// Never returns.
+async fn offer_at_intervals(node: &Arc<Node>, every: Duration) {
     // Start soon, to get the leaves from before a crash cosigned.
-    let mut pause = Duration::from_secs(1).min(every);
+    tokio::time::sleep(Duration::from_secs(1).min(every)).await;
+    let mut last: Option<(u64, Instant)> = None;
     loop {
-        tokio::select! {
-            () = tokio::time::sleep(pause) => pause = every,
-            () = shutdown.cancelled() => return,
+        let (listed, now) = (node.access_log.listed_leaves().await, Instant::now());
+        let head = last.map_or(Head::Current, |(before, at)| Head::due(listed > before, now - at, every));
+        match offer(node, head).await {
+            Ok(_) if head == Head::Current => last = Some((listed, now)),
+            Ok(_) => {}
+            Err(error) => tracing::error!(%error, "no cosigned checkpoint of the access log"),
         }
-        let done = tokio::select! {
-            done = offer_head(&node) => done,
-            () = shutdown.cancelled() => return,
-        };
-        if let Err(error) = done {
-            tracing::error!(%error, "no cosigned checkpoint of the access log");
-        }
+        tokio::time::sleep(every).await;
+    }
+}
+
+/// Which head is offered.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Head {
+    /// The log as it is now.
+    Current,
+    /// The one that was signed last. If all have cosigned it, nobody is called.
+    Last,
+}
+
+impl Head {
+    /// `age` is the time since the current head was last offered.
+    fn due(has_listed_leaves: bool, age: Duration, every: Duration) -> Self {
+        let routine_wait = (every * ROUTINE_INTERVALS).min(ROUTINE_WAIT_MAX);
+        if has_listed_leaves || age + every > routine_wait { Self::Current } else { Self::Last }
     }
 }
 
@@ -149,20 +181,23 @@ pub async fn witness_forever(node: Arc<Node>, every: Duration, shutdown: Cancell
 /// The log cannot be read or written.
 pub async fn offer_head_with_timeout(node: &Arc<Node>) -> Result<SignedCheckpoint, AppError> {
     let round = Arc::clone(node);
-    let round = tokio::spawn(async move { offer_head(&round).await });
+    let round = tokio::spawn(async move { offer(&round, Head::Current).await });
     match tokio::time::timeout(ANSWER_TIMEOUT, round).await {
         Ok(Ok(offered)) => offered,
         Ok(Err(_)) | Err(_) => node.access_log.access_checkpoint().await,
     }
 }
 
-/// Signs the current head and offers it to the members that have not cosigned it yet. Returns it with the received cosignatures.
+/// Offers a head to the members that have not cosigned it yet. Returns it with the received cosignatures.
 ///
 /// # Errors
 /// The log cannot be read or written.
-pub(crate) async fn offer_head(node: &Arc<Node>) -> Result<SignedCheckpoint, AppError> {
+async fn offer(node: &Arc<Node>, head: Head) -> Result<SignedCheckpoint, AppError> {
     let Some(_turn) = node.confirmation.lock_offering().await else { return node.access_log.access_checkpoint().await };
-    let mut note = node.confirmation.head_to_offer().await?;
+    let mut note = match head {
+        Head::Current => node.confirmation.head_to_offer().await?,
+        Head::Last => node.confirmation.head_to_offer_again().await?,
+    };
     let before = note.signature_count();
     let cosigned = node.confirmation.cosigners_of(&note);
     let mut asked = node.access_log.witnesses();
@@ -236,10 +271,10 @@ async fn offer_to(
 ) -> Result<SignedCheckpoint, Uncosigned> {
     let mut named = None;
     for _ in 0..TRIES {
-        let offer = node.confirmation.offer_to(member, &note.checkpoint, named.take()).await.map_err(not_processed)?;
+        let offer = node.confirmation.offer_to(member, &note, named.take()).await.map_err(not_processed)?;
         let request = v1::AddCheckpointRequest {
             federation: node.members.genesis().federation().0.to_vec(),
-            note: note.to_bytes(),
+            note: offer.note.to_bytes(),
             old_size: offer.old_size,
             consistency: hashes(offer.consistency),
             openings: offer.openings.into_iter().map(opening).collect(),
@@ -267,30 +302,6 @@ async fn offer_to(
         }
     }
     Err(Uncosigned::Refused(WitnessProblem::NotCosigned))
-}
-
-/// Asks the other witnesses of a member's log whether it showed them another head of this size. Slow witnesses are skipped.
-pub(crate) async fn ask_others(node: &Arc<Node>, member: MemberId, head: &TakenHead) -> Vec<Vec<u8>> {
-    let mut answers = JoinSet::new();
-    for other in node.access_log.witnesses().into_keys().filter(|other| *other != member) {
-        let channel = node.agreed_list.consensus().channel(other);
-        let mut request = Request::new(v1::CompareCheckpointRequest {
-            federation: node.members.genesis().federation().0.to_vec(),
-            member: member.to_string(),
-            note: head.note().to_bytes(),
-        });
-        request.set_timeout(COMPARISON_TIMEOUT);
-        let answer = async { client(channel)?.compare_checkpoint(request).await };
-        answers.spawn(async move { tokio::time::timeout(COMPARISON_TIMEOUT, answer).await });
-    }
-    let mut others = Vec::new();
-    while let Some(answer) = answers.join_next().await {
-        if let Ok(Ok(Ok(answer))) = answer {
-            others.push(answer.into_inner().other);
-        }
-    }
-    others.retain(|other| !other.is_empty());
-    others
 }
 
 fn opening(opening: Opening) -> v1::AccessLogOpening {
@@ -336,6 +347,15 @@ fn not_processed(error: impl ToString) -> WitnessProblem {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn routine_leaves_wait_for_45_minutes_at_most_and_others_do_not_wait() {
+        let minutes = |count: u64| Duration::from_secs(60 * count);
+        assert_eq!(Head::due(true, minutes(1), minutes(1)), Head::Current);
+        assert_eq!(Head::due(false, minutes(44), minutes(1)), Head::Last);
+        assert_eq!(Head::due(false, minutes(45), minutes(1)), Head::Current);
+        assert_eq!(Head::due(false, minutes(30), minutes(30)), Head::Current);
+    }
 
     #[test]
     fn timeouts_and_lost_connections_are_reported_differently() {

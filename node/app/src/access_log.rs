@@ -1,6 +1,7 @@
 //! This node's access log: a permanent record of every access.
 
 pub(crate) mod archive;
+mod archive_file;
 pub(crate) mod export;
 pub(crate) mod reading;
 mod recording;
@@ -50,6 +51,8 @@ pub struct Fields {
     checking: tokio::sync::Mutex<()>,
     /// Records that could not be written yet.
     unwritten: Unwritten,
+    /// How many leaves with counts of routine calls this process has written. Held while it writes more.
+    routine_leaves: tokio::sync::Mutex<u64>,
 }
 
 /// The log's settings from the configuration.
@@ -73,6 +76,7 @@ impl AccessLog {
             archiving: tokio::sync::Mutex::default(),
             checking: tokio::sync::Mutex::default(),
             unwritten: Unwritten::default(),
+            routine_leaves: tokio::sync::Mutex::default(),
         }))
     }
 

@@ -3,10 +3,12 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod by_name;
+mod digests;
 pub(crate) mod export;
 mod names;
 pub(crate) mod publications;
 mod reading;
+mod recipients_roster;
 mod timekeeping;
 pub(crate) mod watch;
 
@@ -24,6 +26,7 @@ use crate::members::Members;
 use crate::room::room;
 use crate::watchers::Readers;
 use names::SubjectNames;
+use recipients_roster::RecipientsRoster;
 
 /// A leader is shown as such only if a majority answered it within this time.
 const QUORUM_AGE_MAX_MS: u64 = 5_000;
@@ -40,6 +43,12 @@ pub struct Fields {
     cosigner: KnownSync<Cosigner>,
     readers: Readers,
     names: SubjectNames,
+    /// The last version that was computed.
+    recipients_roster: tokio::sync::Mutex<Option<std::sync::Arc<RecipientsRoster>>>,
+    /// Held while this node attests time.
+    attesting: tokio::sync::Mutex<()>,
+    /// When too few nodes last answered an attestation that a command waited for.
+    wave_unanswered: std::sync::Mutex<Option<tokio::time::Instant>>,
 }
 
 /// An entry, its text and whether it is agreed.
@@ -61,7 +70,7 @@ pub struct EntryView {
 /// The status of the list.
 #[derive(Debug, Clone)]
 pub struct ListView {
-    /// Accepted commands that this node has applied.
+    /// Accepted commands that this node has applied. On a recipient's node: those that led to its roster.
     pub commands: u64,
     /// Publications that this node has applied.
     pub publications: u64,
@@ -94,7 +103,18 @@ impl std::fmt::Debug for AgreedList {
 impl AgreedList {
     pub(crate) fn new(members: Members, consensus: Consensus, cosigner: KnownSync<Cosigner>, readers: Readers) -> Self {
         let names = SubjectNames::default();
-        Self(KnownSync::new(Fields { members, consensus, cosigner, readers, names }))
+        let recipients_roster = tokio::sync::Mutex::default();
+        let (attesting, wave_unanswered) = Default::default();
+        Self(KnownSync::new(Fields {
+            members,
+            consensus,
+            cosigner,
+            readers,
+            names,
+            recipients_roster,
+            attesting,
+            wave_unanswered,
+        }))
     }
 
     /// The agreed position. `None` while a new node has not caught up with that of its invitation.
@@ -114,6 +134,8 @@ impl AgreedList {
             let (commands, publications) = (list.commands().size(), list.public_log().size());
             (commands, publications, list.list_time(), list.rules_version(), alone, voters)
         });
+        let from_members = self.consensus.kept_in_force().filter(|_| self.consensus.observes());
+        let commands = from_members.map_or(commands, |roster| roster.commands());
         // A disconnected leader still reports itself as leader, so check when a majority last answered it.
         let cut_off = status.quorum_age_ms.is_some_and(|age| age > QUORUM_AGE_MAX_MS) && !alone;
         let leader = status.leader.filter(|leader| *leader != self.members.member() || !cut_off);

@@ -24,7 +24,7 @@ pub(crate) mod tabling;
 mod unanswered;
 mod votes;
 
-use comity_consensus::Consensus;
+use comity_consensus::{Consensus, MissingSegment};
 use comity_core::list::{Ballot, PublicText, Refusal};
 use comity_core::proposal::PublicPart;
 use comity_core::reason::Reason;
@@ -164,7 +164,13 @@ impl Ballots {
     /// The bytes from which a ballot's id is computed.
     pub(crate) async fn tabled(&self, ballot: &Ballot) -> Result<Tabled, AppError> {
         let missing = || InternalError::Corrupt { what: "command log", problem: format!("no leaf {}", ballot.leaf) };
-        let envelope = self.consensus.envelope(ballot.leaf).await.map_err(InternalError::List)?.ok_or_else(missing)?;
+        let envelope = match self.consensus.envelope(ballot.leaf).await {
+            Err(error) if MissingSegment::of(&error).is_some() => {
+                let problem = "this node is still fetching the command that tabled this ballot: try again later".into();
+                return Err(AppError::Precondition { reason: Reason::TextMissing, problem });
+            }
+            read => read.map_err(InternalError::List)?.ok_or_else(missing)?,
+        };
         let envelope = Envelope::from_bytes(&envelope)
             .map_err(|e| InternalError::Corrupt { what: "command log", problem: e.to_string() })?;
         let text = self.consensus.public_text(ballot.public_part).await.map_err(InternalError::List)?;

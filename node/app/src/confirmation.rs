@@ -316,7 +316,25 @@ impl Confirmation {
     /// The log cannot be read, or the checkpoint cannot be stored.
     #[boxed]
     pub async fn head_to_offer(&self) -> Result<SignedCheckpoint, AppError> {
-        let note = self.access_log.access_checkpoint().await?;
+        self.mark_as_offered(self.access_log.access_checkpoint().await?).await
+    }
+
+    /// The head that was signed last, for members that have not cosigned it yet. A new one if the key or the incarnation
+    /// has changed since.
+    ///
+    /// # Errors
+    /// The log cannot be read, or the checkpoint cannot be stored.
+    #[boxed]
+    pub async fn head_to_offer_again(&self) -> Result<SignedCheckpoint, AppError> {
+        let last = self.access_log.stored.latest_checkpoint().await.map_err(InternalError::from)?;
+        let (origin, key) = (self.access_log.access_log_origin(), self.members.keys.node.verifying_key());
+        match last.filter(|note| note.verify(&origin, &key).is_ok()) {
+            Some(note) => self.mark_as_offered(note).await,
+            None => self.head_to_offer().await,
+        }
+    }
+
+    async fn mark_as_offered(&self, note: SignedCheckpoint) -> Result<SignedCheckpoint, AppError> {
         let mark = AccessLogMark { incarnation: self.access_log.incarnation(&note), size: note.checkpoint.size };
         self.consensus.mark_access_log(mark).await.map_err(InternalError::List)?;
         Ok(note)

@@ -83,4 +83,4 @@ pub use upkeep::ends::Ends;
 pub use upkeep::fetches::Fetch;
 pub use upkeep::greetings::{Greeting, PartnerConnection, Unanswered};
 pub use upkeep::quorum::Quorum;
-pub use witness::{OfferedHead, TakenHead, Witness, Witnessing};
+pub use witness::{Cosigning, OfferedHead, TakenHead, Witness, Witnessing};

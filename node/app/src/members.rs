@@ -7,13 +7,14 @@ mod parties;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use comity_consensus::{Consensus, Timing};
+use comity_consensus::{Consensus, History, Timing};
 use comity_core::document::DocumentVersion;
 use comity_core::dsse::PublicKey;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::release::Party;
 use comity_core::roster::{Roster, Standing};
 use comity_core::rule::Rules;
+use comity_core::warning::Warning;
 use comity_core::{KnownSync, MemberId, Timestamp, TrustDomain};
 use ed25519_dalek::{SigningKey, VerifyingKey};
 
@@ -197,6 +198,12 @@ impl Members {
         self.consensus.status().stopped
     }
 
+    /// A warning while this node lacks segments of the command log.
+    pub(crate) fn missing_segments(&self) -> Option<Warning> {
+        let History { missing, segments, .. } = self.consensus.history();
+        (missing > 0).then_some(Warning::SegmentsMissing { missing, segments })
+    }
+
     /// How this node's consensus is timed; `None` if it takes no part in any.
     pub(crate) fn timing(&self) -> Option<Timing> {
         self.consensus.timing()
@@ -204,21 +211,22 @@ impl Members {
 
     /// This node's current roster.
     pub fn members(&self) -> MembersView {
-        self.consensus.read(|list| MembersView {
-            members: list
-                .roster()
-                .iter()
-                .map(|standing| {
-                    let attested = list.attested(standing.row.member);
-                    MemberView {
-                        standing: standing.clone(),
-                        attested: attested.map(|attested| attested.time),
-                        supports_rules: attested.map(|attested| attested.supports),
-                    }
-                })
-                .collect(),
-            rules: *list.roster().rules(),
-            rules_version: list.rules_version(),
+        let from_members = self.consensus.kept_in_force().filter(|_| self.consensus.observes());
+        self.consensus.read(|list| {
+            let roster = from_members.as_ref().map_or(list.roster(), |kept| kept.roster());
+            let view = |standing: &Standing| {
+                let attested = list.attested(standing.row.member);
+                MemberView {
+                    standing: standing.clone(),
+                    attested: attested.map(|attested| attested.time),
+                    supports_rules: attested.map(|attested| attested.supports),
+                }
+            };
+            MembersView {
+                members: roster.iter().map(view).collect(),
+                rules: *roster.rules(),
+                rules_version: list.rules_version(),
+            }
         })
     }
 

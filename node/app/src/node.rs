@@ -228,6 +228,25 @@ impl Node {
         self.started
     }
 
+    /// Deletes superseded checkpoints of the access log, archives its leaves that are older than `archive_age`, and gives the space back.
+    ///
+    /// # Errors
+    /// The first step that failed. The others are done all the same, because each of them can make room on a full disk.
+    #[boxed]
+    pub async fn retain_access_log(&self, archive_age: Option<Duration>) -> Result<(), AppError> {
+        let deleted = self.store.access_log().delete_superseded_checkpoints().await.map_err(InternalError::from);
+        let space = self.store.space();
+        let given_back = space.give_back().await;
+        let archived = match archive_age {
+            Some(age) => self.access_log.archive_due(age).await,
+            None => Ok(()),
+        };
+        let given_back = given_back.and(space.give_back().await);
+        deleted?;
+        archived?;
+        Ok(given_back.map_err(InternalError::Store)?)
+    }
+
     /// Replaces the key that wraps the keys of records. Returns how many were wrapped again.
     ///
     /// # Errors

@@ -14,6 +14,7 @@ use std::time::Duration;
 use comity_consensus::Detour;
 use comity_consensus::cosign::Agreed;
 use comity_core::code::Code as _;
+use comity_core::disk_usage::DiskUsage;
 use comity_core::warning::Warning;
 use comity_core::{KnownSync, MemberId, Timestamp};
 use tokio::sync::watch;
@@ -41,13 +42,25 @@ pub struct Fields {
     agreed: watch::Receiver<Option<Agreed>>,
     /// Since when every round of cosigning has failed.
     unagreed_since: Mutex<Option<Instant>>,
+    disks: Mutex<Vec<DiskUsage>>,
 }
 
 impl Upkeep {
     /// A warning is given when a partner's changes could not be fetched for `warn_after`.
     pub(crate) fn new(members: Members, agreed: watch::Receiver<Option<Agreed>>, warn_after: Duration) -> Self {
         let (ends, greetings, fetches) = (Expiries::default(), Greetings::default(), FailingFetches::new(warn_after));
-        Self(KnownSync::new(Fields { members, ends, greetings, fetches, agreed, unagreed_since: Mutex::default() }))
+        let (unagreed_since, disks) = (Mutex::default(), Mutex::default());
+        Self(KnownSync::new(Fields { members, ends, greetings, fetches, agreed, unagreed_since, disks }))
+    }
+
+    /// Notes the latest measurement of this node's disks.
+    pub fn note_disks(&self, disks: Vec<DiskUsage>) {
+        *self.disks.lock().unwrap_or_else(PoisonError::into_inner) = disks;
+    }
+
+    /// This node's disks, as they were last measured.
+    pub fn disks(&self) -> Vec<DiskUsage> {
+        self.disks.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Notes whether enough nodes cosigned this node's position of the list.
@@ -139,6 +152,8 @@ impl Upkeep {
         warnings.extend(self.fetches.warnings(!self.members.roster_row().voting, Instant::now()));
         warnings.extend(self.quorum().and_then(|quorum| quorum.warning()));
         warnings.extend(list_time::warning(self.members.list_time(), fresh::now()));
+        warnings.extend(self.disks().iter().filter_map(DiskUsage::warning));
+        warnings.extend(self.members.missing_segments());
         warnings.extend(self.members.list_stopped().map(|cause| Warning::ListStopped { cause: cause.to_string() }));
         warnings
     }

@@ -1,16 +1,17 @@
 //! Witnessing: this node cosigns the heads of other members' access logs, without learning their contents.
 
 mod heads;
+mod reports;
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_consensus::{Consensus, WitnessedHead};
 use comity_core::access::witness::{Offered, Opening, Unwitnessed};
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{InvalidCheckpoint, SignedCheckpoint};
 use comity_core::genesis::Genesis;
-use comity_core::{FieldProblem, KnownSync, MemberId, Timestamp, TrustDomain, Violations};
+use comity_core::{FieldProblem, KnownSync, MemberId, Timestamp, TrustDomain, Violations, merkle};
 use comity_store::NationalStore;
 use comity_store::witness::{Conflict, Witnessed, WitnessedLog};
 use tokio::sync::OwnedMutexGuard;
@@ -20,6 +21,7 @@ use crate::error::{AppError, InternalError};
 use crate::fresh;
 use crate::members::Members;
 use crate::room::room;
+use crate::witness::reports::{Report, Reports};
 
 /// A head that a member's node offers, not verified yet.
 #[derive(Debug, Clone)]
@@ -43,6 +45,17 @@ pub enum Witnessing {
     Refused(Option<Box<SignedCheckpoint>>),
 }
 
+/// The answer to a head that was taken.
+#[derive(Debug, Clone, PartialEq)]
+pub enum Cosigning {
+    /// The head with this node's cosignature.
+    Cosigned(SignedCheckpoint),
+    /// The log must first prove that it continues this head, which another witness has reported.
+    ProofNeeded(SignedCheckpoint),
+    /// The log showed another history to another witness. Both heads are kept.
+    Conflict,
+}
+
 /// An accepted head that is not cosigned yet. Other heads of that log wait until it is dropped.
 #[derive(Debug)]
 pub struct TakenHead {
@@ -52,6 +65,9 @@ pub struct TakenHead {
     at: Timestamp,
     /// Whether this node has never cosigned it.
     is_new: bool,
+    /// The proof that came with it, and the size at which that starts.
+    consistency: Vec<Hex32>,
+    old_size: u64,
     _guard: OwnedMutexGuard<()>,
 }
 
@@ -74,11 +90,18 @@ pub struct Fields {
     store: NationalStore,
     /// One lock per member, held while its log is cosigned.
     cosigning: Mutex<BTreeMap<MemberId, Arc<tokio::sync::Mutex<()>>>>,
+    reports: Mutex<Reports>,
 }
 
 impl Witness {
     pub(crate) fn new(members: Members, consensus: Consensus, store: NationalStore) -> Self {
-        Self(KnownSync::new(Fields { members, consensus, store, cosigning: Mutex::default() }))
+        Self(KnownSync::new(Fields {
+            members,
+            consensus,
+            store,
+            cosigning: Mutex::default(),
+            reports: Mutex::default(),
+        }))
     }
 
     /// Accepts a head of a member's access log if it continues the previous one. Otherwise stores the conflict.
@@ -95,7 +118,13 @@ impl Witness {
         let OfferedHead { old_size, consistency, mut openings, .. } = offered;
         let keys = self.members.node_keys_ever(member);
         openings.retain(|opening| heads::declares_loss(opening, &keys));
-        let offered = Offered { head: note.checkpoint.clone(), incarnation, old_size, consistency, openings };
+        let offered = Offered {
+            head: note.checkpoint.clone(),
+            incarnation,
+            old_size,
+            consistency: consistency.clone(),
+            openings,
+        };
         // INVARIANT: one head of a log at a time, so that no earlier head is signed after a later one.
         let lock = self.cosigning.lock().unwrap_or_else(PoisonError::into_inner).entry(member).or_default().clone();
         let guard = lock.lock_owned().await;
@@ -103,7 +132,8 @@ impl Witness {
         let taken = self.store.witness().offer(member, offered, other_witnesses, kept, fresh::now()).await;
         match taken.map_err(InternalError::Store)? {
             Witnessed::Taken { at, is_new } => {
-                Ok(Witnessing::Taken(TakenHead { member, incarnation, note, at, is_new, _guard: guard }))
+                let head = TakenHead { member, incarnation, note, at, is_new, consistency, old_size, _guard: guard };
+                Ok(Witnessing::Taken(head))
             }
             Witnessed::Refused(why, known) => {
                 if why == Unwitnessed::WentBack {
@@ -117,37 +147,117 @@ impl Witness {
         }
     }
 
-    /// Cosigns a head that was taken, unless its log showed another history to another witness: then both heads are
-    /// kept and nothing is signed. `others` is what the other witnesses answered.
+    /// Cosigns a head that was taken, unless it contradicts what other witnesses have reported, or have answered in
+    /// `others`.
     ///
     /// # Errors
     /// The evidence or the cosigned head could not be stored.
     #[boxed]
-    pub async fn cosign(&self, taken: TakenHead, others: Vec<Vec<u8>>) -> Result<Option<SignedCheckpoint>, AppError> {
-        let TakenHead { member, incarnation, note, at, is_new, _guard } = taken;
-        let (trust_domain, keys) = (self.trust_domain_of(member).ok(), self.members.node_keys_ever(member));
-        let fork = trust_domain.and_then(|domain| heads::fork_among(&others, &note.checkpoint, &domain, &keys));
-        if let Some(other) = fork {
-            let size = note.checkpoint.size;
-            tracing::error!(%member, size, "a member's access log showed another history to another witness: both heads are kept");
-            let kept = self.store.witness().keep_other_root(member, incarnation, [other, note], at, is_new).await;
-            kept.map_err(InternalError::Store)?;
-            return Ok(None);
+    pub async fn cosign(&self, taken: TakenHead, mut others: Vec<Vec<u8>>) -> Result<Cosigning, AppError> {
+        let (member, incarnation, size) = (taken.member, taken.incarnation, taken.note.checkpoint.size);
+        let reported = self.reports().up_to(member, incarnation, size);
+        let (same_size, shorter): (Vec<_>, Vec<_>) =
+            reported.into_iter().partition(|note| note.checkpoint.size == size);
+        others.extend(same_size.iter().map(SignedCheckpoint::to_bytes));
+        let is_fork = self.keep_fork(member, incarnation, &taken.note, &others, taken.is_new).await?;
+        same_size.iter().for_each(|note| self.reports().remove(member, &note.checkpoint));
+        if is_fork {
+            return Ok(Cosigning::Conflict);
         }
+        if let Some(refusal) = self.check_continues(&taken, shorter).await? {
+            return Ok(refusal);
+        }
+        let TakenHead { note, at, _guard, .. } = taken;
         // INVARIANT: cosigned heads are also kept in `consensus.db`, so restoring the store does not lose them.
         let head = WitnessedHead { member, note: note.to_bytes(), at };
         self.consensus.remember_witnessed(head).await.map_err(InternalError::List)?;
         let mut cosigned = SignedCheckpoint::unsigned(note.checkpoint);
         cosigned.cosign(&Genesis::cosigner_name(self.members.trust_domain()), &self.members.keys.node, at);
-        Ok(Some(cosigned))
+        Ok(Cosigning::Cosigned(cosigned))
     }
 
-    /// The head that this node cosigned at the same size, if it differs. Both are then stored as evidence.
+    /// Checks a head against the first of the shorter reported heads that this node has not seen itself. Only one is
+    /// checked for each head, because a log offers a head only a few times.
+    ///
+    /// INVARIANT: a report stays, and nothing longer is cosigned, until the log has proven that it continues it or the
+    /// conflict is stored.
+    async fn check_continues(
+        &self,
+        taken: &TakenHead,
+        reported: Vec<SignedCheckpoint>,
+    ) -> Result<Option<Cosigning>, AppError> {
+        if reported.is_empty() {
+            return Ok(None);
+        }
+        let (member, head) = (taken.member, &taken.note.checkpoint);
+        let own = self.store.witness().heads_of(member).await.map_err(InternalError::Store)?;
+        let is_seen = |note: &SignedCheckpoint| own.iter().any(|own| own.note.checkpoint == note.checkpoint);
+        let (seen, unseen): (Vec<_>, Vec<_>) = reported.into_iter().partition(is_seen);
+        seen.iter().for_each(|note| self.reports().remove(member, &note.checkpoint));
+        let Some(other) = unseen.into_iter().next() else { return Ok(None) };
+        let old = other.checkpoint.clone();
+        if taken.old_size != old.size {
+            return Ok(Some(Cosigning::ProofNeeded(other)));
+        }
+        let continues = merkle::check_consistency(&taken.consistency, head.size, head.root, old.size, old.root);
+        if !continues {
+            tracing::error!(%member, size = head.size, "a member's access log does not continue what it showed to another witness: both heads are kept");
+            let heads = [other, taken.note.clone()];
+            let kept = self.store.witness().keep_not_continued(member, taken.incarnation, heads, taken.at).await;
+            kept.map_err(InternalError::Store)?;
+        }
+        self.reports().remove(member, &old);
+        Ok((!continues).then_some(Cosigning::Conflict))
+    }
+
+    /// Stores the evidence if another witness has answered with a different head of the same size.
+    ///
+    /// # Errors
+    /// The evidence could not be stored.
+    #[boxed]
+    pub async fn note_comparison(&self, log: WitnessedLog, answers: Vec<Vec<u8>>) -> Result<(), AppError> {
+        self.keep_fork(log.member, log.incarnation, &log.note, &answers, false).await.map(drop)
+    }
+
+    /// Returns whether one of `others` is a fork of `note`, and stores both if so. A new head is then deleted.
+    async fn keep_fork(
+        &self,
+        member: MemberId,
+        incarnation: u64,
+        note: &SignedCheckpoint,
+        others: &[Vec<u8>],
+        is_new: bool,
+    ) -> Result<bool, AppError> {
+        let (trust_domain, keys) = (self.trust_domain_of(member).ok(), self.members.node_keys_ever(member));
+        let fork = trust_domain.and_then(|domain| heads::fork_among(others, &note.checkpoint, &domain, &keys));
+        let Some(other) = fork else { return Ok(false) };
+        let size = note.checkpoint.size;
+        tracing::error!(%member, size, "a member's access log showed another history to another witness: both heads are kept");
+        let kept = self
+            .store
+            .witness()
+            .keep_other_root(member, incarnation, [other, note.clone()], fresh::now(), is_new)
+            .await;
+        kept.map_err(InternalError::Store)?;
+        Ok(true)
+    }
+
+    fn reports(&self) -> MutexGuard<'_, Reports> {
+        self.reports.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The head that this node cosigned at the same size, if it differs. Both are then stored as evidence. Otherwise, if
+    /// `reporter` names the witness that sent it, the log's next head must continue it.
     ///
     /// # Errors
     /// It is not signed by the member's node, or not of its log, or the store cannot be read.
     #[boxed]
-    pub async fn compare_witnessed(&self, member: MemberId, note: &[u8]) -> Result<Option<SignedCheckpoint>, AppError> {
+    pub async fn compare_witnessed(
+        &self,
+        member: MemberId,
+        note: &[u8],
+        reporter: Option<MemberId>,
+    ) -> Result<Option<SignedCheckpoint>, AppError> {
         let (note, keys) = (heads::parse(note)?, self.members.node_keys_ever(member));
         let (note, incarnation) = heads::verify(&note, &self.trust_domain_of(member)?, &keys)?;
         let witness = self.store.witness().clone();
@@ -160,8 +270,16 @@ impl Witness {
                     tracing::error!(%member, %error, "that a member's access log has two histories was told, and is not kept here");
                 }
             });
+        } else if let Some(witness) = reporter.filter(|_| self.is_binding(member, &note)) {
+            self.reports().add(member, Report { witness, incarnation, note });
         }
         Ok(other)
+    }
+
+    /// Whether a log must continue a head: it has leaves, and the current key signed it. An earlier key may be stolen.
+    fn is_binding(&self, member: MemberId, note: &SignedCheckpoint) -> bool {
+        let key = self.members.node_key_of(member);
+        note.checkpoint.size > 0 && key.is_ok_and(|key| note.verify(&note.checkpoint.origin, &key.0).is_ok())
     }
 
     /// The trust domain of another member, whose log this node may cosign.
@@ -234,3 +352,6 @@ impl Witness {
         Ok(self.store.witness().conflict_count().await.map_err(InternalError::Store)?)
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -28,9 +28,13 @@ fn first_full(data_dir: &Path) -> Option<PathBuf> {
 }
 
 fn is_full(path: &Path) -> bool {
-    rustix::fs::statvfs(path).is_ok_and(|disk| {
-        let free_blocks = if rustix::process::geteuid().is_root() { disk.f_bfree } else { disk.f_bavail };
-        // File systems without a fixed size report no blocks at all.
-        disk.f_blocks > 0 && free_blocks.saturating_mul(disk.f_frsize) < NEEDED_MIB * 1024 * 1024
-    })
+    free_bytes(path).is_some_and(|free| free < NEEDED_MIB * 1024 * 1024)
+}
+
+/// The room that this process has on the disk of a path. `None` if it is unknown.
+pub(crate) fn free_bytes(path: &Path) -> Option<u64> {
+    // File systems without a fixed size report no blocks at all.
+    let disk = rustix::fs::statvfs(path).ok().filter(|disk| disk.f_blocks > 0)?;
+    let free_blocks = if rustix::process::geteuid().is_root() { disk.f_bfree } else { disk.f_bavail };
+    Some(free_blocks.saturating_mul(disk.f_frsize))
 }

@@ -1,5 +1,6 @@
 //! Stores the newest roster that this node has verified in the data folder. If `consensus.db` is lost or old, the node can still reach the
-//! others and accept its own people, even if keys, authorities or addresses have changed since the genesis.
+//! others and accept its own people, even if keys, authorities or addresses have changed since the genesis. A recipient has
+//! only this file, so that it never goes back to the roster of its invitation.
 
 use std::fs::File;
 use std::io::{self, Write as _};
@@ -34,20 +35,18 @@ pub(crate) fn read(data_dir: &Path, genesis: &Genesis) -> Option<KeptRoster> {
 
 /// Keeps the roster whenever it has changed.
 pub(crate) async fn follow(node: Arc<Node>, data_dir: PathBuf, shutdown: CancellationToken) {
-    // A recipient's node knows the list that it was given, which is a file already.
-    if node.agreed_list.consensus().observes() {
-        return;
-    }
     let (mut news, mut kept) = (node.agreed_list.consensus().subscribe(), None);
     loop {
         news.borrow_and_update();
         let version = node.members.roster(|roster| roster.version());
         if kept != Some(version) {
-            let written = match node.agreed_list.consensus().roster_to_keep() {
-                Some(roster) => write(&data_dir.join(FILE), &roster.to_bytes(node.members.genesis().federation())),
+            let (node, path) = (Arc::clone(&node), data_dir.join(FILE));
+            let written = tokio::task::spawn_blocking(move || match node.agreed_list.consensus().roster_to_keep() {
+                Some(roster) => write(&path, &roster.to_bytes(node.members.genesis().federation())),
                 // The file is newer than this node's current list.
                 None => Ok(()),
-            };
+            });
+            let written = written.await.unwrap_or_else(|error| Err(io::Error::other(error)));
             if let Err(error) = &written {
                 tracing::warn!(%error, "{FILE} in the data folder could not be written");
             }
@@ -67,5 +66,6 @@ fn write(path: &Path, bytes: &[u8]) -> io::Result<()> {
     let mut file = File::create(&partial)?;
     file.write_all(bytes)?;
     file.sync_all()?;
-    std::fs::rename(&partial, path)
+    std::fs::rename(&partial, path)?;
+    path.parent().map_or(Ok(()), |folder| File::open(folder)?.sync_all())
 }

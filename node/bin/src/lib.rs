@@ -4,9 +4,11 @@
 //! Wires everything below it and holds no rule of its own.
 #![allow(missing_docs, reason = "a comment that would only repeat the name or the error's message is left out")]
 
+mod bootstrap;
 pub mod config;
 mod destroying;
 mod disk_space;
+mod disk_usage;
 mod health;
 mod kept_roster;
 mod local_status;
@@ -14,6 +16,7 @@ mod materials;
 pub mod notify;
 mod open;
 mod reload;
+mod retention;
 mod run;
 mod shutdown;
 mod signing_keys;

@@ -8,6 +8,7 @@ pub(crate) mod serve;
 use comity_app::{Node, ServingState};
 use comity_core::Timestamp;
 use comity_core::code::Code as _;
+use comity_core::disk_usage::DiskUsage;
 use comity_core::sha256;
 use serde::{Deserialize, Serialize};
 
@@ -33,6 +34,9 @@ pub(crate) struct LocalStatus {
     warnings: Vec<Notice>,
     /// Why this node cannot reach others, by member.
     unreachable: Vec<Notice>,
+    /// A running node of an earlier version does not send it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    disks: Vec<DiskUsage>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -58,6 +62,7 @@ impl LocalStatus {
             leader: node.agreed_list.list_view().leader.map(|leader| leader.to_string()).unwrap_or_default(),
             recipient: node.agreed_list.consensus().observes(),
             certificate_ends: Some(certificate_ends),
+            disks: node.upkeep.disks(),
             warnings: node
                 .upkeep
                 .warnings()
@@ -103,6 +108,10 @@ impl LocalStatus {
                 "" => line("leader", "none is known: too few members' nodes reach one another"),
                 leader => line("leader", leader),
             }
+        }
+        for disk in &self.disks {
+            line("data", &disk.size_text());
+            line("growth", &disk.growth_text());
         }
         if let Some(why) = self.why_held() {
             line("serves nothing", why);
@@ -157,7 +166,9 @@ mod tests {
         assert_eq!(status.lines().last().unwrap(), "no problems");
         status.access_log_problem = "the disk is full".to_owned();
         status.warnings = vec![Notice { about: "CERTIFICATE_ENDS".to_owned(), message: "it expires".to_owned() }];
+        status.disks = vec![DiskUsage { bytes: 2_000, ..DiskUsage::default() }];
         let text = status.lines().join("\n");
+        assert!(text.contains("2.0 kB in PostgreSQL"), "{text}");
         assert!(
             text.contains("nobody is answered: the disk is full") && text.ends_with("warning: it expires"),
             "{text}"

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use comity_app::Keys;
 use comity_consensus::cosign::Heads;
-use comity_core::export::{ListExport, ReplayedList};
+use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::list::ListState;
 use comity_core::marking::equivalence::Equivalences;
@@ -20,6 +20,7 @@ use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use zeroize::Zeroizing;
 
+use crate::bootstrap::Bootstrap;
 use crate::config::{Config, Tls};
 use crate::kept_roster;
 use crate::signing_keys;
@@ -41,10 +42,15 @@ pub struct Materials {
     pub genesis_file: Vec<u8>,
     /// This member's row: from the newest known roster, from the genesis, or from its own file if it is not admitted yet.
     pub own: RosterMember,
-    /// The list that the node begins with, where it joins later than the genesis.
+    /// The list that the node begins with, where it joins later than the genesis. `None` once it has passed that list.
     pub bootstrap: Option<Arc<ListState>>,
     /// The agreed position of that list.
     pub bootstrap_heads: Option<Heads>,
+    /// The cosigned state from which that list continues, if it does not have all commands.
+    pub bootstrap_state: Option<Arc<ListState>>,
+    /// The members' cosignatures of that state.
+    pub bootstrap_state_note: Option<SignedCheckpoint>,
+    pub(crate) bootstrap_file: Bootstrap,
     /// The newest roster that this node had proven when it last ran.
     pub kept_roster: Option<Arc<KeptRoster>>,
     /// The node's certificate.
@@ -70,12 +76,18 @@ impl Materials {
         let genesis =
             Genesis::from_bytes(&bytes).map_err(|source| StartError::Genesis { path: path.clone(), source })?;
         let genesis = Arc::new(genesis);
-        let bootstrap = config.bootstrap.as_deref().map(|path| bootstrap(path, &genesis)).transpose()?;
-        let parts = |list: ReplayedList| {
-            (Arc::new(list.state), Heads { commands: list.command_checkpoint, public: list.public_checkpoint })
-        };
-        let (bootstrap, bootstrap_heads) = bootstrap.map(parts).unzip();
         let kept_roster = kept_roster::read(&config.data_dir, &genesis).map(Arc::new);
+        let (bootstrap_file, kept_version) =
+            (Bootstrap::default(), kept_roster.as_ref().map(|kept| kept.roster().version()));
+        let read = |path| bootstrap_file.at_start(path, &config.data_dir, &genesis, kept_version);
+        let mut list = config.bootstrap.as_deref().map(read).transpose()?.flatten();
+        let start = list.as_mut().and_then(|list| list.start.take());
+        let (bootstrap_state, bootstrap_state_note) = start.map(|start| (Arc::new(start.state), start.note)).unzip();
+        let (bootstrap, bootstrap_heads) = list
+            .map(|list| {
+                (Arc::new(list.state), Heads { commands: list.command_checkpoint, public: list.public_checkpoint })
+            })
+            .unzip();
         let begun_with = bootstrap.as_ref().map(|list| (list.commands().size(), list.roster()));
         let kept = kept_roster.as_ref().map(|kept| (kept.commands(), kept.roster()));
         let newest = begun_with.into_iter().chain(kept).max_by_key(|(commands, _)| *commands).map(|(_, roster)| roster);
@@ -105,6 +117,9 @@ impl Materials {
             own,
             bootstrap,
             bootstrap_heads,
+            bootstrap_state,
+            bootstrap_state_note,
+            bootstrap_file,
             kept_roster,
             credentials,
             dns,
@@ -193,17 +208,6 @@ fn password(path: &Path) -> Result<Zeroizing<String>, StartError> {
     }
     let text = Zeroizing::new(std::fs::read_to_string(path).map_err(|e| fail(e.to_string()))?);
     Ok(Zeroizing::new(text.lines().next().unwrap_or_default().to_owned()))
-}
-
-/// The list that a node begins with, replayed and verified once more: the file may have been changed since.
-pub(crate) fn bootstrap(path: &Path, genesis: &Arc<Genesis>) -> Result<ReplayedList, StartError> {
-    let unreadable = |e: std::io::Error| {
-        let (setting, path) = ("bootstrap", path.to_owned());
-        StartError::Joining { setting, path, problem: e.to_string() }
-    };
-    let bytes = std::fs::read(path).map_err(unreadable)?;
-    ListExport::replay(&bytes, genesis)
-        .map_err(|source| StartError::Bootstrap { path: path.to_owned(), source: Box::new(source) })
 }
 
 /// This member's row: from the newest known roster, from the genesis, or from its own file if it is not admitted yet.

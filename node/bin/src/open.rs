@@ -42,7 +42,7 @@ pub async fn open(config: &Config) -> Result<Opened, StartError> {
 
 /// Like [`open`]. Calls `waits` with what the start is waiting for.
 pub(crate) async fn open_with_progress(config: &Config, waits: impl Fn(String)) -> Result<Opened, StartError> {
-    let materials = Materials::load(config)?;
+    let materials = load_materials(config).await?;
     let data = &config.data_dir;
     create_private(data).map_err(|source| StartError::DataDir { path: data.clone(), source })?;
     whole_databases::ensure(data)?;
@@ -54,6 +54,16 @@ pub(crate) async fn open_with_progress(config: &Config, waits: impl Fn(String)) 
         store.close().await;
     }
     opened
+}
+
+/// Reads the files of the configuration on another thread, because verifying an invitation can take minutes.
+async fn load_materials(config: &Config) -> Result<Materials, StartError> {
+    let config = config.clone();
+    match tokio::task::spawn_blocking(move || Materials::load(&config)).await {
+        Ok(loaded) => loaded,
+        // The task is only cancelled together with this one.
+        Err(error) => std::panic::resume_unwind(error.into_panic()),
+    }
 }
 
 /// Opens the rest, once the national store is open.
@@ -69,6 +79,7 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
         observes: !materials.own.voting,
         incarnation: config.incarnation,
         bootstrap: materials.bootstrap.clone(),
+        start_state: materials.bootstrap_state.clone(),
         credentials: materials.credentials.clone(),
         trust: materials.trust.clone(),
         timing: config.consensus.timing(),
@@ -84,6 +95,11 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
     }
     let voters_at = |size| consensus.roster(|roster| Arc::clone(roster.voters_at(size)));
     cosigner.restore(voters_at).await?;
+    if let (Some(state), Some(note)) = (&materials.bootstrap_state, &materials.bootstrap_state_note)
+        && !consensus.observes()
+    {
+        cosigner.settle_state(note.clone(), state.roster().voters()).await?;
+    }
     // A new node can publish and invite even if the members do not agree on anything after it has joined.
     if let Some(heads) = materials.bootstrap_heads.as_ref().filter(|_| !consensus.observes()) {
         cosigner.settle(heads.clone(), &voters_at(heads.commands.checkpoint.size)).await?;
@@ -104,7 +120,7 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
         backup_days: config.store.backup_days,
         receipt_timeout: Duration::from_millis(config.exchange.receipt_timeout_ms),
         checkpoint_interval: Duration::from_secs(config.access_log.checkpoint_interval_s),
-        archive_dir: config.access_log.archive_dir.clone().unwrap_or_else(|| data.join("access-archive")),
+        archive_dir: config.access_log.archive_folder(data),
         archive_age: Duration::from_secs(u64::from(config.access_log.archive_after_days) * 24 * 3_600),
         answer_tick: Duration::from_millis(config.exchange.answer_tick_ms),
         policy_dir: config.policy_dir.clone(),

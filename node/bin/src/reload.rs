@@ -18,8 +18,8 @@ use comity_identity::{
 use tokio::signal::unix::Signal;
 use tokio_util::sync::CancellationToken;
 
+use crate::bootstrap::Bootstrap;
 use crate::config::Config;
-use crate::materials;
 use crate::start_error::StartError;
 
 /// How often the files are checked. A changed file is read when it was the same in two checks, because it may be half copied.
@@ -80,6 +80,7 @@ pub(crate) struct InForce {
     pub(crate) credentials: SharedCredentials,
     pub(crate) dns: Option<SharedDnsCredentials>,
     pub(crate) trust: SharedTrust,
+    pub(crate) bootstrap: Bootstrap,
     pub(crate) node: Arc<Node>,
 }
 
@@ -91,6 +92,7 @@ pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: Cance
     // Each file's metadata at the last check and at the last read. Empty at first, because a file may have changed since the start.
     let mut looked: [(State, State); Part::ALL.len()] = Default::default();
     loop {
+        in_force.bootstrap.note_if_passed(in_force.node.agreed_list.consensus(), &in_force.config.data_dir).await;
         let at_once = tokio::select! {
             () = tokio::time::sleep(LOOK_EVERY) => false,
             Some(()) = asked.recv() => true,
@@ -183,10 +185,14 @@ impl InForce {
     fn roster(&self) -> Result<Option<String>, NotReloaded> {
         let consensus = self.node.agreed_list.consensus();
         let Some(path) = self.config.bootstrap.as_deref().filter(|_| consensus.observes()) else { return Ok(None) };
-        let list = materials::bootstrap(path, consensus.genesis())?.state;
-        let commands = list.commands().size();
-        let is_news =
-            consensus.take_up_roster(list).map_err(|source| NotReloaded::Roster { path: path.to_owned(), source })?;
+        let Some(verified) = self.bootstrap.read_if_changed(path, &self.config.data_dir, consensus.genesis())? else {
+            return Ok(None);
+        };
+        let commands = verified.list.state.commands().size();
+        let is_news = self
+            .bootstrap
+            .adopt(verified, |list| consensus.take_up_roster(list.state))
+            .map_err(|source| NotReloaded::Roster { path: path.to_owned(), source })?;
         Ok(is_news.then(|| format!("the roster as of command {commands}")))
     }
 

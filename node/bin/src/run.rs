@@ -6,9 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_api::{
-    ListenerLimits, ListenerParts, LiveConnections, RefusedHandshakeQuota, confirm_late, confirm_log, cosign_forever,
-    follow_recalls, follow_roster, greet_forever, offer_head_with_timeout, receive_from_partners, trust_roster,
-    witness_forever,
+    ListenerLimits, ListenerParts, LiveConnections, RefusedHandshakeQuota, confirm_late, confirm_log,
+    cosign_digests_forever, cosign_forever, fetch_rosters_forever, follow_recalls, follow_roster, greet_forever,
+    offer_head_with_timeout, receive_from_partners, trust_roster, witness_forever,
 };
 use comity_app::{AppError, InternalError, Node, ServingState};
 use comity_core::warning::Warning;
@@ -28,7 +28,7 @@ use crate::open::{Opened, create_private, open_with_progress};
 use crate::reload::{self, InForce};
 use crate::start_error::StartError;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_serving_state};
-use crate::{destroying, health, kept_roster, notify, signing_keys};
+use crate::{destroying, disk_usage, health, kept_roster, notify, retention, signing_keys};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);
@@ -99,11 +99,13 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     tasks.spawn(health::report(Arc::clone(&node), reporter, shutdown.clone()));
     tasks.spawn(health::try_log_again(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(health::write_unwritten(Arc::clone(&node), shutdown.clone()));
+    tasks.spawn(disk_usage::follow(Arc::clone(&node), store.space(), Arc::clone(&config), shutdown.clone()));
     let mut warning_log = WarningLog::default();
     let log_warnings = move |node: &Node| warning_log.update(node.upkeep.warnings());
     tasks.spawn(greet_forever(Arc::clone(&node), log_warnings, shutdown.clone()));
     tasks.spawn(follow_serving_state(Arc::clone(&node), shutdown.clone()));
     let in_force = InForce {
+        bootstrap: materials.bootstrap_file.clone(),
         config: Arc::clone(&config),
         credentials: listeners.credentials.clone(),
         dns: listeners.dns.clone(),
@@ -111,7 +113,8 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         node: Arc::clone(&node),
     };
     tasks.spawn(reload::follow(in_force, hangups, shutdown.clone()));
-    // A recipient may need a reloaded roster to reach the members that confirm its access log.
+    // A recipient may need a newer roster to reach the members that confirm its access log.
+    tasks.spawn(fetch_rosters_forever(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(follow_roster(Arc::clone(&node), listeners.trust.clone(), listeners.live.clone(), shutdown.clone()));
     tasks.spawn(signing_keys::follow(Arc::clone(&node), Arc::clone(&config), shutdown.clone()));
     tasks.spawn(kept_roster::follow(Arc::clone(&node), config.data_dir.clone(), shutdown.clone()));
@@ -123,6 +126,8 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         () = &mut stop => {
             tracing::info!("stopping before the access log was confirmed");
             shutdown.cancel();
+            // The listeners write their counts of routine calls when they end.
+            let _ = tokio::time::timeout(LAST_COUNTS, async { (people.await, peers.await) }).await;
             store.close().await;
             return Ok(());
         }
@@ -227,15 +232,17 @@ fn background(config: &Config, node: &Arc<Node>, shutdown: &CancellationToken, t
     tasks.spawn(follow_recalls(Arc::clone(node), recalls.subscribe(), shutdown.clone()));
     tasks.spawn(receive_from_partners(Arc::clone(node), backoff_max, recalls, shutdown.clone()));
     tasks.spawn(requeue_expired(Arc::clone(node), shutdown.clone()));
+    tasks.spawn(retention::follow(Arc::clone(node), config.access_log.auto_archive_age(), shutdown.clone()));
     if let Some(settings) = &config.notify {
         tasks.spawn(notify::follow(Arc::clone(node), settings.clone(), shutdown.clone()));
     }
     // A recipient neither cosigns nor attests time.
     if !node.agreed_list.consensus().observes() {
         let cosign_pause = Duration::from_millis(config.list.cosign_interval_ms);
+        tasks.spawn(cosign_digests_forever(Arc::clone(node), shutdown.clone()));
         tasks.spawn(cosign_forever(Arc::clone(node), cosign_pause, shutdown.clone()));
         let attest_every = Duration::from_secs(config.list.attest_interval_s);
-        tasks.spawn(attest_forever(Arc::clone(node), attest_every, shutdown.clone()));
+        tasks.spawn(node.agreed_list.clone().attest_forever(attest_every, shutdown.clone()));
     }
     tasks.spawn(confirm_late(Arc::clone(node), shutdown.clone()));
     tasks.spawn(witness_forever(Arc::clone(node), node.access_log.checkpoint_interval(), shutdown.clone()));
@@ -261,27 +268,6 @@ async fn requeue_expired(node: Arc<Node>, shutdown: CancellationToken) {
             () = tokio::time::sleep(pause.min(VALIDITY_EVERY)) => {}
             () = shutdown.cancelled() => return,
         }
-    }
-}
-
-async fn attest_forever(node: Arc<Node>, every: Duration, shutdown: CancellationToken) {
-    let mut pause = Duration::from_secs(1);
-    loop {
-        tokio::select! {
-            () = tokio::time::sleep(pause) => {}
-            () = shutdown.cancelled() => return,
-        }
-        let attested = tokio::select! {
-            attested = node.agreed_list.attest_time() => attested,
-            () = shutdown.cancelled() => return,
-        };
-        pause = match attested {
-            Ok(()) => every,
-            Err(error) => {
-                tracing::debug!(%error, "time was not attested");
-                Duration::from_secs(10)
-            }
-        };
     }
 }
 

@@ -46,8 +46,11 @@ fn next_step(warning: &Warning) -> Option<&'static str> {
         | Warning::TimingUnfit { .. }
         | Warning::ListTimeAhead { .. }
         | Warning::ListStopped { .. }
+        | Warning::DiskFullSoon { .. }
+        | Warning::RetentionFailed { .. }
         | Warning::KeysReplaced { .. }
         | Warning::NodeReplaced { .. }
+        | Warning::SegmentsMissing { .. }
         | Warning::DeletedDataRemains
         | Warning::HoldingsUnknown { .. }
         | Warning::PartnerPositionUnknown { .. }

@@ -58,7 +58,7 @@ pub use self::matching::{
 pub use self::measure::Measure;
 pub use self::member::{KindRule, Member, MemberStatus, Person, Roster};
 pub use self::node_status::{
-    ConnectionState, LostLeaves, NodeStatus, NodeWarning, Partner, ServingState, Witness, WitnessedLog,
+    CommandHistory, ConnectionState, LostLeaves, NodeStatus, NodeWarning, Partner, ServingState, Witness, WitnessedLog,
 };
 pub use self::official_list::{ChangedRecord, ImportedRecord, ListChanges, NamedRecord, RecordVersion, Snapshot};
 pub use self::open_ballots::OpenBallots;

@@ -1,6 +1,5 @@
 //! Verifies bundles of access logs offline. It needs only the file and a roster, and its memory does not grow with the file.
 
-use std::fs;
 use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 
@@ -9,6 +8,8 @@ use comity_core::access::bundle::{
 };
 use comity_core::access::{Attested, LogRoster, Unattested};
 use comity_core::canonical::Hex32;
+
+use crate::bundle_file;
 
 /// How much of a file is read at a time.
 pub(crate) const PIECE_BYTES: usize = 256 * 1024;
@@ -41,6 +42,18 @@ pub enum Unverified {
     OtherFederation { found: Hex32, expected: Hex32 },
     #[error("checkpoint: {0}")]
     Unattested(#[from] Unattested),
+    #[error("the compressed file is truncated or damaged: {0}")]
+    Damaged(io::Error),
+}
+
+impl Unverified {
+    pub(crate) fn of_read(path: &Path, error: io::Error) -> Self {
+        // Errors of the file itself come from the system. The others come from the decompression.
+        match error.raw_os_error() {
+            Some(_) => Self::Read { path: path.to_owned(), error },
+            None => Self::Damaged(error),
+        }
+    }
 }
 
 /// Verifies a file. `leaf` gets each leaf as it is read. Use what it collects only if this function succeeds.
@@ -53,8 +66,8 @@ pub fn verify(
     wanted: Vec<u64>,
     mut leaf: impl FnMut(LeafBytes<'_>),
 ) -> Result<Verified, Unverified> {
-    let failed = |error: io::Error| Unverified::Read { path: path.to_owned(), error };
-    let mut file = fs::File::open(path).map_err(failed)?;
+    let failed = |error| Unverified::of_read(path, error);
+    let mut file = bundle_file::open(path).map_err(failed)?;
     let mut checker = Checker::new(trust, wanted);
     let mut piece = vec![0; PIECE_BYTES];
     loop {
@@ -123,10 +136,10 @@ impl<'a> Checker<'a> {
 /// # Errors
 /// It is not a bundle of this federation, or its signatures are not valid.
 pub fn peek(path: &Path, trust: &Trust) -> Result<Attested, Unverified> {
-    let failed = |error: io::Error| Unverified::Read { path: path.to_owned(), error };
+    let failed = |error| Unverified::of_read(path, error);
     let mut bytes = Vec::new();
     let most = HEADER_MAX_BYTES + NOTE_MAX_BYTES + OLDER_MAX * 64 * 32;
-    fs::File::open(path).map_err(failed)?.take(most as u64).read_to_end(&mut bytes).map_err(failed)?;
+    bundle_file::open(path).map_err(failed)?.take(most as u64).read_to_end(&mut bytes).map_err(failed)?;
     let mut checker = Checker::new(trust, Vec::new());
     let pushed = checker.push(&bytes, |_| {});
     match checker.attested {

@@ -109,6 +109,8 @@ impl Inner {
                     return Err(PullError::Repeated { leaf, earlier: accepted.leaf });
                 }
             }
+            // The state itself remembers the id of each command that could take effect again, and that suffices for a roster.
+            replayed.drop_ids_below(replayed.commands().size());
             list = Some(replayed);
         }
     }

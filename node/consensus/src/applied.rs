@@ -1,13 +1,13 @@
 //! The list as this node has applied it, in memory, shared by everything that reads it.
 
-use std::collections::{BTreeSet, HashMap};
+use std::collections::{BTreeMap, BTreeSet};
 use std::io;
-use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError, RwLock};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError, RwLock};
 
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
 use comity_core::genesis::Genesis;
-use comity_core::list::{Accepted, Checked, CommandId, Event, ListState, Refusal};
+use comity_core::list::{Accepted, Checked, CommandId, ListState, Refusal, UsedId};
 use comity_core::roster::{KeptRoster, Roster, member_of_node};
 use tokio::sync::{Notify, oneshot, watch};
 
@@ -43,15 +43,16 @@ struct Shared {
     list: RwLock<ListState>,
     leaves: Leaves,
     position: watch::Sender<Position>,
-    waiting: Mutex<HashMap<Hex32, Waiters>>,
+    /// Ordered, so that a seed of the simulation answers the callers in the same order.
+    waiting: Mutex<BTreeMap<Hex32, Waiters>>,
     /// Notified when a command without its text is applied, or a snapshot is installed.
     texts_due: Arc<Notify>,
     /// Nodes without a vote that are needed until the membership leaves them out.
     needed: RwLock<BTreeSet<NodeId>>,
     /// A newer list than the applied one. Its roster is used until this node has caught up with it.
     ahead: RwLock<Option<Arc<ListState>>>,
-    /// The roster from `roster.json`. It is used while it is newer than all lists here.
-    kept: OnceLock<Arc<KeptRoster>>,
+    /// The roster from `roster.json`, or a recipient's from the members. It is used while it is newer than all lists here.
+    kept: RwLock<Option<Arc<KeptRoster>>>,
 }
 
 /// The callers that wait for one command.
@@ -66,7 +67,7 @@ impl Applied {
         let (position, _) = watch::channel(Position::of(&list, applied));
         let (genesis, list, ahead) = (Arc::clone(list.genesis()), RwLock::new(list), RwLock::new(bootstrap));
         let (waiting, texts_due, needed) = (Mutex::default(), Arc::default(), RwLock::default());
-        let kept = OnceLock::new();
+        let kept = RwLock::default();
         Self(Arc::new(Shared { genesis, list, leaves, position, waiting, texts_due, needed, ahead, kept }))
     }
 
@@ -81,7 +82,8 @@ impl Applied {
 
     /// Calls `look` with the newest known roster.
     pub(crate) fn roster<R>(&self, look: impl FnOnce(&Roster) -> R) -> R {
-        self.furthest(|list| match self.0.kept.get() {
+        let kept = self.kept();
+        self.furthest(|list| match &kept {
             Some(kept) if kept.commands() > list.commands().size() => look(kept.roster()),
             _ => look(list.roster()),
         })
@@ -89,13 +91,25 @@ impl Applied {
 
     /// Uses a kept roster until the applied list is as new.
     pub(crate) fn remember(&self, kept: Arc<KeptRoster>) {
-        // It is set only once, at the start.
-        let _ = self.0.kept.set(kept);
+        let mut known = self.0.kept.write().unwrap_or_else(PoisonError::into_inner);
+        if known.as_ref().is_none_or(|known| known.commands() < kept.commands()) {
+            *known = Some(kept);
+        }
+    }
+
+    /// See [`Self::remember`].
+    pub(crate) fn kept(&self) -> Option<Arc<KeptRoster>> {
+        self.0.kept.read().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// Wakes the tasks that watch the roster.
+    pub(crate) fn wake(&self) {
+        self.0.position.send_modify(|_| {});
     }
 
     /// The roster of the applied list, to be kept in a file. `None` while the kept one is newer.
     pub(crate) fn to_keep(&self) -> Option<KeptRoster> {
-        let kept = self.0.kept.get().map_or(0, |kept| kept.commands());
+        let kept = self.kept().map_or(0, |kept| kept.commands());
         self.read(|list| (list.commands().size() >= kept).then(|| KeptRoster::of(list)))
     }
 
@@ -158,10 +172,7 @@ impl Applied {
 
     /// Whether exactly this command is a leaf already.
     pub(crate) fn holds(&self, checked: &Checked) -> bool {
-        self.read(|list| {
-            let leaf = list.accepted_at(checked.command().id());
-            leaf.and_then(|leaf| list.command_leaf(leaf)) == Some(checked.leaf_hash())
-        })
+        self.read(|list| list.holds(checked))
     }
 
     /// The keys against which commands are checked.
@@ -196,11 +207,25 @@ impl Applied {
         !self.waiting().is_empty()
     }
 
-    fn waiting(&self) -> MutexGuard<'_, HashMap<Hex32, Waiters>> {
+    fn waiting(&self) -> MutexGuard<'_, BTreeMap<Hex32, Waiters>> {
         self.0.waiting.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(crate) fn apply(&self, commands: &[(LogId, Option<Command>)]) -> io::Result<Vec<Outcome>> {
+    /// Drops the ids below a leaf, which the index has, and adds those that were found there.
+    pub(crate) fn exchange_ids(&self, indexed: u64, found: Vec<UsedId>) {
+        // After a panic, nothing is applied any more.
+        if let Ok(mut list) = self.0.list.write() {
+            list.drop_ids_below(indexed);
+            list.recall_ids(found);
+        }
+    }
+
+    /// Applies entries. `grown` sees the list after each new leaf.
+    pub(crate) fn apply(
+        &self,
+        commands: &[(LogId, Option<Command>)],
+        grown: impl Fn(&ListState),
+    ) -> io::Result<Vec<Outcome>> {
         // After a panic the list may be changed only in part, so it must not be used.
         let Ok(mut list) = self.0.list.write() else {
             return Err(io::Error::other("applying a command failed before: restart this node"));
@@ -221,10 +246,11 @@ impl Applied {
                 Ok(checked) => list.apply_checked(checked),
                 Err(refusal) => Err(refusal.clone()),
             };
+            list.ensure_known_rules().map_err(io::Error::other)?;
             if decided.as_ref().is_ok_and(|accepted| !accepted.repeated) {
                 leaves.push(log_id.index);
+                grown(&list);
             }
-            list.ensure_known_rules().map_err(io::Error::other)?;
             outcomes.push(Outcome::Decided(decided));
         }
         let applied = commands.last().map_or(0, |(log_id, _)| log_id.index + 1);
@@ -244,28 +270,26 @@ impl Applied {
     /// Replaces the list by a later one.
     pub(crate) fn replace(&self, list: ListState, applied: u64) {
         let position = Position::of(&list, applied);
-        let before = {
-            let mut current = self.0.list.write().unwrap_or_else(PoisonError::into_inner);
-            std::mem::replace(&mut *current, list).commands().size()
-        };
+        // The old list is freed after the lock is released.
+        let _old = std::mem::replace(&mut *self.0.list.write().unwrap_or_else(PoisonError::into_inner), list);
         self.0.position.send_replace(position);
-        self.tell_accepted(before);
+        self.tell_accepted();
     }
 
     /// Answers the callers that wait for a command in the snapshot. Refused commands are not in a snapshot, so their
     /// callers submit them again.
-    fn tell_accepted(&self, first: u64) {
+    fn tell_accepted(&self) {
         let mut waiting = self.waiting();
         if waiting.is_empty() {
             return;
         }
         self.read(|list| {
-            for leaf in first..list.commands().size() {
-                if let Some(waiters) = list.command_leaf(leaf).and_then(|hash| waiting.remove(&hash)) {
-                    let accepted = Accepted { leaf, command: waiters.command, events: Vec::new(), repeated: true };
-                    waiters.senders.into_iter().for_each(|sender| drop(sender.send(Ok(accepted.clone()))));
-                }
-            }
+            waiting.retain(|hash, waiters| {
+                let Some(used) = list.used_id(waiters.command).filter(|used| used.hash == *hash) else { return true };
+                let accepted = Accepted { leaf: used.leaf, command: used.id, events: Vec::new(), repeated: true };
+                waiters.senders.drain(..).for_each(|sender| drop(sender.send(Ok(accepted.clone()))));
+                false
+            });
         });
     }
 
@@ -310,14 +334,6 @@ impl Drop for Waiting {
             }
         }
     }
-}
-
-/// The texts that are to be erased after a command.
-pub(crate) fn erased_texts(events: &[Event]) -> impl Iterator<Item = Hex32> {
-    events.iter().filter_map(|event| match event {
-        Event::TextErased(digest) => Some(*digest),
-        _ => None,
-    })
 }
 
 #[cfg(test)]

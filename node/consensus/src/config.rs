@@ -11,7 +11,7 @@ use comity_identity::{SharedCredentials, SharedTrust};
 /// The configuration of consensus.
 #[derive(Debug, Clone)]
 pub struct ConsensusConfig {
-    /// The folder with `consensus.db`. It must be on a local disk.
+    /// The folder with `consensus.db` and the stored states. It must be on a local disk.
     pub folder: PathBuf,
     /// The federation's genesis.
     pub genesis: Arc<Genesis>,
@@ -24,6 +24,8 @@ pub struct ConsensusConfig {
     /// A verified list from a file. Its roster says which nodes to trust and to reach until this node has caught up. A recipient's node
     /// never catches up.
     pub bootstrap: Option<Arc<ListState>>,
+    /// The cosigned state in that file, if it has one. A node without commands fetches only the later ones before it takes part.
+    pub start_state: Option<Arc<ListState>>,
     /// The node's certificate, for connections to other nodes.
     pub credentials: SharedCredentials,
     /// The certificate authority of each member.

@@ -1,5 +1,6 @@
 //! This node's part in the replicated list.
 
+pub(crate) mod history;
 mod leaving;
 pub(crate) mod opening;
 pub(crate) mod status;
@@ -18,7 +19,7 @@ use tonic::transport::Channel;
 
 use crate::applied::{Applied, Position};
 use crate::boxed::boxed;
-use crate::config::Timing;
+use crate::config::{Timing, Tuning};
 use crate::list_age::{LeaderContact, QuorumAge};
 use crate::log_store::{AccessLogMark, LogStore, WitnessedHead};
 use crate::peers::Peers;
@@ -26,6 +27,7 @@ use crate::pool::Pool;
 use crate::pull::Puller;
 use crate::server::{PeerConsensus, Proposer};
 use crate::state_machine::Raft;
+use crate::stored_states::StoredStates;
 
 /// This node's part in the replicated list. Cheap to clone.
 ///
@@ -56,6 +58,8 @@ pub(crate) struct Inner {
     puller: Puller,
     service: PeerConsensus,
     pub(crate) timing: Timing,
+    tuning: Tuning,
+    pub(crate) states: StoredStates,
 }
 
 impl Consensus {
@@ -166,10 +170,10 @@ impl Consensus {
         }
     }
 
-    /// The envelope at a leaf of the command log.
+    /// The envelope at a leaf of the command log. Only an attestation is read from an archive.
     ///
     /// # Errors
-    /// The log cannot be read.
+    /// The log cannot be read, or a segment is missing: see [`crate::MissingSegment::of`].
     #[boxed]
     pub async fn envelope(&self, leaf: u64) -> io::Result<Option<Vec<u8>>> {
         Ok(self.envelopes(leaf, 1).await?.pop())
@@ -178,7 +182,7 @@ impl Consensus {
     /// The envelopes at the leaves from `first` on: at most `limit`, and at most some megabytes.
     ///
     /// # Errors
-    /// The log cannot be read.
+    /// The log cannot be read, or a segment is missing: see [`crate::MissingSegment::of`].
     #[boxed]
     pub async fn envelopes(&self, first: u64, limit: usize) -> io::Result<Vec<Vec<u8>>> {
         let Some(part) = &self.part else { return Ok(Vec::new()) };

@@ -1,11 +1,15 @@
 //! Cosigning the list: each node signs the roots that it computed itself. A position is agreed once enough members have signed it.
 //!
 //! INVARIANT: no node signs two roots of one size. A root is written to the disk before it is signed. If a peer has validly signed another
-//! root of a known size, the logs differ: both notes are kept, and the alarm stays on.
+//! root of a known size, the logs differ: both notes are kept, and the alarm stays on. The same holds for the digests of states and rosters.
 
+mod digests;
+mod signed;
+
+use std::collections::BTreeMap;
 use std::path::Path;
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
+use std::sync::{Arc, Mutex};
 
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
@@ -20,7 +24,9 @@ use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePool, SqlitePo
 use sqlx::{Connection as _, Row as _, Sqlite};
 use tokio::sync::watch;
 
+use self::signed::Recorded;
 use crate::boxed::boxed;
+use crate::digest::DigestKind;
 use crate::on_disk::ensure_on_disk;
 
 /// The checkpoints of both logs at one position.
@@ -84,6 +90,14 @@ pub enum CosignError {
         /// The root that it computes now.
         computed: Hex32,
     },
+    /// This node does not remember any more what it signed at that size.
+    #[error("{origin} at {size}: this node has forgotten what it signed there, and signs nothing")]
+    Pruned {
+        /// The origin of the log.
+        origin: String,
+        /// The size of the log.
+        size: u64,
+    },
     /// A member signed another root of a size that this node knows.
     #[error("{member} signed another root of {origin} at {size}: both checkpoints are kept as evidence")]
     Fork {
@@ -104,7 +118,11 @@ pub struct Cosigner {
     db: SqlitePool,
     agreed: watch::Sender<Option<Agreed>>,
     by_majority: watch::Sender<Option<SignedCheckpoint>>,
+    /// The newest digest of each kind that enough members have cosigned.
+    cosigned: Mutex<BTreeMap<DigestKind, SignedCheckpoint>>,
     alarm: AtomicBool,
+    /// How many roots were recorded since old ones were last deleted.
+    recorded: AtomicU32,
     /// Whether a write was started and may not be on the disk.
     unsettled: AtomicBool,
 }
@@ -113,6 +131,8 @@ const SCHEMA: &str = "
 CREATE TABLE IF NOT EXISTS signed (
     origin TEXT NOT NULL, size INTEGER NOT NULL, root BLOB NOT NULL, PRIMARY KEY (origin, size)
 ) WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS pruned (origin TEXT PRIMARY KEY, below INTEGER NOT NULL) WITHOUT ROWID;
+CREATE TABLE IF NOT EXISTS cosigned (kind TEXT PRIMARY KEY, note BLOB NOT NULL);
 CREATE TABLE IF NOT EXISTS agreed (
     id INTEGER PRIMARY KEY CHECK (id = 1), commands BLOB NOT NULL, public BLOB NOT NULL
 );
@@ -141,7 +161,24 @@ impl Cosigner {
         let evidence: i64 = sqlx::query("SELECT count(*) FROM fork_evidence").fetch_one(&db).await?.get(0);
         let (agreed, _) = watch::channel(None);
         let (by_majority, alarm) = (watch::Sender::new(None), AtomicBool::new(evidence > 0));
-        Ok(Self { own, key, db, agreed, by_majority, alarm, unsettled: AtomicBool::new(false) })
+        let (cosigned, recorded, unsettled) = (Mutex::default(), AtomicU32::new(0), AtomicBool::new(false));
+        let cosigner = Self { own, key, db, agreed, by_majority, cosigned, alarm, recorded, unsettled };
+        cosigner.prune().await;
+        Ok(cosigner)
+    }
+
+    /// Deletes old signed roots. After a failure, for example on a full disk, they stay until the next time.
+    async fn prune(&self) {
+        self.recorded.store(0, Ordering::Relaxed);
+        let pruned = async {
+            let mut db = self.writer().await?;
+            signed::prune(&mut db).await?;
+            self.written(db);
+            Ok::<(), sqlx::Error>(())
+        };
+        if let Err(error) = pruned.await {
+            tracing::warn!(%error, "old roots could not be deleted from checkpoints.db");
+        }
     }
 
     /// The only connection, for writing. [`Self::written`] must follow.
@@ -158,11 +195,12 @@ impl Cosigner {
         self.unsettled.store(false, Ordering::Release);
     }
 
-    /// Reads the last agreed position after a restart. `voters_at` returns the voters for a size of the command log.
+    /// Reads the last agreed position and the cosigned digests after a restart. `voters_at` returns the voters for a size of the command log.
     ///
     /// # Errors
     /// The file cannot be read.
     pub async fn restore(&self, voters_at: impl Fn(u64) -> Arc<Voters>) -> Result<(), CosignError> {
+        self.restore_digests(&voters_at).await?;
         let Some(row) = sqlx::query("SELECT commands, public FROM agreed").fetch_optional(&self.db).await? else {
             return Ok(());
         };
@@ -202,41 +240,41 @@ impl Cosigner {
     /// Signs heads that this node computed itself, after writing them to the disk.
     ///
     /// # Errors
-    /// This node signed another root of that size before, or the heads cannot be stored.
+    /// This node signed another root of that size before or has forgotten that size, or the heads cannot be stored.
     #[boxed]
     pub async fn sign(&self, mut heads: Heads, at: Timestamp) -> Result<Heads, CosignError> {
+        self.sign_notes(&mut [&mut heads.commands, &mut heads.public], at).await?;
+        Ok(heads)
+    }
+
+    /// Signs all notes or none.
+    async fn sign_notes(&self, notes: &mut [&mut SignedCheckpoint], at: Timestamp) -> Result<(), CosignError> {
         let mut db = self.writer().await?;
         let mut transaction = db.begin().await?;
-        for head in [&heads.commands.checkpoint, &heads.public.checkpoint] {
-            let size = i64::try_from(head.size).unwrap_or(i64::MAX);
-            sqlx::query("INSERT INTO signed (origin, size, root) VALUES ($1, $2, $3) ON CONFLICT DO NOTHING")
-                .bind(&head.origin)
-                .bind(size)
-                .bind(head.root.0.as_slice())
-                .execute(&mut *transaction)
-                .await?;
-            let row = sqlx::query("SELECT root FROM signed WHERE origin = $1 AND size = $2")
-                .bind(&head.origin)
-                .bind(size)
-                .fetch_one(&mut *transaction)
-                .await?;
-            let signed: Vec<u8> = row.get(0);
-            if signed != head.root.0 {
-                self.alarm.store(true, Ordering::Relaxed);
-                return Err(CosignError::OwnFork {
-                    origin: head.origin.clone(),
-                    size: head.size,
-                    signed: Hex32(signed.try_into().unwrap_or_default()),
-                    computed: head.root,
-                });
+        for note in notes.iter_mut() {
+            let Checkpoint { origin, size, root } = note.checkpoint.clone();
+            match signed::record(&mut transaction, &note.checkpoint).await? {
+                Recorded::New => {
+                    self.recorded.fetch_add(1, Ordering::Relaxed);
+                }
+                Recorded::Same => {}
+                Recorded::Other(signed) => {
+                    self.alarm.store(true, Ordering::Relaxed);
+                    return Err(CosignError::OwnFork { origin, size, signed, computed: root });
+                }
+                Recorded::Pruned => return Err(CosignError::Pruned { origin, size }),
             }
         }
         transaction.commit().await?;
         self.written(db);
         let name = Genesis::cosigner_name(&self.own.trust_domain);
-        heads.commands.cosign(&name, &self.key, at);
-        heads.public.cosign(&name, &self.key, at);
-        Ok(heads)
+        for note in notes {
+            note.cosign(&name, &self.key, at);
+        }
+        if self.recorded.load(Ordering::Relaxed) >= signed::KEPT_ROOTS {
+            self.prune().await;
+        }
+        Ok(())
     }
 
     /// Compares the heads that a member signed with those that this node computed for the same sizes, and adds its signatures.
@@ -251,21 +289,35 @@ impl Cosigner {
         member: MemberId,
         voter: &Voter,
     ) -> Result<(), CosignError> {
+        self.merge_note(&mut ours.commands, theirs.commands, member, voter).await?;
+        self.merge_note(&mut ours.public, theirs.public, member, voter).await
+    }
+
+    /// As [`Self::merge`], for one note.
+    ///
+    /// # Errors
+    /// The signature is wrong, or the member signed another root: a fork.
+    #[boxed]
+    pub async fn merge_note(
+        &self,
+        ours: &mut SignedCheckpoint,
+        mut theirs: SignedCheckpoint,
+        member: MemberId,
+        voter: &Voter,
+    ) -> Result<(), CosignError> {
         let name = Genesis::cosigner_name(&voter.trust_domain);
         let unsigned = |source| CosignError::Note { member, source };
         // A revoked key cannot cosign.
         let key = voter.node_key.ok_or_else(|| unsigned(InvalidCheckpoint::Unsigned(name.clone())))?;
-        for (ours, mut theirs) in [(&mut ours.commands, theirs.commands), (&mut ours.public, theirs.public)] {
-            theirs.verify_cosigner(&name, &key.0).map_err(unsigned)?;
-            theirs.retain_cosigner(&name, &key.0);
-            let (head, other) = (&ours.checkpoint, &theirs.checkpoint);
-            if head.origin == other.origin && head.size == other.size && head.root != other.root {
-                self.keep_evidence(ours, &theirs, member).await?;
-                let (origin, size) = (head.origin.clone(), head.size);
-                return Err(CosignError::Fork { member, origin, size });
-            }
-            ours.merge(&theirs);
+        theirs.verify_cosigner(&name, &key.0).map_err(unsigned)?;
+        theirs.retain_cosigner(&name, &key.0);
+        let (head, other) = (&ours.checkpoint, &theirs.checkpoint);
+        if head.origin == other.origin && head.size == other.size && head.root != other.root {
+            self.keep_evidence(ours, &theirs, member).await?;
+            let (origin, size) = (head.origin.clone(), head.size);
+            return Err(CosignError::Fork { member, origin, size });
         }
+        ours.merge(&theirs);
         Ok(())
     }
 

@@ -1,6 +1,7 @@
 use comity_core::testing::Federation;
 
 use super::*;
+use crate::digest::Digest;
 use crate::on_disk::testing::{Unsynced, log_bytes};
 
 fn at() -> Timestamp {
@@ -123,4 +124,86 @@ async fn a_root_cosigned_after_a_failed_sync_survives_a_power_cut() {
     let third = cosigner(left.path(), &federation, 0).await;
     let other = third.sign(at_size(3, 2), at()).await;
     assert!(matches!(other, Err(CosignError::OwnFork { size: 3, .. })), "{other:?}");
+}
+
+#[tokio::test]
+async fn old_roots_are_deleted_and_nothing_is_signed_below_them() {
+    let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
+    let at_size = |size, root| {
+        let mut heads = heads(&federation, root);
+        heads.commands.checkpoint.size = size;
+        heads.public.checkpoint.root = Hex32([1; 32]);
+        heads
+    };
+    let file_bytes = || std::fs::metadata(folder.path().join("checkpoints.db")).unwrap().len();
+    let first = cosigner(folder.path(), &federation, 0).await;
+    first.sign(at_size(0, 1), at()).await.unwrap();
+    let fill = sqlx::query(
+        "WITH RECURSIVE n(size) AS (SELECT 1 UNION ALL SELECT size + 1 FROM n WHERE size < 30000) \
+         INSERT INTO signed SELECT $1, size, $2 FROM n",
+    );
+    fill.bind(federation.genesis.command_log_origin()).bind([1_u8; 32].as_slice()).execute(&first.db).await.unwrap();
+    first.db.close().await;
+    let before = file_bytes();
+
+    let oldest = 30_001 - u64::from(signed::KEPT_ROOTS);
+    for _ in 0..2 {
+        let again = cosigner(folder.path(), &federation, 0).await;
+        assert!(file_bytes() < before / 4, "{} of {before}", file_bytes());
+        for root in [1, 2] {
+            assert!(matches!(again.sign(at_size(oldest - 1, root), at()).await, Err(CosignError::Pruned { .. })));
+        }
+        assert!(!again.fork_alarm());
+        again.sign(at_size(oldest, 1), at()).await.unwrap();
+        assert!(matches!(again.sign(at_size(oldest, 2), at()).await, Err(CosignError::OwnFork { .. })));
+        let other_public =
+            again.sign(Heads { commands: at_size(oldest, 1).commands, ..heads(&federation, 2) }, at()).await;
+        assert!(
+            matches!(other_public, Err(CosignError::OwnFork { size: 1, .. })),
+            "an origin with few roots keeps them"
+        );
+        again.db.close().await;
+    }
+}
+
+fn state_digest(federation: &Federation, size: u64, root: u8) -> Digest {
+    let checkpoint = Checkpoint { origin: federation.genesis.state_origin(), size, root: Hex32([root; 32]) };
+    Digest { checkpoint, voters: Arc::new(voters(federation)) }
+}
+
+#[tokio::test]
+async fn a_state_needs_more_cosigners_than_a_roster_and_the_newest_is_kept() {
+    let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(5));
+    let note = |size, cosigners: usize| {
+        let note =
+            federation.cosigned(state_digest(&federation, size, 1).checkpoint, &federation.voters()[..cosigners]);
+        SignedCheckpoint::from_bytes(note.as_bytes()).unwrap()
+    };
+    let (first, voters) = (cosigner(folder.path(), &federation, 0).await, voters(&federation));
+    assert!(!first.settle_digest(DigestKind::Roster, note(1, 2), &voters).await.unwrap());
+    assert!(first.settle_digest(DigestKind::Roster, note(1, 3), &voters).await.unwrap());
+    assert!(!first.settle_state(note(8_192, 3), &voters).await.unwrap());
+    assert_eq!(first.cosigned_state(), None);
+    for size in [8_192, 4_096] {
+        assert!(first.settle_state(note(size, 4), &voters).await.unwrap());
+    }
+    drop(first);
+    let again = cosigner(folder.path(), &federation, 0).await;
+    assert_eq!(again.cosigned_state(), Some(note(8_192, 4).in_order()));
+    assert_eq!(again.cosigned(DigestKind::Roster), Some(note(1, 3).in_order()));
+}
+
+#[tokio::test]
+async fn two_digests_of_one_size_raise_the_alarm() {
+    let (ours_at, theirs_at, federation) =
+        (tempfile::tempdir().unwrap(), tempfile::tempdir().unwrap(), Federation::new(3));
+    let (ours, theirs) =
+        (cosigner(ours_at.path(), &federation, 0).await, cosigner(theirs_at.path(), &federation, 1).await);
+    let mut note = ours.sign_digest(&state_digest(&federation, 4_096, 1), at()).await.unwrap();
+    let other = theirs.sign_digest(&state_digest(&federation, 4_096, 2), at()).await.unwrap();
+    let (member, voter) = voter(&federation, 1);
+    assert!(matches!(ours.merge_note(&mut note, other, member, &voter).await, Err(CosignError::Fork { .. })));
+    assert!(ours.fork_alarm() && note.signature_count() == 1);
+    let second = theirs.sign_digest(&state_digest(&federation, 4_096, 1), at()).await;
+    assert!(matches!(second, Err(CosignError::OwnFork { .. })), "{second:?}");
 }

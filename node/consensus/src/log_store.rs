@@ -1,14 +1,18 @@
 //! Stores Raft's vote and log, and the texts of commands, in one local SQLite file: `consensus.db`.
 //!
 //! One task writes everything that waits in one transaction, and answers after the sync, so that many commands share one sync. The newest
-//! entries are read from memory, the others from the file. The list itself is only in memory and is rebuilt from the log at the start,
-//! which saves a second sync for each command.
+//! entries are read from memory, the others from the file. The list itself is only in memory and is rebuilt from a stored state and
+//! the log at the start, which saves a second sync for each command.
 //!
 //! INVARIANT: every accepted envelope is kept. When the beginning of the log is purged, the envelopes that are leaves of the command log
-//! are moved to another table in the same transaction. A text can be erased without changing either. The file must never be restored from a
-//! copy, because an old vote or log can split the federation.
+//! are moved to another table in the same transaction, and later into archives. A text can be erased without changing any of them. The file
+//! must never be restored from a copy, because an old vote or log can split the federation.
 
+mod archive_rows;
+mod archives;
+mod archiving;
 mod commands;
+mod compact;
 mod leaves;
 mod mark;
 #[cfg(feature = "simulation")]
@@ -30,11 +34,12 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use comity_core::canonical::Hex32;
-use comity_core::list::{PublicText, Submission};
+use comity_core::list::{PublicText, SEGMENT_COMMANDS, Submission};
 use openraft::EntryPayload;
 use tokio::sync::{mpsc, oneshot};
 
 use crate::types::{Command, Entry, LogId};
+use archives::Archives;
 use leaves::Place;
 use reader::Reader;
 use recent::{Recent, entry_bytes};
@@ -64,6 +69,7 @@ struct Shared {
     writer: mpsc::Sender<Write>,
     state: Arc<Mutex<State>>,
     leaves: Leaves,
+    archives: Archives,
     /// The purged part when the log was opened.
     purged_before: Option<Purged>,
     /// How far the access log had been offered when the log was opened.
@@ -81,7 +87,8 @@ fn gone() -> io::Error {
 impl LogStore {
     /// Opens or creates `consensus.db` in a folder.
     pub(crate) async fn open(folder: PathBuf, owner: LogOwner) -> Result<Self, OpenLogError> {
-        let opened = open::open(folder, owner).await?;
+        let opened = open::open(folder.clone(), owner).await?;
+        let archives = Archives::new(folder, opened.archives);
         let (commands, first) = opened.purged.as_ref().map_or((0, 0), |purged| (purged.commands, purged.end()));
         let leaves = Leaves::above(commands, first);
         let state = Arc::new(Mutex::new(State {
@@ -99,7 +106,8 @@ impl LogStore {
         tokio::spawn(writer::run(run, queue));
         let (reader, purged_before, lock) = (Reader::File(opened.reader), opened.purged, Some(opened.lock));
         let (mark_before, witnessed_before) = (opened.mark, opened.witnessed);
-        let shared = Shared { reader, writer, state, leaves, purged_before, mark_before, witnessed_before, lock };
+        let shared =
+            Shared { reader, writer, state, leaves, archives, purged_before, mark_before, witnessed_before, lock };
         Ok(Self(Arc::new(shared)))
     }
 
@@ -113,8 +121,10 @@ impl LogStore {
         let state = Arc::new(Mutex::new(state));
         let (writer, queue) = mpsc::channel(QUEUE_MAX_WRITES);
         tokio::spawn(memory::run(disk.clone(), queue, Arc::clone(&state), leaves.clone()));
+        let archives = Archives::default();
         let (reader, mark_before, witnessed_before, lock) = (Reader::Memory(disk), None, Vec::new(), None);
-        let shared = Shared { reader, writer, state, leaves, purged_before, mark_before, witnessed_before, lock };
+        let shared =
+            Shared { reader, writer, state, leaves, archives, purged_before, mark_before, witnessed_before, lock };
         Self(Arc::new(shared))
     }
 
@@ -165,15 +175,15 @@ impl LogStore {
         state.committed.max(state.purged)
     }
 
-    /// The leaves of the command log from `first` on: at most `limit`, and none after `max_bytes` are reached.
+    /// The leaves of the command log from `first` on: at most `limit`, and none after `max_bytes` are reached. They may come from
+    /// archives.
     pub(crate) async fn commands(&self, first: u64, limit: usize, max_bytes: usize) -> io::Result<Vec<Submission>> {
         let (mut found, mut bytes, mut retries) = (Vec::new(), 0usize, 0u32);
         while found.len() < limit && bytes < max_bytes {
             let (next, rest) = (first + found.len() as u64, limit - found.len());
             let part = match self.0.leaves.place(next, rest) {
                 Place::Purged(count) => {
-                    let count = usize::try_from(count).unwrap_or(usize::MAX).min(rest);
-                    let (part, size) = self.0.reader.commands(next, count, max_bytes - bytes).await?;
+                    let (part, size) = self.read_purged(next, count.min(rest as u64), max_bytes - bytes).await?;
                     bytes = bytes.saturating_add(size);
                     part
                 }
@@ -201,6 +211,33 @@ impl LogStore {
         Ok(found)
     }
 
+    /// The first of `count` purged leaves from `first` on, and their size: up to `max_bytes` or the end of the segment, but at least one.
+    /// Those without a row come from the archive.
+    async fn read_purged(&self, first: u64, count: u64, max_bytes: usize) -> io::Result<(Vec<Submission>, usize)> {
+        let number = first / SEGMENT_COMMANDS;
+        let end = (first + count).min((number + 1) * SEGMENT_COMMANDS);
+        let (rows, end) = self.0.reader.commands(first..end, max_bytes).await?;
+        let archive = if (rows.len() as u64) < end - first { Some(self.0.archives.read(number).await?) } else { None };
+        let archived = |leaf: u64| archive.as_ref()?.envelopes().get((leaf % SEGMENT_COMMANDS) as usize).cloned();
+        let mut rows = rows.into_iter().peekable();
+        let (mut found, mut bytes) = (Vec::new(), 0usize);
+        for leaf in first..end {
+            let row = rows.next_if(|(at, _)| *at == leaf).map(|(_, submission)| submission);
+            // An archive was checked against its root, and a row was not.
+            let submission = match (archived(leaf), row) {
+                (Some(envelope), row) => Submission { envelope, public_text: row.and_then(|row| row.public_text) },
+                (None, Some(row)) => row,
+                (None, None) => break,
+            };
+            bytes = bytes.saturating_add(commands::size_bytes(&submission));
+            if !found.is_empty() && bytes > max_bytes {
+                return Ok((found, max_bytes));
+            }
+            found.push(submission);
+        }
+        Ok((found, bytes))
+    }
+
     /// Stores fetched commands of a snapshot, from leaf `first` on.
     pub(crate) async fn stage(&self, first: u64, commands: Vec<Command>) -> io::Result<()> {
         // The digests of large texts are computed here, so that the writer does not wait for them.
@@ -215,13 +252,17 @@ impl LogStore {
         self.written(Write::ClearStaged).await
     }
 
-    /// Installs a snapshot in one transaction. Its leaves from `staged_from` on were stored before.
+    /// Installs a snapshot in one transaction. Its leaves from `staged_from` on were stored before. If this node has fewer commands than
+    /// `staged_from`, that is the position of a state, and the segments before it are missing from now on.
     ///
     /// INVARIANT: the texts in `erased` are deleted in the same transaction, so that no text remains on a node that knows that it must be
     /// erased.
     pub(crate) async fn install(&self, snapshot: Purged, staged_from: u64, erased: Vec<Hex32>) -> io::Result<()> {
         lock(&self.0.state).erased.extend(&erased);
-        self.written(|done| Write::Install { snapshot, staged_from, erased, done }).await
+        let gap = archive_rows::gap(self.0.leaves.count(), staged_from);
+        self.written(|done| Write::Install { snapshot, staged_from, erased, done }).await?;
+        gap.for_each(|number| self.0.archives.set_missing(number));
+        Ok(())
     }
 
     /// The text with this digest, if it belongs to any command and was not erased.
@@ -402,6 +443,8 @@ fn take(entries: impl Iterator<Item = Entry>, max_bytes: usize) -> (Vec<Entry>, 
     (taken, bytes)
 }
 
+#[cfg(test)]
+mod archive_tests;
 #[cfg(test)]
 mod power_cut_tests;
 #[cfg(test)]

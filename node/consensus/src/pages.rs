@@ -1,5 +1,6 @@
 //! Sends the command log in pages, to nodes that lack a part of it.
 
+use std::io;
 use std::pin::Pin;
 use std::time::Duration;
 
@@ -11,7 +12,9 @@ use tonic::Status;
 
 use crate::applied::Applied;
 use crate::log_store::LogStore;
+use crate::old_roots;
 use crate::rejection::PeerRejection;
+use crate::segment::MissingSegment;
 use crate::wire::{self, BATCH_MAX_BYTES, MAX_ENTRIES};
 
 /// How many such streams there are at one time.
@@ -29,30 +32,41 @@ pub(crate) fn of(
     max: u64,
     permit: OwnedSemaphorePermit,
 ) -> Result<Pages, PeerRejection> {
-    let (commands, root) = applied.read(|list| {
-        (list.commands().size(), list.commands().root_at(first).filter(|_| first <= list.commands().size()))
-    });
-    let root = root.ok_or(PeerRejection::NoSuchLeaf { first, commands })?;
+    let commands = applied.read(|list| list.commands().size());
+    if first > commands {
+        return Err(PeerRejection::NoSuchLeaf { first, commands });
+    }
     let (end, until) = (first.saturating_add(max).min(commands), Instant::now() + STREAM_MAX_DURATION);
+    let applied = applied.clone();
     // The first page has the root of the log before it, even if it has no commands.
-    let pages = stream::try_unfold((first, Some(root), permit), move |(next, root, permit)| {
-        let log = log.clone();
+    let pages = stream::try_unfold((first, true, permit), move |(next, is_first, permit)| {
+        let (log, applied) = (log.clone(), applied.clone());
         async move {
-            if root.is_none() && (next >= end || Instant::now() > until) {
+            if !is_first && (next >= end || Instant::now() > until) {
                 return Ok(None);
             }
             let limit = usize::try_from(end - next).unwrap_or(usize::MAX).min(MAX_ENTRIES);
-            let found = log.commands(next, limit, BATCH_MAX_BYTES).await.map_err(PeerRejection::Log)?;
-            if found.is_empty() && root.is_none() {
-                return Ok(None);
-            }
+            let found = log.commands(next, limit, BATCH_MAX_BYTES).await.map_err(unreadable)?;
+            let root = match (is_first, found.as_slice()) {
+                (false, []) => return Ok(None),
+                (false, _) => None,
+                // A node that asks for one text needs no root, and gets the text even while the archive is missing.
+                (true, [only]) if max == 1 && only.public_text.is_some() => {
+                    old_roots::root_at(&log, &applied, first).await.ok().flatten()
+                }
+                (true, _) => old_roots::root_at(&log, &applied, first).await.map_err(unreadable)?,
+            };
             let page = v1::ReadCommandsResponse {
                 first_leaf: next,
                 commands: found.iter().map(wire::from_submission).collect(),
                 root_before: root.map(|root| root.0.to_vec()).unwrap_or_default(),
             };
-            Ok(Some((page, (next + found.len() as u64, None, permit))))
+            Ok(Some((page, (next + found.len() as u64, false, permit))))
         }
     });
     Ok(Box::pin(pages))
+}
+
+fn unreadable(error: io::Error) -> PeerRejection {
+    MissingSegment::of(&error).map_or(PeerRejection::Log(error), PeerRejection::SegmentMissing)
 }

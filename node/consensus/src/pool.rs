@@ -16,7 +16,7 @@ use openraft::EntryPayload;
 use tokio::time::Instant;
 
 use crate::applied::Applied;
-use crate::random::jitter;
+use crate::random::{self, jitter};
 use crate::rejection::PeerRejection;
 use crate::types::{Command, Outcome};
 use crate::verify;
@@ -35,6 +35,8 @@ const OVERDUE_AFTER: Duration = Duration::from_secs(3);
 /// How many commands are submitted again at one time, and the longest pause, in milliseconds.
 pub(crate) const RESUBMIT_MAX_COMMANDS: usize = 16;
 const RESUBMIT_MAX_MS: u64 = 60_000;
+/// About how many of the nodes that were sent a command submit it within the first pause. The others wait longer.
+const FIRST_RESUBMITTERS: u64 = 4;
 
 /// An undecided command.
 #[derive(Debug, Clone)]
@@ -113,7 +115,8 @@ impl Pool {
         let (leaf_hash, member, now) = (checked.leaf_hash(), checked.command().member(), Instant::now());
         let since_entry = applied.position().borrow().applied;
         let announce_at = (origin == Origin::Own).then(|| now + ANNOUNCE_AFTER);
-        let resubmit_at = now + Duration::from_millis(jitter(self.resubmit_ms));
+        let voters = applied.roster(|roster| roster.voters().len()) as u64;
+        let resubmit_at = now + Duration::from_millis(self.first_pause_ms(origin, voters));
         {
             let mut held = self.held();
             let of_member = held.of_member.get(&member).copied().unwrap_or_default();
@@ -133,6 +136,13 @@ impl Pool {
                 self.held().remove(leaf_hash);
             }
         }
+    }
+
+    /// The nodes of a large federation spread their attempts, so that a leader that is only slow does not get all of them at once.
+    fn first_pause_ms(&self, origin: Origin, voters: u64) -> u64 {
+        let turns = voters / FIRST_RESUBMITTERS;
+        let turn = if origin == Origin::Announced && turns > 1 { random::number() % turns } else { 0 };
+        jitter(self.resubmit_ms).saturating_add(self.resubmit_ms.saturating_mul(turn))
     }
 
     /// Reuses the checks of commands in the pool, so that the same commands in a message from the leader are not verified again.

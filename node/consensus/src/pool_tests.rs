@@ -70,3 +70,11 @@ async fn the_pool_keeps_only_new_checked_and_recent_commands() {
     pool.sweep(&later);
     assert!(pool.is_empty());
 }
+
+#[test]
+fn few_of_forty_nodes_resubmit_a_command_at_first() {
+    let pool = Pool::new(2_000);
+    let early = |origin, voters| (0..1_000).filter(|_| pool.first_pause_ms(origin, voters) <= 2_000).count();
+    assert_eq!((early(Origin::Own, 40), early(Origin::Announced, 7)), (1_000, 1_000));
+    assert!((20..250).contains(&early(Origin::Announced, 40)));
+}

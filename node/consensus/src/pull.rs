@@ -1,25 +1,29 @@
 //! Fetches the commands of a snapshot that this node lacks, and replays them before the snapshot is used.
 //!
 //! INVARIANT: a snapshot is only installed if replaying its signed commands on the applied list gives its size and root. After a broken
-//! connection, the fetched commands are kept and the rest is fetched.
+//! connection, the fetched commands are kept and the rest is fetched. A node without commands begins at the cosigned state of its
+//! invitation, if it has one.
 
 use std::io;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use comity_core::canonical::Hex32;
-use comity_core::list::Refusal;
+use comity_core::list::{ListState, Refusal};
 use comity_core::{KnownSync, MemberId};
 use comity_proto::v1;
 use tokio::sync::watch;
 use tokio::task::JoinHandle;
 
-use crate::applied::{Applied, erased_texts};
+use crate::applied::Applied;
+use crate::id_index::{BATCH_MAX_IDS, IdIndex};
 use crate::log_store::LogStore;
 use crate::peers::{CallError, Peers};
+use crate::random;
 use crate::sender::KnownSender;
-use crate::snapshot::{SnapshotData, Staged};
-use crate::types::{Command, Keys};
+use crate::snapshot::SnapshotData;
+use crate::staged::Staged;
+use crate::types::{Command, Keys, NodeId};
 use crate::verify;
 use crate::wire::{self, InvalidMessage};
 
@@ -29,6 +33,8 @@ const WAIT: Duration = Duration::from_secs(10);
 const PAGE_TIMEOUT: Duration = Duration::from_secs(15);
 /// How many leaves are asked for in one call.
 const CALL_MAX_LEAVES: u64 = 65_536;
+/// How many other nodes are asked for commands that the sender does not send.
+const MAX_OTHER_SOURCES: usize = 3;
 /// After how many leaves the progress is logged.
 const PROGRESS_LEAVES: u64 = 10_000;
 
@@ -61,6 +67,9 @@ pub(crate) enum PullError {
     /// Replaying the commands gives another root than the sender named.
     #[error("its {commands} commands replay to root {computed}, it says {claimed}")]
     OtherRoot { commands: u64, claimed: Hex32, computed: Hex32 },
+    /// The sender has not applied as much as the members had cosigned when this node was invited.
+    #[error("it has {commands} commands, and the cosigned state of this node's invitation has {state}")]
+    BeforeStart { commands: u64, state: u64 },
     /// The commands cannot be written to the disk.
     #[error("what is pulled cannot be kept: {0}")]
     Log(#[from] io::Error),
@@ -70,7 +79,7 @@ impl PullError {
     /// The reason for programs, in upper case. It never changes.
     pub(crate) fn reason(&self) -> &'static str {
         match self {
-            Self::Call(_) | Self::Broken { .. } | Self::Log(_) => "SNAPSHOT_NOT_PULLED",
+            Self::Call(_) | Self::Broken { .. } | Self::BeforeStart { .. } | Self::Log(_) => "SNAPSHOT_NOT_PULLED",
             Self::Invalid(_) | Self::OtherLeaf { .. } => "SNAPSHOT_INVALID",
             Self::OtherHistory { .. } => "SNAPSHOT_OTHER_HISTORY",
             Self::NotAccepted { .. } | Self::Repeated { .. } => "SNAPSHOT_FORGED",
@@ -80,7 +89,7 @@ impl PullError {
 
     /// Whether fetching the same snapshot again may succeed.
     pub(crate) fn is_passing(&self) -> bool {
-        matches!(self, Self::Call(_) | Self::Broken { .. } | Self::Log(_))
+        matches!(self, Self::Call(_) | Self::Broken { .. } | Self::BeforeStart { .. } | Self::Log(_))
     }
 }
 
@@ -100,6 +109,9 @@ struct Inner {
     applied: Applied,
     log: LogStore,
     peers: Peers,
+    ids: IdIndex,
+    /// The cosigned state of the invitation, if the applied list had no commands at the start.
+    start_state: Option<Arc<ListState>>,
     /// Fetched and replayed commands that are not installed yet. The task that fetches holds the lock.
     staged: tokio::sync::Mutex<Option<Staged>>,
     progress: watch::Sender<u64>,
@@ -122,9 +134,16 @@ impl Drop for Job {
 }
 
 impl Puller {
-    pub(crate) fn new(applied: Applied, log: LogStore, peers: Peers) -> Self {
-        let (staged, job) = (tokio::sync::Mutex::default(), Mutex::default());
-        Self(KnownSync::new(Inner { applied, log, peers, staged, progress: watch::Sender::default(), job }))
+    pub(crate) fn new(
+        applied: Applied,
+        log: LogStore,
+        peers: Peers,
+        ids: IdIndex,
+        start_state: Option<Arc<ListState>>,
+    ) -> Self {
+        let start_state = start_state.filter(|_| applied.read(|own| own.commands().size() == 0));
+        let (staged, progress, job) = (tokio::sync::Mutex::default(), watch::Sender::default(), Mutex::default());
+        Self(KnownSync::new(Inner { applied, log, peers, ids, start_state, staged, progress, job }))
     }
 
     /// Fetches the missing commands of `offered`, or starts to. Calling it again for the same snapshot continues. Another snapshot replaces
@@ -143,7 +162,11 @@ impl Puller {
             Some(result) => result?,
             None => return Ok(Pulled::SoFar(*self.0.progress.borrow())),
         }
-        let staged = self.0.staged.lock().await.take_if(|staged| offered.is_of(&staged.list));
+        let mut held = self.0.staged.lock().await;
+        let staged = held.take_if(|staged| offered.is_of(&staged.list));
+        if staged.is_some() {
+            self.0.ids.clear_fetched().await.map_err(|error| Arc::new(PullError::Log(error)))?;
+        }
         Ok(match staged {
             Some(staged) => Pulled::All(SnapshotData { staged: Some(Arc::new(staged)), ..offered.clone() }),
             // Another call is installing it.
@@ -210,9 +233,14 @@ impl Inner {
         };
         if result.as_ref().is_err_and(|problem| !problem.is_passing()) {
             *held = None;
-            self.log.clear_staged().await?;
+            self.clear().await?;
         }
         result
+    }
+
+    async fn clear(&self) -> io::Result<()> {
+        self.log.clear_staged().await?;
+        self.ids.clear_fetched().await
     }
 
     /// Fetches until all commands are there.
@@ -225,16 +253,25 @@ impl Inner {
         let staged = match held {
             Some(staged) => staged,
             None => {
-                self.log.clear_staged().await?;
-                held.insert(self.applied.read(Staged::on))
+                self.clear().await?;
+                held.insert(self.applied.read(|own| Staged::on(own, self.start_state.as_ref())))
             }
         };
+        if staged.start.is_some() && offered.commands < staged.from {
+            return Err(PullError::BeforeStart { commands: offered.commands, state: staged.from });
+        }
         let (peer, have) = (from.member, staged.size());
         tracing::info!(%peer, have, commands = offered.commands, "pulling a snapshot");
         while staged.size() < offered.commands {
             let before = staged.size();
-            self.call(from, offered, staged).await?;
+            let called = self.call(from.node, offered, staged).await;
+            if staged.size() > before || called.as_ref().is_err_and(|problem| !problem.is_passing()) {
+                called?;
+                continue;
+            }
+            self.call_others(from.node, offered, staged).await;
             if staged.size() == before {
+                called?;
                 return Err(PullError::Broken { commands: before, problem: "nothing came".into() });
             }
         }
@@ -245,17 +282,31 @@ impl Inner {
         Err(PullError::OtherRoot { commands, claimed, computed })
     }
 
+    /// Asks some other nodes for the next commands, because the sender may lack old segments. Any node may send them: the root of the
+    /// snapshot decides. They are chosen at random, so that one that lies is not asked every time.
+    async fn call_others(&self, sender: NodeId, offered: &SnapshotData, staged: &mut Staged) {
+        let mut others: Vec<NodeId> = self.peers.others().into_iter().filter(|node| *node != sender).collect();
+        others.sort_by_cached_key(|_| random::number());
+        let before = staged.size();
+        for node in others.into_iter().take(MAX_OTHER_SOURCES) {
+            if let Err(problem) = self.call(node, offered, staged).await {
+                tracing::debug!(node, %problem, "commands of a snapshot could not be read from another node");
+            }
+            if staged.size() > before {
+                return;
+            }
+        }
+    }
+
     /// Reads the pages of one call.
-    async fn call(&self, from: KnownSender, offered: &SnapshotData, staged: &mut Staged) -> Result<(), PullError> {
+    async fn call(&self, node: NodeId, offered: &SnapshotData, staged: &mut Staged) -> Result<(), PullError> {
         let first_leaf = staged.size();
         let max = (offered.commands - first_leaf).min(CALL_MAX_LEAVES);
         let message = v1::ReadCommandsRequest { sender: Some(self.peers.own().into()), first_leaf, max };
-        let mut pages =
-            self.peers
-                .call(from.node, PAGE_TIMEOUT, message, |mut client, request| async move {
-                    client.read_commands(request).await
-                })
-                .await?;
+        let mut pages = self
+            .peers
+            .call(node, PAGE_TIMEOUT, message, |mut client, request| async move { client.read_commands(request).await })
+            .await?;
         let mut root_due = true;
         loop {
             let broken = |problem: &str| PullError::Broken { commands: staged.size(), problem: problem.to_owned() };
@@ -291,24 +342,41 @@ impl Inner {
         let first = staged.size();
         commands.truncate(usize::try_from(offered.commands - first).unwrap_or(usize::MAX));
         verify::all(&Keys::of(&staged.list), commands.iter()).await;
+        if staged.list.needs_old_ids() {
+            self.recall_ids(staged, &commands).await?;
+        }
         // The rows are written before the list changes. If this is stopped in between, the same leaves are written again.
         self.log.stage(first, commands.clone()).await?;
         for command in &commands {
             let leaf = staged.size();
             let keys = Keys::of(&staged.list);
             let checked = command.check(&keys).map_err(Clone::clone);
-            let accepted = checked.and_then(|checked| staged.list.apply_checked(checked));
+            let accepted = checked.and_then(|checked| staged.apply(checked));
             let accepted = accepted.map_err(|refusal| PullError::NotAccepted { leaf, refusal })?;
             if accepted.repeated {
                 return Err(PullError::Repeated { leaf, earlier: accepted.leaf });
             }
-            staged.erased.extend(erased_texts(&accepted.events));
         }
         let commands = staged.size();
         if first / PROGRESS_LEAVES != commands / PROGRESS_LEAVES {
             tracing::info!(commands, of = offered.commands, "pulling a snapshot");
         }
         self.progress.send_replace(commands);
+        Ok(())
+    }
+
+    /// Moves ids out of memory if there are many, and gives the list what the files have about the ids of the next commands.
+    async fn recall_ids(&self, staged: &mut Staged, commands: &[Command]) -> io::Result<()> {
+        if staged.size() - staged.ids_moved_at >= BATCH_MAX_IDS {
+            self.ids.move_fetched(&mut staged.list).await?;
+            staged.ids_moved_at = staged.size();
+        }
+        let keys = Keys::of(&staged.list);
+        let checked = commands.iter().filter_map(|command| command.check(&keys).ok());
+        let ids: Vec<_> = checked.map(|checked| checked.command().id()).collect();
+        let mut found = self.ids.find(&self.log, staged.from, &ids).await?;
+        found.extend(self.ids.find_fetched(&ids).await?);
+        staged.list.recall_ids(found);
         Ok(())
     }
 }

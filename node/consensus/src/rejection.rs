@@ -9,8 +9,12 @@ use tonic::{Code, Status};
 use tonic_types::{ErrorDetails, StatusExt as _};
 
 use crate::pull::PullError;
+use crate::segment::MissingSegment;
 use crate::types::NodeId;
 use crate::wire::InvalidMessage;
+
+/// The reason with which a node that lacks old commands ends a stream of them.
+pub(crate) const SEGMENT_MISSING: &str = "SEGMENT_MISSING";
 
 /// Why a message from a peer is rejected.
 #[derive(Debug, thiserror::Error)]
@@ -61,6 +65,9 @@ pub(crate) enum PeerRejection {
     /// The requested leaves do not exist.
     #[error("leaf {first} was asked for, there are {commands}")]
     NoSuchLeaf { first: u64, commands: u64 },
+    /// This node lacks the requested leaves. Another node may have them.
+    #[error(transparent)]
+    SegmentMissing(MissingSegment),
     /// No quorum confirms that this node leads, so nothing can be read.
     #[error("no quorum confirmed in time that this node leads: {0}")]
     NoQuorum(String),
@@ -102,6 +109,7 @@ impl PeerRejection {
             Self::Refused(refusal) => refusal.reason(),
             Self::Snapshot { problem, .. } => problem.reason(),
             Self::NoSuchLeaf { .. } => "NO_SUCH_LEAF",
+            Self::SegmentMissing(_) => SEGMENT_MISSING,
             Self::NoQuorum(_) => "NO_QUORUM",
             Self::Busy { .. } => "BUSY",
             Self::TimedOut(_) => "NOT_COMMITTED_IN_TIME",
@@ -121,7 +129,7 @@ impl PeerRejection {
             Self::NoSuchLeaf { .. } => Code::OutOfRange,
             Self::Busy { .. } => Code::ResourceExhausted,
             Self::TimedOut(_) => Code::DeadlineExceeded,
-            Self::Stopped(_) | Self::NoQuorum(_) => Code::Unavailable,
+            Self::Stopped(_) | Self::NoQuorum(_) | Self::SegmentMissing(_) => Code::Unavailable,
             Self::Invalid(_)
             | Self::VoteNotCommitted(_)
             | Self::TermTooFar { .. }
@@ -135,7 +143,12 @@ impl PeerRejection {
     fn is_alarming(&self) -> bool {
         !matches!(
             self,
-            Self::Busy { .. } | Self::TimedOut(_) | Self::Refused(_) | Self::NoSuchLeaf { .. } | Self::NoQuorum(_)
+            Self::Busy { .. }
+                | Self::TimedOut(_)
+                | Self::Refused(_)
+                | Self::NoSuchLeaf { .. }
+                | Self::SegmentMissing(_)
+                | Self::NoQuorum(_)
         )
     }
 }

@@ -1,11 +1,11 @@
-//! Rosters from files: the one that a node keeps beside its log, and for a recipient's node, which has no log, the one of the list in its
-//! configuration.
+//! Rosters from outside the log: the one that a node keeps beside it, and for a recipient's node, which has no log, the one of the list in
+//! its configuration and those that members have cosigned.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use comity_core::list::ListState;
-use comity_core::roster::KeptRoster;
+use comity_core::roster::{KeptRoster, Roster};
 
 use crate::consensus::Consensus;
 
@@ -29,20 +29,32 @@ pub enum RosterRefused {
 }
 
 impl Consensus {
-    /// Uses the roster that this node kept beside its log, until its list is as new. This helps if the log is lost or old. To be called
-    /// before the first connection.
+    /// Uses a roster until the list is as new, unless a newer one is used already. At the start that is the one in the data folder, which
+    /// helps if the log is lost or old. A recipient's node also calls this with each roster that it has proven.
     pub fn remember_roster(&self, kept: Arc<KeptRoster>) {
         self.applied.remember(kept);
         self.applied.roster(|roster| self.peers.follow(roster, &BTreeSet::new()));
+        self.applied.wake();
     }
 
-    /// The roster of the applied list, to be kept beside the log. `None` while the kept one is newer.
+    /// The roster to be kept in the data folder. `None` while the kept one of a member is newer than its list. It may take some time.
     pub fn roster_to_keep(&self) -> Option<KeptRoster> {
-        self.applied.to_keep()
+        if self.observes() { Some(Arc::unwrap_or_clone(self.recipients_roster())) } else { self.applied.to_keep() }
     }
 
-    /// Uses the roster of a verified list from now on. Returns whether it is newer. It does nothing on a node that takes part, which has
-    /// its own list.
+    /// The roster in force on a recipient's node. It may take some time.
+    pub fn recipients_roster(&self) -> Arc<KeptRoster> {
+        self.kept_in_force().unwrap_or_else(|| Arc::new(self.applied.read(KeptRoster::for_recipients)))
+    }
+
+    /// The roster that is used in place of that of the applied list, because it is newer.
+    pub fn kept_in_force(&self) -> Option<Arc<KeptRoster>> {
+        let commands = self.applied.read(|list| list.commands().size());
+        self.applied.kept().filter(|kept| kept.commands() > commands)
+    }
+
+    /// Uses the roster of a verified list from now on, unless members have sent a later one. Returns whether the list is newer than the
+    /// last. It does nothing on a node that takes part, which has its own list.
     ///
     /// # Errors
     /// The list is older than the one in force, or this node's own keys would not fit.
@@ -54,11 +66,12 @@ impl Consensus {
         if found <= known {
             return if found == known { Ok(false) } else { Err(RosterRefused::Older { found, known }) };
         }
-        let keys = |list: &ListState| {
-            let standing = list.roster().get(self.member())?;
+        let keys = |roster: &Roster| {
+            let standing = roster.get(self.member())?;
             Some((standing.incarnation, standing.row.node_key, standing.row.decision_key))
         };
-        if self.applied.read(keys).is_some_and(|own| keys(&list) != Some(own)) {
+        let is_newest = self.applied.kept().is_none_or(|kept| kept.commands() <= found);
+        if is_newest && self.applied.roster(keys).is_some_and(|own| keys(list.roster()) != Some(own)) {
             return Err(RosterRefused::OtherKeys);
         }
         self.applied.replace(list, 0);

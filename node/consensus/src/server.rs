@@ -21,6 +21,7 @@ use crate::guard::{Guard, commands_of};
 use crate::list_age::LeaderContact;
 use crate::pages::{self, Pages};
 use crate::pool::Pool;
+use crate::proposals::Proposals;
 use crate::pull::{Pulled, Puller};
 use crate::read_index::{self, ReadIndex};
 use crate::rejection::PeerRejection;
@@ -52,11 +53,13 @@ pub(crate) enum Proposed {
 pub(crate) struct Proposer {
     raft: Raft,
     permits: Arc<Semaphore>,
+    /// The error says why Raft has stopped.
+    underway: Proposals<Result<Proposed, String>>,
 }
 
 impl Proposer {
     pub(crate) fn new(raft: Raft) -> Self {
-        Self { raft, permits: Arc::new(Semaphore::new(MAX_PROPOSALS)) }
+        Self { raft, permits: Arc::new(Semaphore::new(MAX_PROPOSALS)), underway: Proposals::new() }
     }
 
     fn permit(&self) -> Result<OwnedSemaphorePermit, PeerRejection> {
@@ -65,16 +68,22 @@ impl Proposer {
 
     /// Proposes a checked command.
     pub(crate) async fn propose(&self, command: Command, timeout: Duration) -> Result<Proposed, PeerRejection> {
-        let _permit = self.permit()?;
-        match tokio::time::timeout(timeout, self.raft.client_write(command)).await {
-            Err(_) => Err(PeerRejection::TimedOut(timeout.as_millis())),
-            Ok(Ok(response)) => Ok(Proposed::Committed(response.log_id().index)),
-            Ok(Err(RaftError::APIError(
-                ClientWriteError::ForwardToLeader(forward) | ClientWriteError::LogEntryDiscarded(forward),
-            ))) => Ok(Proposed::NotLeader(forward.leader_id)),
-            // The other errors are about memberships and conditions, which are not used here.
-            Ok(Err(RaftError::APIError(other))) => Err(PeerRejection::Stopped(other.to_string())),
-            Ok(Err(RaftError::Fatal(fatal))) => Err(PeerRejection::Stopped(fatal.to_string())),
+        let (permit, raft) = (self.permit()?, self.raft.clone());
+        let written = self.underway.join(command.leaf_hash(), async move {
+            let _permit = permit;
+            match raft.client_write(command).await {
+                Ok(response) => Ok(Proposed::Committed(response.log_id().index)),
+                Err(RaftError::APIError(
+                    ClientWriteError::ForwardToLeader(forward) | ClientWriteError::LogEntryDiscarded(forward),
+                )) => Ok(Proposed::NotLeader(forward.leader_id)),
+                // The other errors are about memberships and conditions, which are not used here.
+                Err(RaftError::APIError(other)) => Err(other.to_string()),
+                Err(RaftError::Fatal(fatal)) => Err(fatal.to_string()),
+            }
+        });
+        match tokio::time::timeout(timeout, written).await {
+            Ok(Some(proposed)) => proposed.map_err(PeerRejection::Stopped),
+            Ok(None) | Err(_) => Err(PeerRejection::TimedOut(timeout.as_millis())),
         }
     }
 }
@@ -273,8 +282,11 @@ impl ConsensusService for PeerConsensus {
     async fn announce(&self, request: Request<v1::AnnounceRequest>) -> Result<Response<v1::AnnounceResponse>, Status> {
         let sender = wire::sender(request.get_ref().sender.as_ref()).map_err(PeerRejection::from)?;
         self.0.guard.sender(request.extensions().get::<Peer>(), sender)?;
-        self.0.pool.take_announced(request.into_inner().commands, &self.0.applied).await?;
-        let commands = self.0.pool.overdue(Instant::now()).iter().map(wire::from_command).collect();
+        let announced = request.into_inner().commands;
+        // Only a leader reads the answer, and it asks with an empty message.
+        let overdue = if announced.is_empty() { self.0.pool.overdue(Instant::now()) } else { Vec::new() };
+        self.0.pool.take_announced(announced, &self.0.applied).await?;
+        let commands = overdue.iter().map(wire::from_command).collect();
         Ok(Response::new(v1::AnnounceResponse { commands }))
     }
 }
@@ -298,7 +310,7 @@ fn before_memberships(message: AppendRequest) -> Vec<AppendRequest> {
 
 /// How long a message that arrived too early waits for the one before it.
 const OVERTAKEN_TIMEOUT: Duration = Duration::from_secs(1);
-/// How long a new membership waits until everything committed before it is applied.
+/// How long a new membership or a snapshot waits until everything committed before it is applied.
 const APPLY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The permission to process entries. Only one message has it. Messages without entries do not need it.
@@ -366,11 +378,7 @@ impl Inner {
             AppendResponse::Success => {}
             refused => return Ok(Some(refused)),
         }
-        let mut position = self.applied.position();
-        let applied = position.wait_for(|position| position.applied >= due);
-        if !matches!(tokio::time::timeout(APPLY_TIMEOUT, applied).await, Ok(Ok(_))) {
-            return Err(PeerRejection::TimedOut(APPLY_TIMEOUT.as_millis()));
-        }
+        self.until_applied(due).await?;
         let current = self.current();
         let refused = match self.guard.membership(from, &current, proposed) {
             Err(refused) if self.applied.position().borrow().applied < entry.log_id.index => refused,
@@ -381,6 +389,16 @@ impl Inner {
         let since = self.applied.read(|list| list.commands().size());
         let list_after = self.list_after(entry.log_id.index).await?;
         self.guard.check_future_membership(from, Some(&list_after), since, &current, proposed).map(|()| None)
+    }
+
+    /// Waits until the entries before `end` are applied.
+    async fn until_applied(&self, end: u64) -> Result<(), PeerRejection> {
+        let mut position = self.applied.position();
+        let applied = position.wait_for(|position| position.applied >= end);
+        if !matches!(tokio::time::timeout(APPLY_TIMEOUT, applied).await, Ok(Ok(_))) {
+            return Err(PeerRejection::TimedOut(APPLY_TIMEOUT.as_millis()));
+        }
+        Ok(())
     }
 
     /// The list after all entries before `end` in this node's log.
@@ -436,6 +454,13 @@ impl Inner {
         let _placing = placing.write().await;
         let (vote, committed) = raft.with_raft_state(position).await.map_err(stopped)?;
         guard.snapshot(from, &offer, vote.leader_id.term, committed)?;
+        // The applied list may have grown while the commands were fetched. It does not after this wait, because no entries are placed.
+        if let Some(staged) = &data.staged {
+            self.until_applied(committed.map_or(0, |id| id.index + 1)).await?;
+            if !self.applied.read(|own| staged.goes_on_from(own)) {
+                return Ok(SnapshotAnswer::Pulling(since));
+            }
+        }
         let snapshot = Snapshot { meta: offer.meta(), snapshot: data };
         let answer = raft.install_full_snapshot(offer.vote, snapshot).await.map_err(stopped)?;
         Ok(SnapshotAnswer::Vote(answer.vote))

@@ -15,6 +15,7 @@ use crate::consensus::Consensus;
 use crate::consensus::opening::{NodeIdentity, OpenError};
 use crate::log_store::{LogOwner, LogStore};
 use crate::peers::Dial;
+use crate::stored_states::StoredStates;
 use crate::{random, votes_given};
 
 pub use crate::log_store::{DiskFaults, SimulatedDisk};
@@ -57,7 +58,7 @@ impl Consensus {
         let SimulatedConfig { disk, genesis, member, incarnation, bootstrap, dialler, timing, tuning } = config;
         let owner = LogOwner { federation: genesis.federation(), member, node: node_id(member, incarnation) };
         let log = LogStore::open_simulated(disk, owner);
-        let identity = NodeIdentity { genesis, member, incarnation, bootstrap };
-        Self::assemble(identity, timing, tuning, Dial::Simulated(dialler), log).await
+        let identity = NodeIdentity { genesis, member, incarnation, bootstrap, start_state: None };
+        Box::pin(Self::assemble(identity, timing, tuning, Dial::Simulated(dialler), log, StoredStates::default())).await
     }
 }

@@ -2,14 +2,15 @@
 //! number and the root over them. A node that lacks some fetches and replays them before it uses the snapshot.
 
 use std::io;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
 use comity_core::list::ListState;
 use openraft::BasicNode;
 use openraft::storage::RaftSnapshotBuilder;
 
-use crate::types::{NodeId, RaftLeaderId, SnapshotMeta, TypeConfig};
+use crate::staged::Staged;
+use crate::types::{NodeId, RaftLeaderId, TypeConfig};
 
 pub(crate) type Snapshot = openraft::storage::Snapshot<RaftLeaderId, NodeId, BasicNode, SnapshotData>;
 
@@ -22,34 +23,6 @@ pub(crate) struct SnapshotData {
     pub(crate) root: Hex32,
     /// The list after these commands, if this node had to fetch some.
     pub(crate) staged: Option<Arc<Staged>>,
-}
-
-/// A list that continues the applied one, replayed from fetched commands.
-#[derive(Debug, Clone)]
-pub(crate) struct Staged {
-    /// The first fetched leaf.
-    pub(crate) from: u64,
-    /// The list. Signatures and rules were checked.
-    pub(crate) list: ListState,
-    /// The texts that must be erased after these commands.
-    pub(crate) erased: Vec<Hex32>,
-}
-
-impl Staged {
-    /// A copy of the applied list, without fetched commands.
-    pub(crate) fn on(own: &ListState) -> Self {
-        Self { from: own.commands().size(), list: own.clone(), erased: Vec::new() }
-    }
-
-    /// The number of leaves in its command log.
-    pub(crate) fn size(&self) -> u64 {
-        self.list.commands().size()
-    }
-
-    /// Whether this list continues the applied one.
-    pub(crate) fn goes_on_from(&self, own: &ListState) -> bool {
-        self.list.commands().root_at(own.commands().size()) == Some(own.commands().root())
-    }
 }
 
 /// A snapshot does not continue the applied list.
@@ -88,41 +61,13 @@ impl SnapshotData {
     }
 }
 
-/// The latest snapshot. Clones share it. It is not kept over a restart, because openraft then makes a new one.
-#[derive(Clone, Default)]
-pub(crate) struct LatestSnapshot(Arc<Mutex<Option<Snapshot>>>);
-
-impl LatestSnapshot {
-    pub(crate) fn get(&self) -> Option<Snapshot> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
-    }
-
-    /// Keeps it, unless a later one is kept already.
-    pub(crate) fn set(&self, snapshot: Snapshot) {
-        let mut current = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        if current.as_ref().is_none_or(|current| current.meta.last_log_id <= snapshot.meta.last_log_id) {
-            *current = Some(snapshot);
-        }
-    }
-}
-
 /// Makes a snapshot. No data is copied, because the envelopes are kept anyway.
-pub(crate) struct SnapshotBuilder {
-    snapshot: Snapshot,
-    current: LatestSnapshot,
-}
-
-impl SnapshotBuilder {
-    pub(crate) fn new(meta: SnapshotMeta, data: SnapshotData, current: LatestSnapshot) -> Self {
-        Self { snapshot: Snapshot { meta, snapshot: data }, current }
-    }
-}
+pub(crate) struct SnapshotBuilder(pub(crate) Snapshot);
 
 impl RaftSnapshotBuilder<TypeConfig> for SnapshotBuilder {
     type SnapshotData = SnapshotData;
 
     async fn build_snapshot(&mut self) -> io::Result<Snapshot> {
-        self.current.set(self.snapshot.clone());
-        Ok(self.snapshot.clone())
+        Ok(self.0.clone())
     }
 }

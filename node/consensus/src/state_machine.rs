@@ -1,18 +1,21 @@
-//! Applies committed entries to the list, for openraft. The list is in memory, and rebuilt at the start from the purged commands and the
+//! Applies committed entries to the list, for openraft. The list is in memory, and rebuilt at the start from a stored state and the
 //! log.
 
 use std::io;
 
 use comity_core::canonical::Hex32;
+use comity_core::list::ListState;
 use futures::{Stream, StreamExt as _};
 use openraft::storage::{ApplyResponder, EntryResponder, RaftStateMachine};
 use openraft::{EntryPayload, OptionalSend};
 
-use crate::applied::{Applied, erased_texts};
+use crate::applied::Applied;
 use crate::log_store::{LogStore, Purged};
 use crate::pool::Pool;
-use crate::snapshot::{LatestSnapshot, Snapshot, SnapshotBuilder, SnapshotData, Staged};
-use crate::types::{Command, LogId, Outcome, SnapshotMeta, StoredMembership, TypeConfig};
+use crate::snapshot::{Snapshot, SnapshotBuilder, SnapshotData};
+use crate::staged::{Staged, erased_texts};
+use crate::stored_states::StoredStates;
+use crate::types::{Command, Keys, LogId, Outcome, SnapshotMeta, StoredMembership, TypeConfig};
 use crate::verify;
 
 /// Raft with this state machine.
@@ -37,7 +40,11 @@ pub(crate) struct StateMachine {
     pool: Pool,
     last: Option<LogId>,
     membership: StoredMembership,
-    snapshot: LatestSnapshot,
+    /// Whether openraft has made or installed a snapshot since the start.
+    has_snapshot: bool,
+    states: StoredStates,
+    /// The list has dropped the ids below this leaf.
+    ids_dropped: u64,
 }
 
 impl StateMachine {
@@ -47,7 +54,66 @@ impl StateMachine {
             Some(purged) => (Some(purged.last), purged.membership.clone()),
             None => (None, StoredMembership::default()),
         };
-        Self { applied, log, pool, last, membership, snapshot: LatestSnapshot::default() }
+        Self {
+            applied,
+            log,
+            pool,
+            last,
+            membership,
+            has_snapshot: false,
+            states: StoredStates::default(),
+            ids_dropped: 0,
+        }
+    }
+
+    /// Stores states, and moves old ids to the index.
+    pub(crate) fn with_states(self, states: StoredStates) -> Self {
+        Self { states, ..self }
+    }
+
+    /// Gives the list what the index has about the ids of the next commands, and frees the memory of the ids that the index has.
+    ///
+    /// INVARIANT: only this task drops ids, and only those that the index had before the search. So none is missed in both places.
+    async fn recall_ids(&mut self, keys: &Keys, commands: &[(LogId, Option<Command>)]) -> io::Result<()> {
+        let covered = self.states.ids().covered();
+        if covered == 0 || !self.applied.read(ListState::needs_old_ids) {
+            return Ok(());
+        }
+        let checked = commands.iter().filter_map(|(_, command)| command.as_ref()?.check(keys).ok());
+        let ids: Vec<_> = checked.map(|checked| checked.command().id()).collect();
+        let size = self.applied.read(|list| list.commands().size());
+        let found = Box::pin(self.states.ids().find(&self.log, size, &ids)).await?;
+        if covered != self.ids_dropped || !found.is_empty() {
+            self.applied.exchange_ids(covered, found);
+            self.ids_dropped = covered;
+        }
+        Ok(())
+    }
+
+    /// The snapshot of what is applied now.
+    fn snapshot(&self) -> Snapshot {
+        let meta = SnapshotMeta { last_log_id: self.last, last_membership: self.membership.clone() };
+        Snapshot { meta, snapshot: self.applied.read(SnapshotData::of) }
+    }
+
+    async fn install_staged(&mut self, snapshot: Purged, staged: Staged) -> io::Result<()> {
+        let Staged { from, list, erased, start, due, .. } = staged;
+        let (applied, commands, needs_old_ids) = (snapshot.last.index + 1, snapshot.commands, list.needs_old_ids());
+        // INVARIANT: the log has no gap before the state after it is stored. Otherwise this node could not restart.
+        if let Some(start) = start {
+            self.states.store(start).await?;
+        }
+        self.log.install(snapshot, from, erased).await?;
+        self.applied.replace(list, applied);
+        self.applied.texts_due().notify_one();
+        if let Some(due) = due {
+            self.states.store_or_warn(due).await;
+        }
+        // The new list lacks ids that only the file of fetched ids had.
+        if needs_old_ids {
+            self.states.ids().cover(&self.log, commands).await?;
+        }
+        Ok(())
     }
 }
 
@@ -81,8 +147,10 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
                 responders.push(responder);
             }
             // Signatures are verified before the list is locked. Commands that came through this node were checked already.
-            verify::all(&self.applied.keys(), commands.iter().filter_map(|(_, command)| command.as_ref())).await;
-            let outcomes = self.applied.apply(&commands)?;
+            let keys = self.applied.keys();
+            verify::all(&keys, commands.iter().filter_map(|(_, command)| command.as_ref())).await;
+            self.recall_ids(&keys, &commands).await?;
+            let outcomes = self.applied.apply(&commands, |list| self.states.take_if_due(list))?;
             self.last = commands.last().map(|(log_id, _)| *log_id).or(self.last);
             let known = commands.iter().zip(&outcomes);
             self.pool.decided(known.filter_map(|((_, command), outcome)| Some((command.as_ref()?, outcome))));
@@ -109,8 +177,8 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
     }
 
     async fn get_snapshot_builder(&mut self) -> SnapshotBuilder {
-        let meta = SnapshotMeta { last_log_id: self.last, last_membership: self.membership.clone() };
-        SnapshotBuilder::new(meta, self.applied.read(SnapshotData::of), self.snapshot.clone())
+        self.has_snapshot = true;
+        SnapshotBuilder(self.snapshot())
     }
 
     /// INVARIANT: installing a snapshot only adds to the applied list. The commands, the purged position and the membership are written in
@@ -120,11 +188,7 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         let (claim, staged) = self.applied.read(|own| data.list_on(own)).map_err(io::Error::other)?;
         let snapshot = Purged { last, commands: claim.commands, membership: meta.last_membership.clone() };
         match staged {
-            Some(Staged { from, list, erased }) => {
-                self.log.install(snapshot, from, erased).await?;
-                self.applied.replace(list, last.index + 1);
-                self.applied.texts_due().notify_one();
-            }
+            Some(staged) => Box::pin(self.install_staged(snapshot, staged)).await?,
             None => {
                 self.log.install(snapshot, claim.commands, Vec::new()).await?;
                 self.applied.moved(last.index + 1);
@@ -132,12 +196,13 @@ impl RaftStateMachine<TypeConfig> for StateMachine {
         }
         self.last = Some(last);
         self.membership = meta.last_membership.clone();
-        self.snapshot.set(Snapshot { meta: meta.clone(), snapshot: claim });
+        self.has_snapshot = true;
         Ok(())
     }
 
+    /// A leader offers what it has applied now. The last snapshot that it made may be older than the state with which a newcomer begins.
     async fn get_current_snapshot(&mut self) -> io::Result<Option<Snapshot>> {
-        Ok(self.snapshot.get())
+        Ok(self.has_snapshot.then(|| self.snapshot()))
     }
 }
 

@@ -1,6 +1,6 @@
 use std::sync::Arc;
 
-use comity_core::list::{Choice, ListState, Refusal};
+use comity_core::list::{Choice, Refusal};
 use comity_core::testing::{Federation, command_id, member};
 
 use super::*;
@@ -38,7 +38,10 @@ async fn refusals_are_reported_and_only_accepted_commands_become_leaves() {
         entry(4, command(yes.clone())),
         entry(5, command(yes)),
     ];
+    machine.get_snapshot_builder().await;
     machine.apply(futures::stream::iter(entries)).await.unwrap();
+    let offered = machine.get_current_snapshot().await.unwrap().unwrap();
+    assert_eq!(offered.snapshot.commands, 2, "a leader offers what it has applied now");
     assert_eq!(*applied.position().borrow(), Position { commands: 2, publications: 0, applied: 6 });
     assert_eq!(log.leaves().indexes(), [1, 4], "neither what is refused nor what is repeated has a leaf");
     assert!(matches!(waiting.decided().await, Some(Err(Refusal::NoSuchBallot(_)))));

@@ -87,11 +87,9 @@ impl Consensus {
         let checked = command.check(&keys).map_err(Clone::clone)?;
         let (id, leaf_hash) = (checked.command().id(), checked.leaf_hash());
         inner.applied.ensure_rules_know(&command)?;
-        // INVARIANT: each command id is used once. A command that is accepted already is answered without another entry in the log.
-        if let Some(leaf) =
-            inner.applied.read(|list| list.accepted_at(id).filter(|n| list.command_leaf(*n) == Some(leaf_hash)))
-        {
-            return Ok(Accepted { leaf, command: id, events: Vec::new(), repeated: true });
+        // INVARIANT: each command id is used once. A command that was accepted lately is answered without another entry in the log.
+        if let Some(used) = inner.applied.read(|list| list.used_id(id)).filter(|used| used.hash == leaf_hash) {
+            return Ok(Accepted { leaf: used.leaf, command: id, events: Vec::new(), repeated: true });
         }
         let permit = inner.submissions.try_acquire();
         let _permit = permit.map_err(|_| SubmitError::Busy { limit: Inner::MAX_SUBMISSIONS })?;

@@ -2,7 +2,7 @@
 //!
 //! A committed command may arrive without its text, because the text was erased. Only later commands show whether it was. A leader that
 //! lies could also leave out a text that is still needed. So a node asks all others for each missing text that was not erased, until one of
-//! them has it. The digest in the command proves that it is the right text.
+//! them has it. The digest in the command proves that it is the right text. A node that began at a state gets all older texts in this way.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -11,6 +11,7 @@ use comity_core::WeakKnownSync;
 use comity_core::canonical::Hex32;
 use comity_core::list::PublicText;
 use comity_proto::v1;
+use futures::future::join_all;
 
 use crate::consensus::Inner;
 use crate::peers::CallError;
@@ -23,8 +24,10 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 const RETRY_ELECTIONS: u32 = 6;
 /// How many election timeouts to wait first, because one of the next commands may erase the text.
 const DELAY_ELECTIONS: u32 = 2;
-/// How many texts are searched for at one time.
-const MAX_TEXTS: usize = 256;
+/// After how many texts that nobody has a search ends.
+const UNFOUND_MAX_TEXTS: usize = 256;
+/// How many texts are asked for at one time.
+const CONCURRENT_TEXTS: usize = 8;
 
 /// Searches for missing texts, at the start and whenever a command came without its text, until this node stops.
 pub(crate) async fn run(inner: WeakKnownSync<Inner>, election: Duration) {
@@ -57,28 +60,41 @@ impl Inner {
     async fn find_texts(&self, told: &mut BTreeSet<Hex32>) -> std::io::Result<usize> {
         let tabled: BTreeMap<Hex32, u64> =
             self.applied.read(|list| list.ballots().map(|ballot| (ballot.public_part, ballot.leaf)).collect());
-        let mut missing = self.log.without_text(tabled.keys().copied()).await?;
-        let all = missing.len();
-        missing.truncate(MAX_TEXTS);
-        let mut found = 0;
-        for digest in missing {
-            let Some(leaf) = tabled.get(&digest) else { continue };
-            match self.ask_for_text(digest, *leaf).await {
-                Some(text) => {
-                    self.log.keep_text(digest, text).await?;
-                    tracing::info!(leaf, "a text that did not come with its command was found");
+        let missing = self.log.without_text(tabled.keys().copied()).await?;
+        let mut missing: Vec<(u64, Hex32)> =
+            missing.into_iter().filter_map(|digest| Some((*tabled.get(&digest)?, digest))).collect();
+        // The newest first: open ballots need theirs soonest, and the other node reads each archive once.
+        missing.sort_unstable_by_key(|(leaf, _)| std::cmp::Reverse(*leaf));
+        let (mut found, mut unfound) = (0, 0);
+        for part in missing.chunks(CONCURRENT_TEXTS) {
+            if unfound >= UNFOUND_MAX_TEXTS || self.stopped().is_some() {
+                break;
+            }
+            let searches: Vec<_> = part.iter().map(|(leaf, digest)| self.find_text(*digest, *leaf)).collect();
+            for ((leaf, digest), is_found) in part.iter().zip(join_all(searches).await) {
+                if is_found? {
                     found += 1;
+                    continue;
                 }
-                None if told.insert(digest) => {
+                unfound += 1;
+                if told.insert(*digest) {
                     tracing::warn!(
                         leaf,
                         "a command came without its text, and nobody who was asked has that: they are asked again"
                     );
                 }
-                None => {}
             }
         }
-        Ok(all - found)
+        if found > 0 {
+            tracing::info!(texts = found, "texts that did not come with their commands were found");
+        }
+        Ok(missing.len() - found)
+    }
+
+    /// Asks for a text and stores it. Returns whether a node had it.
+    async fn find_text(&self, digest: Hex32, leaf: u64) -> std::io::Result<bool> {
+        let Some(text) = self.ask_for_text(digest, leaf).await else { return Ok(false) };
+        self.log.keep_text(digest, text).await.map(|()| true)
     }
 
     /// Asks the other nodes for the text beside a leaf.

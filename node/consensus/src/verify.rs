@@ -11,7 +11,8 @@ const INLINE_MAX: usize = 4;
 /// Larger commands are checked on another thread, because their text is parsed too.
 const INLINE_MAX_BYTES: usize = 16 * 1024;
 /// Asked once, because each answer reads several files of the kernel.
-static PROCESSORS: LazyLock<usize> = LazyLock::new(|| std::thread::available_parallelism().map_or(1, NonZero::get));
+pub(crate) static PROCESSORS: LazyLock<usize> =
+    LazyLock::new(|| std::thread::available_parallelism().map_or(1, NonZero::get));
 
 /// Checks the unchecked commands, on as many threads as there are processors. Each command remembers the result.
 pub(crate) async fn all<'a>(keys: &Keys, commands: impl Iterator<Item = &'a Command>) {

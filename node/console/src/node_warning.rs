@@ -26,11 +26,14 @@ texts! { struct Words {
     not_agreed: "Too few nodes confirm the agreed list: new decisions are not published, except annulments.", "Trop peu de nœuds confirment la liste commune : les nouvelles décisions ne sont pas publiées, sauf les annulations.";
     not_decided: "Too few nodes are reachable ({} of {}): nothing can be decided.", "Trop peu de nœuds sont joignables ({} sur {}) : rien ne peut être décidé.";
     list_time_ahead: "The states’ common clock is ahead, so ballots may close too soon.", "L’horloge commune des États est en avance : des scrutins peuvent être clos trop tôt.";
+    disk_full_soon: "The disk of your ministry’s node will be full soon. The node then answers nobody.", "Le disque du nœud de votre ministère sera bientôt plein. Le nœud ne répondra alors plus à personne.";
+    retention_failed: "Your ministry’s node cannot archive old entries of its access log. Nothing is lost.", "Le nœud de votre ministère ne peut pas archiver les anciennes entrées de son journal des accès. Rien n’est perdu.";
     list_stopped: "Your ministry’s node does not participate in the list until it is restarted: nothing can be decided here.", "Le nœud de votre ministère ne participe plus à la liste jusqu’à son redémarrage : rien ne peut y être décidé.";
     old_roster: "These partners have not confirmed the access log: {}. Your ministry’s node may know only their old addresses and keys.", "Ces partenaires n’ont pas confirmé le journal des accès : {}. Le nœud de votre ministère ne connaît peut-être que leurs anciennes adresses et clés.";
     keys_replaced: "The states have agreed on other keys for your ministry’s node, and refuse what it signs.", "Les États ont convenu d’autres clés pour le nœud de votre ministère, et refusent ce qu’il signe.";
     node_replaced: "Your ministry’s node has been replaced by another. What is shared here reaches nobody.", "Le nœud de votre ministère a été remplacé par un autre. Ce qui est partagé ici ne parvient à personne.";
     not_notified: "Notifications of pending tasks could not be sent.", "Les notifications de tâches en attente n’ont pas pu être envoyées.";
+    segments_missing: "The node is fetching old parts of the list’s log from other nodes ({} of {} are missing). Until it has them, older ballots may not open.", "Le nœud récupère d’anciennes parties du journal de la liste auprès d’autres nœuds (il en manque {} sur {}). D’ici là, les scrutins anciens peuvent ne pas s’ouvrir.";
     deleted_data: "Deleted data remains in a file of the node, because another program is reading it. Until it stops, no recall is answered with “destroyed”.", "Des données supprimées subsistent dans un fichier du nœud, car un autre programme le lit. D’ici là, aucun rappel ne reçoit la réponse « détruit ».";
     not_fetched: "{}: its changes cannot be fetched. What it has withdrawn or recalled meanwhile can still be read here.", "{} : ses modifications ne peuvent pas être récupérées. Ce que ce partenaire a retiré ou rappelé entre-temps reste lisible ici.";
     not_confirmed: "{}: no change has been confirmed since {}. It may still read what was withdrawn from it.", "{} : aucune modification n’a été confirmée depuis le {}. Ce partenaire peut encore lire ce qui lui a été retiré.";
@@ -84,6 +87,8 @@ fn in_words(language: Language, warning: &Warning) -> String {
             (words.not_decided, vec![reachable.to_string(), nodes.to_string()])
         }
         Warning::ListTimeAhead { .. } => (words.list_time_ahead, vec![]),
+        Warning::DiskFullSoon { .. } => (words.disk_full_soon, vec![]),
+        Warning::RetentionFailed { .. } => (words.retention_failed, vec![]),
         Warning::ListStopped { .. } => (words.list_stopped, vec![]),
         Warning::RosterOfGenesis { members } | Warning::RosterMayBeOld { members } => {
             (words.old_roster, vec![members.iter().map(name).collect::<Vec<_>>().join(", ")])
@@ -93,6 +98,9 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::NotNotified { .. } => (words.not_notified, vec![]),
         Warning::PolicyUndecided { group, parties } => {
             (words.policy_undecided, vec![group.to_string(), parties.iter().map(name).collect::<Vec<_>>().join(", ")])
+        }
+        Warning::SegmentsMissing { missing, segments } => {
+            (words.segments_missing, vec![missing.to_string(), segments.to_string()])
         }
         Warning::DeletedDataRemains => (words.deleted_data, vec![]),
         Warning::ChangesNotFetched { partner, .. } => (words.not_fetched, vec![name(partner)]),

@@ -89,6 +89,7 @@ const fn sentences(reason: Reason) -> [&'static str; 2] {
         Reason::AccessRecordTooLarge => ["This concerns too many records at once. Choose fewer.", "Ceci concerne trop de documents à la fois. Choisissez-en moins."],
         Reason::LeafArchived | Reason::LeavesArchived => ["This part of the access log is archived. Ask your administrator for the archive.", "Cette partie du journal des accès est archivée. Demandez l’archive à votre administrateur."],
         Reason::NotCleared => ["You are not cleared for this.", "Vous n’êtes pas habilité pour ceci."],
+        Reason::SegmentsMissing => ["Your node is still fetching the history of the list. Try again later.", "Votre nœud récupère encore l’historique de la liste. Réessayez plus tard."],
         Reason::NothingAgreed => ["The members’ nodes have not confirmed any version of the list yet.", "Les nœuds des membres n’ont encore confirmé aucune version de la liste."],
         Reason::Contradicts => ["This contradicts earlier decisions on which records are the same subject.", "Ceci contredit des décisions antérieures sur l’identité des personnes ou entités."],
         Reason::HardlyFollows => ["This file is older than the last import, or differs too much from it.", "Ce fichier est plus ancien que la dernière importation, ou en diffère trop."],

@@ -7,6 +7,7 @@ mod loss;
 mod origin;
 mod quorum;
 pub mod reconcile;
+pub mod routine;
 mod segment;
 pub mod witness;
 

@@ -4,8 +4,11 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::checkpoint::Checkpoint;
-use crate::list::{Authority, Choice, Decided, PublishedEvent, Submission};
+use crate::canonical::Hex32;
+use crate::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
+use crate::list::{Authority, Choice, Decided, Publication, PublishedEvent, Refusal, Submission};
+use crate::member::MemberId;
+use crate::merkle;
 use crate::testing::{Depth, Federation, History, MemberKeys, member, public_text, tries};
 
 /// A history with two entries, by FR and by DE. FR, DE and CA voted for both. Three of four are needed. AU voted against the second.
@@ -316,8 +319,7 @@ fn a_checkpoint_needs_enough_cosigners() {
     }
     let mut export = export(&history, Depth::Members);
     let few = ["FR", "DE"].map(member);
-    export.commands.as_mut().unwrap().checkpoint =
-        history.note(history.federation.genesis.command_log_origin(), history.state.commands(), &few);
+    export.commands.as_mut().unwrap().checkpoint = history.command_note(&few);
     assert_eq!(verify(&history, &export), Err(UnprovenExport::NotAgreed { log: "command", found: 2, needed: 3 }));
 }
 
@@ -349,7 +351,7 @@ fn a_cosignature_counts_for_its_key_name_and_log_alone() {
     assert!(matches!(error, UnprovenExport::Checkpoint(InvalidCheckpoint::BadSignature(_))), "{error}");
 
     // Another log of the same federation, and a log of another federation.
-    let commands = history.note(genesis.command_log_origin(), history.state.commands(), &everybody(&history));
+    let commands = history.command_note(&everybody(&history));
     let other = Federation::with(4, |d| d.name = "Another".into());
     let others = Checkpoint { origin: other.genesis.public_log_origin(), ..head.clone() };
     for note in [commands, federation.cosigned(others, &everybody(&history))] {

@@ -218,6 +218,16 @@ impl Genesis {
         format!("comity/{}/commands", self.federation)
     }
 
+    /// The name of the state in its notes. Their size is that of the command log, their root the digest of the state.
+    pub fn state_origin(&self) -> String {
+        format!("comity/{}/state", self.federation)
+    }
+
+    /// The name of the roster in its notes. Their size is the version of the roster, their root its digest.
+    pub fn roster_origin(&self) -> String {
+        format!("comity/{}/roster", self.federation)
+    }
+
     /// The name of the public log in its checkpoints.
     pub fn public_log_origin(&self) -> String {
         format!("comity/{}/public", self.federation)

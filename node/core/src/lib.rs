@@ -22,6 +22,7 @@ pub mod csv;
 pub mod delisting;
 pub mod designation;
 mod digest;
+pub mod disk_usage;
 pub mod document;
 mod document_version;
 pub mod dsse;

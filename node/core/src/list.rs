@@ -8,14 +8,18 @@ mod ballot;
 mod ballot_outcome;
 mod checked;
 pub(crate) mod command;
+mod command_log;
 mod entry;
 pub(crate) mod entry_id;
+mod erased_texts;
 mod heard;
 mod publication;
 mod refusal;
 mod reverse_silence;
 mod silence;
 mod state;
+mod stored_state;
+mod used_ids;
 mod verdict;
 
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
@@ -28,6 +32,7 @@ pub use command::{
     ReplacedKeys, RequireSignatures, Review, RevokeKeys, RevokePerson, RotateKeys, Statement, Submission, Table, Vote,
     Withdraw, public_part_digest,
 };
+pub use command_log::{CommandLog, SEGMENT_COMMANDS};
 pub use entry::{AttachedMeasure, Entry, EntryStatus};
 pub use entry_id::{EntryId, InvalidEntryId};
 pub use heard::{Attestation, Heard};
@@ -36,6 +41,8 @@ pub use refusal::Refusal;
 pub use reverse_silence::ReverseSilence;
 pub use silence::{Acknowledged, Clock, Hold as PlacedHold, HoldEnd, SilenceState};
 pub use state::{Accepted, Event, Evidence, ListState};
+pub use stored_state::InvalidState;
+pub use used_ids::UsedId;
 pub use verdict::Rejection;
 
 #[cfg(test)]

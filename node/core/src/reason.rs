@@ -114,6 +114,7 @@ reasons! {
     RulesTooOld = "RULES_TOO_OLD",
     RulesVersion = "RULES_VERSION",
     SamePerson = "SAME_PERSON",
+    SegmentsMissing = "SEGMENTS_MISSING",
     SignatureInvalid = "SIGNATURE_INVALID",
     SignatureMissing = "SIGNATURE_MISSING",
     TextMissing = "TEXT_MISSING",

@@ -96,7 +96,7 @@ pub const RPCS: &[Rpc] = &[
 
     Rpc::for_people("ListService/GetEntry", EVERYBODY, ["opened the entry", "ouverture de l’inscription"]).needs_list().reads_list(),
     Rpc::for_people("ListService/ListEntries", EVERYBODY, ["viewed the agreed list", "consultation de la liste commune"]).needs_list().reads_list(),
-    Rpc::for_people("ListService/GetListStatus", EVERYBODY, ["viewed the status of the agreed list", "consultation du statut de la liste commune"]).needs_list().reads_list(),
+    Rpc::for_people("ListService/GetListStatus", EVERYBODY, ["viewed the status of the agreed list", "consultation du statut de la liste commune"]).routine().needs_list().reads_list(),
     Rpc::for_people("ListService/ExportList", EVERYBODY, ["exported the agreed list", "exportation de la liste commune"]).needs_list().reads_list().stream(),
     Rpc::for_people("ListService/ListPublications", EVERYBODY, ["viewed the history of the agreed list", "consultation de l’historique de la liste commune"]).needs_list().reads_list(),
     Rpc::for_people("ListService/WatchList", EVERYBODY, ["followed the agreed list", "suivi de la liste commune"]).needs_list().stream(),
@@ -140,19 +140,21 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("AuditService/ListWitnessConflicts", AUDITORS, ["viewed conflicts in partners’ access logs", "consultation des conflits dans les journaux des partenaires"]),
     Rpc::for_people("AuditService/ExportAccessLog", AUDITORS, ["exported a part of the access log, with its proof", "exportation d’une partie du journal des accès, avec sa preuve"]).stream(),
 
-    Rpc::for_people("NodeService/GetNodeStatus", EVERYBODY, ["viewed the status of the node", "consultation du statut du nœud"]).before_serving(),
+    Rpc::for_people("NodeService/GetNodeStatus", EVERYBODY, ["viewed the status of the node", "consultation du statut du nœud"]).routine().before_serving(),
     Rpc::for_people("NodeService/DeclareLoss", ADMINS, ["requested to declare a loss", "demande de déclaration d’une perte"]).before_serving().repeatable(),
     Rpc::for_people("NodeService/ArchiveLog", ADMINS, ["archived old entries of the access log", "archivage d’anciennes entrées du journal des accès"]).repeatable(),
     Rpc::for_people("NodeService/StartUnconfirmed", ADMINS, ["started the node without confirmation", "mise en service du nœud sans confirmation"]).before_serving().repeatable(),
     Rpc::for_people("NodeService/RotateStoreKey", ADMINS, ["rotated the key of the store", "remplacement de la clé du stockage"]).repeatable(),
 
-    Rpc::for_nodes("PeerService/Exchange", ["exchanged records", "échange de documents"]),
-    Rpc::for_nodes("PeerService/FetchRecalls", ["fetched recalls", "récupération des rappels"]).when_suspended(),
+    Rpc::for_nodes("PeerService/Exchange", ["exchanged records", "échange de documents"]).routine(),
+    Rpc::for_nodes("PeerService/FetchRecalls", ["fetched recalls", "récupération des rappels"]).routine().when_suspended(),
     Rpc::for_nodes("PeerService/AnswerRecall", ["answered a recall", "réponse à un rappel"]).when_suspended(),
 
     Rpc::for_nodes("LineService/Greet", ["asked whether our node can be reached", "vérification que notre nœud est joignable"]).counted().before_serving(),
     Rpc::for_nodes("LineService/Relay", ["reached another state through our node", "connexion à un autre État par notre nœud"]).counted().stream(),
 
+    Rpc::for_nodes("CheckpointService/CosignDigest", ["asked us to cosign the state of the agreed list or the roster", "demande de cosignature de l’état de la liste commune ou de la liste des membres"]).counted().needs_list(),
+    Rpc::for_nodes("CheckpointService/GetRoster", ["asked for a newer roster", "demande d’une liste des membres plus récente"]).counted().needs_list().stream(),
     Rpc::for_nodes("CheckpointService/Cosign", ["asked us to cosign the agreed list", "demande de cosignature de la liste commune"]).counted().needs_list(),
 
     Rpc::for_nodes("WitnessService/AddCheckpoint", ["asked us to cosign its access log", "demande de cosignature de son journal des accès"]).counted().needs_list(),
@@ -194,8 +196,10 @@ impl Listener {
 pub enum Recording {
     /// A leaf for each call, durable before anything is answered.
     EachCall,
-    /// Counted, with a leaf when the connection ends: consensus and cosigning, which carry nothing secret.
+    /// Counted, with a leaf at fixed intervals: consensus and cosigning, which carry nothing secret.
     ByConnection,
+    /// Counted in the same way if it succeeds and touches nothing. Otherwise it gets a leaf like [`Self::EachCall`].
+    Routine,
 }
 
 /// One RPC.
@@ -298,6 +302,10 @@ impl Rpc {
 
     const fn counted(self) -> Self {
         Self { recording: Recording::ByConnection, ..self }
+    }
+
+    const fn routine(self) -> Self {
+        Self { recording: Recording::Routine, ..self }
     }
 
     const fn while_needed(self) -> Self {

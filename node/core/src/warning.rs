@@ -53,6 +53,10 @@ crate::code::codes! {
         },
         ListTimeAhead = "LIST_TIME_AHEAD" { ahead_s: i64 },
         ListStopped = "LIST_STOPPED" { cause: String },
+        /// `days` are whole days at the present growth.
+        DiskFullSoon = "DISK_FULL_SOON" { path: String, free_bytes: u64, days: u64 },
+        /// Old leaves or checkpoints of the access log could not be removed from the store.
+        RetentionFailed = "RETENTION_FAILED" { cause: String },
         /// The members did not answer, and this node knows them only from the genesis.
         RosterOfGenesis = "ROSTER_OF_GENESIS" { members: Vec<MemberId> },
         /// The members did not answer, and this node knows them only from its own files.
@@ -61,6 +65,8 @@ crate::code::codes! {
         NodeReplaced = "NODE_REPLACED" { member: MemberId, incarnation: u32, replaced_by: u32 },
         /// `person` is a role and a name, such as `approver/desk-2`.
         NotNotified = "NOT_TOLD" { person: String, others: usize, cause: String },
+        /// This node lacks `missing` of the complete segments of the command log, and fetches them.
+        SegmentsMissing = "SEGMENTS_MISSING" { missing: u64, segments: u64 },
         DeletedDataRemains = "DELETED_DATA_REMAINS",
         ChangesNotFetched = "CHANGES_NOT_FETCHED" { partner: MemberId, this_node_is_recipient: bool },
         ChangesNotConfirmed = "CHANGES_NOT_CONFIRMED" { partner: MemberId, since: Timestamp, partner_is_recipient: bool },

@@ -18,6 +18,7 @@ mod proofs;
 mod query;
 mod segments;
 mod state;
+mod superseded;
 pub(crate) mod types;
 mod verify;
 mod writer;

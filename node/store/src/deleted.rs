@@ -29,8 +29,8 @@ impl Database {
     }
 }
 
-/// It waits only briefly for readers, because nobody can write meanwhile.
-async fn empty_log(connection: &mut Connection) -> Result<(), StoreError> {
+/// It waits only briefly for readers, because nobody can write meanwhile. Do not cancel it.
+pub(crate) async fn empty_log(connection: &mut Connection) -> Result<(), StoreError> {
     query("PRAGMA busy_timeout = 100").execute(connection).await?;
     let moved = query("PRAGMA wal_checkpoint(TRUNCATE)").fetch_one(connection).await;
     query("PRAGMA busy_timeout = 10000").execute(connection).await?;

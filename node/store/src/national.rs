@@ -30,8 +30,9 @@ use crate::policies::Policies;
 use crate::recalls::{Recalls, ReceivedRecalls, received};
 use crate::records::Records;
 use crate::seal::{KeyFile, Sealer};
+use crate::space::Space;
 use crate::witness::Witness;
-use crate::{approvals, identity, rotation, schema, taken_back};
+use crate::{approvals, identity, incremental_vacuum, rotation, schema, taken_back};
 
 /// The national store. Clones share one store.
 #[derive(Debug, Clone)]
@@ -81,6 +82,26 @@ impl NationalStore {
         member: MemberId,
         federation: Hex32,
     ) -> Result<Self, OpenError> {
+        let store = Self::open_as_it_is(location, key_file.clone(), erasures.clone(), member, federation).await?;
+        // Only a store that has passed all checks is converted. Another one may be evidence.
+        match location {
+            StoreLocation::File(path) if store.space().needs_conversion().await.unwrap_or(false) => {
+                store.close().await;
+                incremental_vacuum::convert(path).await?;
+                Self::open_as_it_is(location, key_file, erasures, member, federation).await
+            }
+            _ => Ok(store),
+        }
+    }
+
+    #[boxed]
+    async fn open_as_it_is(
+        location: &StoreLocation,
+        key_file: KeyFile,
+        erasures: PathBuf,
+        member: MemberId,
+        federation: Hex32,
+    ) -> Result<Self, OpenError> {
         let last_write = erasures.with_file_name("last-write");
         let erasures = Erasures::at(erasures);
         let (lock, database) = match location {
@@ -124,6 +145,7 @@ impl NationalStore {
     async fn open_file(path: &Path) -> Result<(Option<Lock>, Database), OpenError> {
         let lock = Lock::take(path)?;
         create_private(path)?;
+        incremental_vacuum::prepare(path).await?;
         Ok((Some(lock), Database::open_file(path).await?))
     }
 
@@ -205,6 +227,10 @@ impl NationalStore {
 
     pub fn access_log(&self) -> &AccessLog {
         &self.inner.access_log
+    }
+
+    pub fn space(&self) -> Space {
+        Space::new(self.inner.database.clone())
     }
 
     /// Replaces the store's key while the store is in use. Returns how many records' keys were encrypted again.

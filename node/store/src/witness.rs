@@ -137,6 +137,22 @@ impl Witness {
         write.await
     }
 
+    /// Keeps two heads as evidence: one that another witness reported, and a later one that does not continue it.
+    #[boxed]
+    pub async fn keep_not_continued(
+        &self,
+        member: MemberId,
+        incarnation: u64,
+        heads: [SignedCheckpoint; 2],
+        at: Timestamp,
+    ) -> Result<(), StoreError> {
+        let why = Unwitnessed::NotContinued;
+        let write = self
+            .database
+            .write(move |c| Box::pin(async move { keep(c, member, incarnation, why, heads.each_ref(), at).await }));
+        write.await
+    }
+
     /// Stores a head that this node cosigned and does not have any more, because this store was restored. Returns whether it was stored.
     #[boxed]
     pub async fn recall(&self, member: MemberId, note: SignedCheckpoint, at: Timestamp) -> Result<bool, StoreError> {

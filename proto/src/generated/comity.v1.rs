@@ -3417,6 +3417,79 @@ pub struct CosignResponse {
     #[prost(bytes = "vec", tag = "2")]
     pub public_note: ::prost::alloc::vec::Vec<u8>,
 }
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CosignDigestRequest {
+    #[prost(bytes = "vec", tag = "1")]
+    pub federation: ::prost::alloc::vec::Vec<u8>,
+    #[prost(enumeration = "DigestKind", tag = "2")]
+    pub kind: i32,
+    #[prost(uint64, tag = "3")]
+    pub size: u64,
+    /// The caller's own signed note for that size. Empty if it had no vote then.
+    #[prost(bytes = "vec", tag = "4")]
+    pub note: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CosignDigestResponse {
+    /// A signed note. Empty if this node has no digest of that size, or had no vote then.
+    #[prost(bytes = "vec", tag = "1")]
+    pub note: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRosterRequest {
+    #[prost(bytes = "vec", tag = "1")]
+    pub federation: ::prost::alloc::vec::Vec<u8>,
+    /// The version of the roster that the caller has.
+    #[prost(uint64, tag = "2")]
+    pub known_version: u64,
+}
+/// The first message has the roster and its note. Each other one has a publication about members or rules, the oldest first.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRosterResponse {
+    /// `comity-kept-roster/1`.
+    #[prost(bytes = "vec", tag = "1")]
+    pub roster: ::prost::alloc::vec::Vec<u8>,
+    /// Cosigned by more than half of the roster's voting members.
+    #[prost(bytes = "vec", tag = "2")]
+    pub note: ::prost::alloc::vec::Vec<u8>,
+    /// The exact text of a leaf of the public log.
+    #[prost(string, tag = "3")]
+    pub publication: ::prost::alloc::string::String,
+    /// The signed envelopes that prove it, as in a public export.
+    #[prost(string, repeated, tag = "4")]
+    pub evidence: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum DigestKind {
+    Unspecified = 0,
+    /// The size is the number of commands. From version 3 of the rules on.
+    State = 1,
+    /// The size is the version of the roster.
+    Roster = 2,
+}
+impl DigestKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "DIGEST_KIND_UNSPECIFIED",
+            Self::State => "DIGEST_KIND_STATE",
+            Self::Roster => "DIGEST_KIND_ROSTER",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "DIGEST_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "DIGEST_KIND_STATE" => Some(Self::State),
+            "DIGEST_KIND_ROSTER" => Some(Self::Roster),
+            _ => None,
+        }
+    }
+}
 /// Generated client implementations.
 pub mod checkpoint_service_client {
     #![allow(
@@ -3531,6 +3604,56 @@ pub mod checkpoint_service_client {
                 .insert(GrpcMethod::new("comity.v1.CheckpointService", "Cosign"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Signs the digest of a state or of the roster, which the node computes itself.
+        pub async fn cosign_digest(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CosignDigestRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CosignDigestResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.CheckpointService/CosignDigest",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.CheckpointService", "CosignDigest"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// For recipients: the present roster with its proof. The stream is empty if the node has no newer one that is cosigned.
+        pub async fn get_roster(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetRosterRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::GetRosterResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.CheckpointService/GetRoster",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.CheckpointService", "GetRoster"));
+            self.inner.server_streaming(req, path, codec).await
+        }
     }
 }
 /// Generated server implementations.
@@ -3551,6 +3674,25 @@ pub mod checkpoint_service_server {
             &self,
             request: tonic::Request<super::CosignRequest>,
         ) -> std::result::Result<tonic::Response<super::CosignResponse>, tonic::Status>;
+        /// Signs the digest of a state or of the roster, which the node computes itself.
+        async fn cosign_digest(
+            &self,
+            request: tonic::Request<super::CosignDigestRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::CosignDigestResponse>,
+            tonic::Status,
+        >;
+        /// Server streaming response type for the GetRoster method.
+        type GetRosterStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::GetRosterResponse, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// For recipients: the present roster with its proof. The stream is empty if the node has no newer one that is cosigned.
+        async fn get_roster(
+            &self,
+            request: tonic::Request<super::GetRosterRequest>,
+        ) -> std::result::Result<tonic::Response<Self::GetRosterStream>, tonic::Status>;
     }
     /// Cosigning checkpoints of the list. Peer port.
     #[derive(Debug)]
@@ -3670,6 +3812,98 @@ pub mod checkpoint_service_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.CheckpointService/CosignDigest" => {
+                    #[allow(non_camel_case_types)]
+                    struct CosignDigestSvc<T: CheckpointService>(pub Arc<T>);
+                    impl<
+                        T: CheckpointService,
+                    > tonic::server::UnaryService<super::CosignDigestRequest>
+                    for CosignDigestSvc<T> {
+                        type Response = super::CosignDigestResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CosignDigestRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckpointService>::cosign_digest(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CosignDigestSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.CheckpointService/GetRoster" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetRosterSvc<T: CheckpointService>(pub Arc<T>);
+                    impl<
+                        T: CheckpointService,
+                    > tonic::server::ServerStreamingService<super::GetRosterRequest>
+                    for GetRosterSvc<T> {
+                        type Response = super::GetRosterResponse;
+                        type ResponseStream = T::GetRosterStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetRosterRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CheckpointService>::get_roster(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetRosterSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
                         Ok(res)
                     };
                     Box::pin(fut)
@@ -10001,7 +10235,11 @@ pub struct KindRule {
     pub rule: ::prost::alloc::string::String,
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct InviteRequest {}
+pub struct InviteRequest {
+    /// Whether a cosigned state may replace the commands before it. There is one only from version 3 of the rules on.
+    #[prost(bool, tag = "1")]
+    pub from_state: bool,
+}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct InviteResponse {
     #[prost(oneof = "invite_response::Part", tags = "1, 2")]
@@ -10162,7 +10400,7 @@ pub mod member_service_client {
                 .insert(GrpcMethod::new("comity.v1.MemberService", "ListMembers"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// What the administrator of a new member needs to join: the genesis and the list with all commands, in pieces. The list can be
+        /// What the administrator of a new member needs to join: the genesis and the list with its commands, in pieces. The list can be
         /// verified with the genesis. Compare the genesis's name with other members through a separate channel.
         pub async fn invite(
             &mut self,
@@ -10265,7 +10503,7 @@ pub mod member_service_server {
             >
             + std::marker::Send
             + 'static;
-        /// What the administrator of a new member needs to join: the genesis and the list with all commands, in pieces. The list can be
+        /// What the administrator of a new member needs to join: the genesis and the list with its commands, in pieces. The list can be
         /// verified with the genesis. Compare the genesis's name with other members through a separate channel.
         async fn invite(
             &self,
@@ -10714,6 +10952,47 @@ pub struct NodeStatus {
     /// Not set for a recipient.
     #[prost(message, optional, tag = "29")]
     pub quorum: ::core::option::Option<Quorum>,
+    /// Measured every five minutes. Only for administrators and for callers who may count records, because sizes tell something about them.
+    #[prost(message, repeated, tag = "30")]
+    pub disks: ::prost::alloc::vec::Vec<DiskUsage>,
+    /// Not set for a recipient.
+    #[prost(message, optional, tag = "31")]
+    pub history: ::core::option::Option<CommandHistory>,
+}
+/// The node's data on one disk, or in PostgreSQL.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DiskUsage {
+    /// The node's first folder or file on the disk. Unset for PostgreSQL.
+    #[prost(string, optional, tag = "1")]
+    pub path: ::core::option::Option<::prost::alloc::string::String>,
+    /// The size of the node's own data.
+    #[prost(uint64, tag = "2")]
+    pub bytes: u64,
+    /// Unset for PostgreSQL, and for a file system without a fixed size.
+    #[prost(uint64, optional, tag = "3")]
+    pub free_bytes: ::core::option::Option<u64>,
+    /// Unset until it was measured for a day.
+    #[prost(uint64, optional, tag = "4")]
+    pub growth_bytes_per_day: ::core::option::Option<u64>,
+    /// Over how many days the growth was measured.
+    #[prost(uint64, tag = "5")]
+    pub measured_days: u64,
+    /// Unset if the growth or the free space is unknown, or nothing grows.
+    #[prost(uint64, optional, tag = "6")]
+    pub full_in_days: ::core::option::Option<u64>,
+}
+/// The old commands of the list, in segments of 4,096.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CommandHistory {
+    /// How many complete segments the list has.
+    #[prost(uint64, tag = "1")]
+    pub segments: u64,
+    /// How many of them this node must still fetch from others.
+    #[prost(uint64, tag = "2")]
+    pub missing: u64,
+    /// The size of this node's archives of commands.
+    #[prost(uint64, tag = "3")]
+    pub archive_bytes: u64,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct NodeWarning {
@@ -17888,7 +18167,8 @@ pub struct AddCheckpointResponse {
     /// The note with this witness's cosignature. Empty if it does not cosign.
     #[prost(bytes = "vec", tag = "1")]
     pub cosigned: ::prost::alloc::vec::Vec<u8>,
-    /// If it does not cosign: the checkpoint that it cosigned and from which the log must continue. Empty if there is none.
+    /// If it does not cosign: the checkpoint from which the log must prove that it continues, which this or another witness has seen.
+    /// Empty if there is none.
     #[prost(bytes = "vec", tag = "2")]
     pub known: ::prost::alloc::vec::Vec<u8>,
 }
@@ -18066,8 +18346,8 @@ pub mod witness_service_client {
                 .insert(GrpcMethod::new("comity.v1.WitnessService", "GetWitnessed"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
-        /// Whether this node has cosigned another checkpoint of a log with the same size. A witness asks the others before it cosigns, so that a
-        /// log cannot show each witness a different history.
+        /// Whether this node has cosigned another checkpoint of a log with the same size. If not, the log must prove that it continues this
+        /// one. So a log cannot show each witness a different history.
         pub async fn compare_checkpoint(
             &mut self,
             request: impl tonic::IntoRequest<super::CompareCheckpointRequest>,
@@ -18125,8 +18405,8 @@ pub mod witness_service_server {
             tonic::Response<super::GetWitnessedResponse>,
             tonic::Status,
         >;
-        /// Whether this node has cosigned another checkpoint of a log with the same size. A witness asks the others before it cosigns, so that a
-        /// log cannot show each witness a different history.
+        /// Whether this node has cosigned another checkpoint of a log with the same size. If not, the log must prove that it continues this
+        /// one. So a log cannot show each witness a different history.
         async fn compare_checkpoint(
             &self,
             request: tonic::Request<super::CompareCheckpointRequest>,

@@ -7,4 +7,4 @@ mod need;
 mod wait;
 
 pub use need::{Need, need};
-pub use wait::{Condition, PATIENCE, try_wait_until_blocking, wait_until, wait_until_blocking};
+pub use wait::{Condition, PATIENCE, try_wait_until_blocking, wait_until, wait_until_blocking, wait_up_to};

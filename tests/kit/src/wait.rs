@@ -47,8 +47,17 @@ impl<T, E: Debug> Condition for Result<T, E> {
 /// # Panics
 ///
 /// After [`PATIENCE`], with `what` and the last result.
-pub async fn wait_until<C: Condition>(what: &str, mut check: impl AsyncFnMut() -> C) -> C::Value {
-    let mut wait = Wait::new(what, PATIENCE);
+pub async fn wait_until<C: Condition>(what: &str, check: impl AsyncFnMut() -> C) -> C::Value {
+    wait_up_to(PATIENCE, what, check).await
+}
+
+/// [`wait_until`] for work of the thorough run that takes longer than [`PATIENCE`].
+///
+/// # Panics
+///
+/// After `patience`, with `what` and the last result.
+pub async fn wait_up_to<C: Condition>(patience: Duration, what: &str, mut check: impl AsyncFnMut() -> C) -> C::Value {
+    let mut wait = Wait::new(what, patience);
     loop {
         let seen = match check().await.value() {
             Ok(value) => return value,

@@ -33,9 +33,12 @@ struct Options {
     /// Let machines crash as soon as they have voted
     #[arg(long, conflicts_with = "cuts")]
     crashes: bool,
-    /// Let the members go from version 1 of the rules to version 2
+    /// Let the members go from version 1 of the rules to the newest
     #[arg(long, conflicts_with_all = ["cuts", "crashes"])]
     versions: bool,
+    /// Use real distances, and keep a changing third of the members down
+    #[arg(long, conflicts_with_all = ["cuts", "crashes", "versions"])]
+    churn: bool,
     /// Switch a deliberate fault on, and stop at the first seed that finds it
     #[arg(long, value_name = "NAME")]
     fault: Option<Fault>,
@@ -90,6 +93,7 @@ fn run_all(options: &Options, first: u64, count: u64) -> Vec<(u64, Failure)> {
             (true, _) => plan.with_lasting_cuts(),
             (_, true) => plan.with_frequent_crashes(),
             _ if options.versions => plan.across_versions(),
+            _ if options.churn => plan.with_churn(),
             _ => plan,
         };
         plan.with_fault(options.fault).shown(options.trace)
@@ -116,10 +120,11 @@ fn describe(options: &Options, seed: u64, result: &Result<Report, Failure>, seco
             let cuts = if options.cuts { " --cuts" } else { "" };
             let crashes = if options.crashes { " --crashes" } else { "" };
             let versions = if options.versions { " --versions" } else { "" };
+            let churn = if options.churn { " --churn" } else { "" };
             let voters = if options.voters == 4 { String::new() } else { format!(" --voters {}", options.voters) };
             format!(
                 "seed {seed}: FAILED {failure}; {seconds:.1} s\n  again: cargo run --profile test -p comity-simulation \
-                 -F enabled --bin simulate -- --seed {seed}{voters}{cuts}{crashes}{versions}{fault} --trace"
+                 -F enabled --bin simulate -- --seed {seed}{voters}{cuts}{crashes}{versions}{churn}{fault} --trace"
             )
         }
     }

@@ -73,6 +73,9 @@ impl FaultInjector {
             return self.keep_cutting(sim, world);
         }
         self.next = now + Duration::from_millis(self.random.between(100, self.fault_gap_max_ms));
+        if world.borrow().plan.rates.churn {
+            return self.keep_a_third_down(sim, world);
+        }
         let machines = world.borrow().machines.len();
         let any = self.random.between(0, machines as u64 - 1) as usize;
         if self.will_lose_disk
@@ -106,6 +109,16 @@ impl FaultInjector {
                     *self.random.pick(&[Cut::Both, Cut::OneWay, Cut::Stalled, Cut::Refused]).unwrap_or(&Cut::Both);
                 self.cut(sim, world, (any, other), cut);
             }
+        }
+    }
+
+    /// Crashes random machines in place of those that have come back, each for some seconds.
+    fn keep_a_third_down(&mut self, sim: &mut Sim<'_>, world: &Shared) {
+        let machines = world.borrow().machines.len();
+        while self.down.len() < machines / 3 {
+            let machine = self.random.between(0, machines as u64 - 1) as usize;
+            self.crash(sim, world, machine);
+            self.down.insert(machine, sim.elapsed() + Duration::from_millis(self.random.between(2_000, 9_000)));
         }
     }
 

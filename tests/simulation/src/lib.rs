@@ -12,6 +12,7 @@
     reason = "a simulation that cannot go on has failed"
 )]
 
+mod cities;
 mod clients;
 mod clock;
 pub mod command_line;

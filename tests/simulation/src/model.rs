@@ -361,7 +361,7 @@ impl Model {
             DecidedBy::Silence(_) if ballot.count(Choice::No) > 0 => self.finish(id, End::Objection),
             DecidedBy::Silence(rule) => {
                 let all_delist = matches!(ballot.motion, Motion::Delist { .. }) && ballot.count(Choice::Yes) == all;
-                if ballot.version == 2 && all_delist && !ballot.held() && ballot.is_present_enough(rule) {
+                if ballot.version >= 2 && all_delist && !ballot.held() && ballot.is_present_enough(rule) {
                     self.adopt(id);
                 }
             }

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use comity_core::fault::Fault;
+use comity_core::list::ListState;
 use comity_core::rule::{BallotKind, Rule, Rules};
 
 use crate::random::SeededRandom;
@@ -48,6 +49,8 @@ pub(crate) struct FaultRates {
     /// Whether the only faults are permanent or repeated cuts of links, outside a majority whose members all reach one
     /// another.
     pub(crate) lasting_cuts: bool,
+    /// Whether the members are at real distances, and a changing third of their machines is down.
+    pub(crate) churn: bool,
     /// Whether machines crash for a moment as soon as they have voted in an election.
     pub(crate) crashes_voters: bool,
     /// How far a clock may be off, in seconds of wall time.
@@ -63,6 +66,8 @@ pub(crate) struct FaultRates {
     /// The share of ballots that a member ignores.
     pub(crate) ignored_percent: u64,
     pub(crate) rules: Rules,
+    /// The rules version of the genesis.
+    pub(crate) first_version: u32,
     /// Whether the members raise the rules version. Days then pass slowly enough that a node can be heard throughout
     /// one.
     pub(crate) raises_version: bool,
@@ -82,6 +87,7 @@ impl Plan {
             round_trip_max_ms: *random.pick(&[20, 400, 400]).unwrap_or(&400),
             fault_gap_max_ms: if rough { random.between(200, 900) } else { random.between(800, 4_000) },
             lasting_cuts: false,
+            churn: false,
             crashes_voters: false,
             skew_max_s: random.between(0, 3_600 * 48),
             liar: random.percent(70),
@@ -90,6 +96,7 @@ impl Plan {
             slowness: 1,
             ignored_percent: *random.pick(&[0, 15, 45]).unwrap_or(&0),
             rules: rules(&mut random),
+            first_version: 1,
             raises_version: false,
         };
         let plan = Self {
@@ -141,7 +148,7 @@ impl Plan {
         self
     }
 
-    /// The same seed, but the members go from version 1 of the rules to version 2 while ballots are open. Days pass so
+    /// The same seed, but the members go from version 1 of the rules to the newest while ballots are open. Days pass so
     /// slowly that a connected node is heard throughout each day.
     #[must_use]
     pub fn across_versions(mut self) -> Self {
@@ -156,6 +163,27 @@ impl Plan {
             self.rates.rules.set(kind, SHORT_SILENCE.parse().unwrap_or(Rule::Unanimity));
         }
         self.rates.rules.reverse_silence_days = 1;
+        self
+    }
+
+    /// The same seed, but at real distances, and with a third of the members down at any time. Seed 1 has the newest rules and the
+    /// shortest run; the next seeds try the other versions and longer runs.
+    #[must_use]
+    pub fn with_churn(mut self) -> Self {
+        let older = self.seed.saturating_sub(1) % u64::from(ListState::SUPPORTED_RULES);
+        self.fault_time = Duration::from_secs(10 * (1 + self.seed / 4 % 3));
+        self.rates = FaultRates {
+            crashes_once_in: 0,
+            fault_gap_max_ms: 500,
+            lasting_cuts: false,
+            churn: true,
+            skew_max_s: 3_600,
+            changes_membership: false,
+            first_version: ListState::SUPPORTED_RULES - u32::try_from(older).unwrap_or(0),
+            ..self.rates
+        };
+        // At these distances list time often leaps, so the last ballot could not be decided by silence.
+        self.rates.rules.set(BallotKind::List, "quorum(1/2)".parse().unwrap_or(Rule::Unanimity));
         self
     }
 

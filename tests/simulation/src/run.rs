@@ -13,6 +13,7 @@ use comity_core::list::{Ballot, BallotState, ListState};
 use comity_core::testing::{ballot_id, proposal_id, public_text};
 use turmoil::Sim;
 
+use crate::cities;
 use crate::history::History;
 use crate::injector::FaultInjector;
 use crate::invariants::Broken;
@@ -118,14 +119,18 @@ fn simulate(plan: &Plan) -> Result<Report, Failure> {
     runner.report(&sim)
 }
 
-/// Gives each link a latency from the seed. No message takes longer than half of the longest round trip.
+/// Gives each link a latency, from the seed or between real cities. No message takes longer than half of the longest round trip.
 fn set_latencies(sim: &Sim<'_>, world: &Shared, plan: &Plan) {
     let mut random = SeededRandom::new(plan.seed, "distances");
     let hosts: Vec<String> = world.borrow().machines.iter().map(Machine::host).collect();
     for (n, a) in hosts.iter().enumerate() {
-        for b in hosts.iter().skip(n + 1) {
-            let most_us = random.between(0, plan.rates.round_trip_max_ms * 500);
-            let least_us = most_us * random.between(50, 100) / 100;
+        for (m, b) in hosts.iter().enumerate().skip(n + 1) {
+            let (most_us, least_percent) = if plan.rates.churn {
+                (cities::round_trip_ms(n, m) * 500, 90)
+            } else {
+                (random.between(0, plan.rates.round_trip_max_ms * 500), random.between(50, 100))
+            };
+            let least_us = most_us * least_percent / 100;
             sim.set_link_latency(a.as_str(), b.as_str(), Duration::from_micros(least_us));
             sim.set_link_max_message_latency(a.as_str(), b.as_str(), Duration::from_micros(most_us));
         }

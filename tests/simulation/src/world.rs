@@ -87,14 +87,17 @@ impl Machine {
 
 impl World {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let federation = Federation::with(plan.voters, |document| document.rules = plan.rates.rules);
+        let federation = Federation::with(plan.voters, |document| {
+            document.rules = plan.rates.rules;
+            document.rules_version = plan.rates.first_version;
+        });
         let everybody = members(plan.machines());
         let network = Arc::new(Network::new(plan, &everybody));
         let mut random = SeededRandom::new(plan.seed, "machines");
         let created = federation.genesis.document().created.as_micros();
         let disk_faults =
             DiskFaults { sync_max_ms: plan.rates.sync_max_ms, crashes_once_in: plan.rates.crashes_once_in };
-        let rate = if plan.rates.raises_version { SLOW_RATE } else { RATE };
+        let rate = if plan.rates.raises_version || plan.rates.first_version > 1 { SLOW_RATE } else { RATE };
         let machine = |(n, member): (usize, MemberId)| {
             let most = plan.rates.skew_max_s.saturating_mul(1_000_000);
             let skew = i64::try_from(random.between(0, most * 2)).unwrap_or(0) - i64::try_from(most).unwrap_or(0);

@@ -80,9 +80,10 @@ fn a_seed_repeats_itself() {
     assert_ne!(traces[0], traces[1]);
 }
 
+/// The thorough run has 40 members: a seed takes minutes then, and does not repeat exactly.
 #[test]
-fn forty_members_complete_a_ballot() {
-    let report = run(&Plan::new(1, 40)).unwrap();
+fn members_decide_at_real_distances_while_a_third_comes_and_goes() {
+    let report = run(&Plan::new(1, 7).with_churn()).unwrap();
     assert!(report.entries > 0, "{report:?}");
 }
 
@@ -100,11 +101,11 @@ fn deliberate_faults_are_found() {
         // The search begins at the seed that found it last, which saves minutes.
         let first = match fault {
             Fault::CountTheUnheard | Fault::HearTheExpelled | Fault::KeepVotesOfTheExpelled => 6,
-            Fault::ApplyTwice => 8,
+            Fault::ApplyTwice => 11,
             Fault::OnePersonIsEnough => 12,
             Fault::HoldsHoldNothing => 15,
             Fault::ForgetVote => 38,
-            Fault::AnswerBeforeSync => 57,
+            Fault::AnswerBeforeSync => 100,
             _ => 1,
         };
         let search = |seeds| run_seeds(seeds, |seed| plan(seed).with_fault(Some(*fault)), true, |_, _, _| {});

@@ -22,15 +22,10 @@ use super::report::{Row, note};
 use crate::Problem;
 use crate::connection::leader;
 use crate::drafts::draft_many;
-use crate::federation::{lay_out, plan};
+use crate::federation::{FORTY, lay_out, plan};
 use crate::reader::Reader;
 use crate::staff::Staff;
 
-const MEMBERS: [&str; 40] = [
-    "FR", "DE", "CA", "AU", "JP", "AL", "AT", "BE", "BG", "CH", "CI", "CY", "CZ", "DK", "EE", "ES", "FI", "GB", "GH",
-    "GR", "HR", "HU", "IE", "IT", "KR", "KW", "LT", "LU", "LV", "MA", "MX", "NL", "NO", "NZ", "PL", "PT", "RO", "SE",
-    "SN", "US",
-];
 /// The round trips if no case is named, in milliseconds.
 const CASES: [u64; 2] = [0, 300];
 const ROUND_TRIP_MAX_MS: u64 = 1_000;
@@ -51,7 +46,7 @@ pub(super) struct BatchOptions {
     )]
     items: usize,
     /// How many members take part, 2 to 40
-    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(2..=MEMBERS.len() as u64))]
+    #[arg(long, value_name = "N", default_value_t = 5, value_parser = clap::builder::RangedU64ValueParser::<usize>::new().range(2..=FORTY.len() as u64))]
     members: usize,
 }
 
@@ -75,7 +70,7 @@ pub(super) async fn run(batch: &BatchOptions) -> Result<Vec<Row>, Problem> {
 
 async fn measure(batch: &BatchOptions, round_trip_ms: Option<u64>) -> Result<Vec<Row>, Problem> {
     let folder = tempfile::tempdir()?;
-    let members: Vec<&str> = MEMBERS.into_iter().take(batch.members).collect();
+    let members: Vec<&str> = FORTY.into_iter().take(batch.members).collect();
     let plan = Plan { settings: String::new(), ..plan(&members, "unanimity")? };
     let mut federation = lay_out(folder.path(), &plan, std::env::current_exe()?)?;
     let _net = match round_trip_ms {

@@ -113,8 +113,7 @@ async fn listed(federation: &mut Federation, entries: u64, has_earlier: bool) ->
 
 /// Loads the entries, and lists a few more by ballots.
 async fn loaded(federation: &mut Federation, entries: u64, has_earlier: bool) -> Result<Vec<Row>, Problem> {
-    let hosts: Vec<usize> = early().collect();
-    fixture::load(federation, &hosts, entries).await?;
+    fixture::load(federation, LATE, entries).await?;
     note(&format!("list-grow: {entries} entries, the nodes start"));
     start_early(federation).await?;
     let taken = grow(federation, UPON_FIXTURE).await?;

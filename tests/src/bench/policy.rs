@@ -44,7 +44,7 @@ pub(super) async fn run(options: &PolicyOptions) -> Result<(Vec<Row>, Vec<String
     if wanted(Case::One) {
         let million = options.million.then_some(1_000_000);
         for records in [10_000, 100_000].into_iter().chain(million) {
-            let (row, line) = changes::one(records).await?;
+            let (row, line) = Box::pin(changes::one(records)).await?;
             rows.push(row);
             lines.push(line);
         }

@@ -21,7 +21,7 @@ pub(super) fn cpu_seconds(pid: u32) -> f64 {
 }
 
 /// The highest memory of a process so far, in MiB.
-pub(super) fn peak_rss_mib(pid: u32) -> f64 {
+pub fn peak_rss_mib(pid: u32) -> f64 {
     memory_mib(pid, "VmHWM:")
 }
 
@@ -63,7 +63,8 @@ impl WatchedProcess {
     }
 }
 
-fn bytes_under(folder: &Path, prefix: &str) -> u64 {
+/// The size of the files in a folder whose names begin with `prefix`, also in folders below.
+pub(super) fn bytes_under(folder: &Path, prefix: &str) -> u64 {
     let files = fs::read_dir(folder).into_iter().flatten().flatten();
     let files = files.filter(|file| file.file_name().to_string_lossy().starts_with(prefix));
     let sizes = files.map(|file| match file.metadata() {

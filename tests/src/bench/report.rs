@@ -45,7 +45,17 @@ pub(super) fn percentile(sorted: &[u64], share: f64) -> u64 {
 /// # Errors
 /// The file or stream cannot be written.
 pub(super) fn write(rows: &[Row], lines: &[String], json: Option<&Path>) -> std::io::Result<()> {
-    let mut table = table(rows).to_string();
+    write_with_table(&table(rows), rows, lines, json)
+}
+
+/// As [`write()`], for rows with other columns.
+pub(super) fn write_with_table(
+    table: &Table,
+    rows: &[impl Serialize],
+    lines: &[String],
+    json: Option<&Path>,
+) -> std::io::Result<()> {
+    let mut table = table.to_string();
     for line in lines {
         table.push('\n');
         table.push_str(line);
@@ -68,21 +78,9 @@ pub(super) fn write(rows: &[Row], lines: &[String], json: Option<&Path>) -> std:
 }
 
 fn table(rows: &[Row]) -> Table {
-    let mut table = Table::new();
-    table.load_style(presets::NOTHING);
-    table.set_header([
-        "bench",
-        "case",
-        "per second",
-        "p50 ms",
-        "p99 ms",
-        "cpu us/op",
-        "node MiB",
-        "disk MiB",
-        "operations",
-    ]);
-    for row in rows {
-        table.add_row([
+    let header = ["bench", "case", "per second", "p50 ms", "p99 ms", "cpu us/op", "node MiB", "disk MiB", "operations"];
+    let cells = rows.iter().map(|row| {
+        [
             row.bench.to_owned(),
             row.case.clone(),
             format!("{:.0}", row.per_s),
@@ -92,8 +90,17 @@ fn table(rows: &[Row]) -> Table {
             format!("{:.0}", row.rss_mb),
             format!("{:.0}", row.disk_mb),
             row.operations.to_string(),
-        ]);
-    }
+        ]
+    });
+    aligned_table(header, cells)
+}
+
+/// A table with two columns of words, and then numbers.
+pub(super) fn aligned_table<const N: usize>(header: [&str; N], rows: impl Iterator<Item = [String; N]>) -> Table {
+    let mut table = Table::new();
+    table.load_style(presets::NOTHING);
+    table.set_header(header);
+    table.add_rows(rows);
     for column in table.column_iter_mut().skip(2) {
         column.set_cell_alignment(CellAlignment::Right);
     }

@@ -1,11 +1,14 @@
 //! Old leaves are archived in files with their proofs. The rest of the log in the store can still be verified.
 
+use std::io::Write as _;
 use std::time::Duration;
 
 use crate::support::{PATIENCE, Setup};
 use comity_cli::Exit;
 use comity_core::Role;
 use comity_testkit::wait_until;
+use flate2::Compression;
+use flate2::write::GzEncoder;
 
 const SETTINGS: &str = "[access_log]\ncheckpoint_interval_s = 1\narchive_after_days = 0\n";
 
@@ -64,6 +67,23 @@ async fn old_leaves_are_archived_in_verifiable_files() {
     assert_eq!(found["records"], leaves["records"], "{found}");
     let saw = setup.ok("FR", Role::Auditor, &["audit", "who-saw", &draft, "--in", &path]).await;
     assert!(saw.to_string().contains("operator/desk-1"), "{saw}");
+    // A compressed file is read in the same way, and a folder stands for its files.
+    let folder = setup.file_at("archives");
+    std::fs::create_dir(&folder).unwrap();
+    let (compressed, bytes) = (folder.join("first.bundle.gz"), gzip(&std::fs::read(&path).unwrap()));
+    let (folder, compressed) = (folder.to_str().unwrap(), compressed.to_str().unwrap());
+    let search = ["audit", "log", "--record", &draft, "--in", folder];
+    setup.refused(Exit::Error, "FR", Role::Auditor, &search, &["has no file"]).await;
+    std::fs::write(compressed, &bytes).unwrap();
+    setup.ok("FR", Role::Auditor, &["audit", "verify", compressed]).await;
+    assert_eq!(setup.ok("FR", Role::Auditor, &search).await["records"], leaves["records"]);
+    std::fs::write(compressed, &bytes[..bytes.len() - 20]).unwrap();
+    setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &search, &["truncated or damaged"]).await;
+    let disk = wait_until("a measured disk", async || {
+        setup.ok("FR", Role::Admin, &["node", "status"]).await["disks"].get(0).cloned()
+    })
+    .await;
+    assert!(disk["bytes"].as_u64() > Some(0) && disk["growth_bytes_per_day"].is_null(), "{disk}");
     let segments = setup.ok("FR", Role::Auditor, &["audit", "segments"]).await;
     assert_eq!(
         (&segments["segments"][0]["sha256"], &segments["segments"][0]["is_there"]),
@@ -84,4 +104,10 @@ async fn old_leaves_are_archived_in_verifiable_files() {
     assert_eq!(segments["segments"][0]["is_there"], false);
     setup.refused(Exit::VerificationFailed, "FR", Role::Auditor, &["audit", "verify"], &["MISSING", file]).await;
     setup.ok("FR", Role::Auditor, &["audit", "verify", "--archives-elsewhere"]).await;
+}
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+    encoder.write_all(bytes).unwrap();
+    encoder.finish().unwrap()
 }

@@ -73,8 +73,8 @@ fn channel_to(setup: &Setup, host: usize) -> Channel {
     dial_lazily(federation, &to.peer, to.member, &certificate).unwrap()
 }
 
-async fn witnesses() -> Setup {
-    let mut setup = Setup::laid_out(&["FR", "DE", "CA"], "quorum(2/3)");
+async fn witnesses(settings: &str) -> Setup {
+    let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", settings);
     for host in [DE, CA] {
         setup.federation.spawn(host).unwrap();
     }
@@ -93,7 +93,7 @@ async fn offer(channel: &Channel, request: v1::AddCheckpointRequest) -> Result<(
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_one_of_two_forks_is_cosigned() {
-    let setup = witnesses().await;
+    let setup = witnesses("").await;
     let one = Log::new(&setup);
     let other = one.forked(20);
     let (de, ca) = (channel_to(&setup, DE), channel_to(&setup, CA));
@@ -162,6 +162,28 @@ async fn only_one_of_two_forks_is_cosigned() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn forks_of_different_sizes_are_found_by_a_witness_that_was_down() {
+    let mut setup = witnesses("[access_log]\ncheckpoint_interval_s = 1\n").await;
+    let one = Log::new(&setup);
+    let other = one.forked(20);
+    setup.federation.kill(CA);
+    assert!(!offer(&channel_to(&setup, DE), one.offers(50, 0)).await.unwrap().0.is_empty());
+    setup.federation.spawn(CA).unwrap();
+    setup.federation.wait_serving(CA, PATIENCE).await.unwrap();
+    // DE sends its head when it is the turn of FR's log. Then CA wants a proof that begins there.
+    let ca = channel_to(&setup, CA);
+    wait_until("CA to ask for a proof", async || {
+        let answer = offer(&ca, other.offers(60, 0)).await;
+        if matches!(answer, Ok((_, Some(50)))) { Ok(()) } else { Err(format!("{answer:?}")) }
+    })
+    .await;
+    assert_eq!(offer(&ca, other.offers(60, 50)).await.unwrap(), (Vec::new(), None));
+    let found = setup.ok("CA", Role::Auditor, &["audit", "conflicts"]).await;
+    let conflict = &found["conflicts"][0];
+    assert_eq!((&conflict["why"], &conflict["known_size"]), (&"not_continued".into(), &50.into()), "{found}");
+}
+
 /// A received cosignature: the size, when the head was offered, when the answer came, and the time in the signature.
 struct Cosigned {
     size: u64,
@@ -172,7 +194,7 @@ struct Cosigned {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn no_older_head_is_cosigned_after_a_newer_one_despite_kills() {
-    let mut setup = witnesses().await;
+    let mut setup = witnesses("").await;
     let log = Arc::new(Log::new(&setup));
     let channel = channel_to(&setup, DE);
     let (voter, key) = {

@@ -450,6 +450,9 @@ async fn counts_are_written_while_connections_are_open() {
     };
     // Connections live for an hour.
     counted("ConsensusService/*").await;
+    setup.ok("FR", Role::Admin, &["node", "status"]).await;
+    let status = counted("NodeService/GetNodeStatus").await;
+    assert_eq!((&status[0]["from"], &status[0]["request_id"]), (&"127.0.0.1".into(), &"".into()), "{status:?}");
     let asked = counted("Health/Check").await;
     assert_eq!((&asked[0]["from"], &asked[0]["outcome"]), (&"127.0.0.1".into(), &"allowed".into()), "{asked:?}");
     setup.federation.kill(FR);

@@ -3,6 +3,7 @@
 #![allow(clippy::unwrap_used, clippy::indexing_slicing, clippy::panic, reason = "a test that cannot go on fails")]
 #![allow(unreachable_pub, reason = "the modules of one program")]
 
+mod aged;
 mod any_client;
 mod asked_again;
 mod audit;
@@ -29,6 +30,7 @@ mod exchange_oracle;
 mod existing_list;
 mod far;
 mod foreign_stores;
+mod forty;
 mod gaps;
 mod hidden;
 mod histories;

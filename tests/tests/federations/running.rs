@@ -225,7 +225,7 @@ async fn a_node_whose_disk_is_full_answers_on_its_own_machine() {
     assert!(local_status_text(&setup, "FR").contains("can be written"));
     let log = folder(&setup, "FR").join("data").join("national.db-wal");
     let full = Injected::into(setup.federation.process_id(0).unwrap(), &log, "pwrite64:error=ENOSPC").await;
-    wait_until("a refusal on a full disk", async || setup.run("FR", Admin, &["node", "status"]).await.exit != Exit::Ok)
+    wait_until("a refusal on a full disk", async || setup.run("FR", Admin, &["member", "list"]).await.exit != Exit::Ok)
         .await;
     let told = local_status_text(&setup, "FR");
     assert!(told.contains("CANNOT BE WRITTEN") && told.contains("the disk is full"), "{told}");
@@ -260,7 +260,7 @@ async fn a_policy_that_was_changed_by_hand_is_reported_and_the_approved_one_stay
     assert_eq!(fs::read_to_string(&in_force).unwrap(), text);
 }
 
-/// A recipient has no log. It learns whom to trust from the list that it was given.
+/// A recipient has no log. It learns whom to trust from the members' nodes, and from a list that it is given.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recipient_loads_a_newer_roster_while_it_runs() {
     let mut setup = Setup::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
@@ -285,29 +285,48 @@ async fn a_recipient_loads_a_newer_roster_while_it_runs() {
     let holds = |listed: &Value| listed.to_string().contains(&proposal);
     setup.runner.until("the proposal", &reader, &list_all, holds).await;
 
-    // With its old roster it does not learn of a withdrawal, and both sides say so.
-    let of_fr = setup.federation.host("FR").unwrap().config();
+    // While it is away, FR gets a new authority, key and address, and withdraws the proposal.
+    let (of_fr, de) = (setup.federation.host("FR").unwrap().config(), setup.host_of("DE"));
     fs::write(&of_fr, fs::read_to_string(&of_fr).unwrap() + BRISK).unwrap();
+    setup.federation.stop(host, Duration::from_secs(20)).await;
     renew(&mut setup, "FR").await;
     setup.ok("FR", Operator, &["proposal", "withdraw", &proposal, "--yes"]).await;
     warned(&setup, "FR", "CHANGES_NOT_CONFIRMED", &["changes wait for OPCW", "give it a new invitation"]).await;
-    warned(&setup, "OPCW", "CHANGES_NOT_FETCHED", &["FR's changes", "needs a newer invitation"]).await;
-    let newer = setup.export("FR", "newer.json", &["--commands"]).await;
-    // Without DE it serves only once it trusts FR again.
-    let de = setup.host_of("DE");
-    for stopped in [de, host] {
-        setup.federation.stop(stopped, Duration::from_secs(20)).await;
-    }
+    // Without DE it serves only once it trusts FR again, and only CA can tell it.
+    setup.federation.stop(de, Duration::from_secs(20)).await;
     setup.federation.spawn(host).unwrap();
-    let opcw = setup.context("OPCW", Admin);
-    setup.runner.until("waiting", &opcw, &["node", "status"], |status| status["standing"] == "waiting").await;
-    fs::copy(&newer, &list).unwrap();
-    setup.runner.until("a newer roster", &opcw, &["node", "status"], |status| commands(status) > first).await;
+    setup.federation.wait_serving(host, PATIENCE).await.unwrap();
     setup.runner.until("the withdrawal", &reader, &list_all, |listed| !holds(listed)).await;
+    warned(&setup, "OPCW", "CHANGES_NOT_FETCHED", &["DE's changes", "needs a newer invitation"]).await;
     setup.federation.spawn(de).unwrap();
+    setup.federation.wait_serving(de, PATIENCE).await.unwrap();
     for member in ["FR", "OPCW"] {
         not_warned(&setup, member).await;
     }
+
+    // It stops exchanging with a suspended member.
+    let ballot = setup.moved("FR", &["member", "suspend", "CA", "--statement", "Reasons."]).await;
+    for voter in ["FR", "DE"] {
+        setup.vote(voter, &ballot).await;
+    }
+    let opcw = setup.context("OPCW", Admin);
+    let is_without_ca = |status: &Value| status["peers"].as_array().unwrap().iter().all(|peer| peer["member"] != "CA");
+    let followed = commands(&setup.runner.until("the suspension", &opcw, &["node", "status"], is_without_ca).await);
+    let members = setup.ok("OPCW", Operator, &["--stale-ok", "member", "list"]).await;
+    assert!(followed > first && members.to_string().contains("suspended"), "{members}");
+
+    // It knows that after a restart, although its list is older and no member answers.
+    setup.listed("FR", &["FR", "DE"], "ROE, Rita").await;
+    let newer = setup.export("FR", "newer.json", &["--commands"]).await;
+    setup.federation.shut_down(Duration::from_secs(20)).await;
+    setup.federation.spawn(host).unwrap();
+    let status =
+        setup.runner.until("waiting", &opcw, &["node", "status"], |status| status["standing"] == "waiting").await;
+    assert!(is_without_ca(&status) && commands(&status) == followed, "{status}");
+
+    // Members with released nodes give it a list by hand.
+    fs::copy(&newer, &list).unwrap();
+    setup.runner.until("a newer list", &opcw, &["node", "status"], |status| commands(status) > followed).await;
     fs::copy(&older, &list).unwrap();
     warned(&setup, "OPCW", "FILE_REFUSED", &["opcw/list.json", "ask a member for a newer one"]).await;
     fs::write(&list, "half a li").unwrap();

@@ -4,6 +4,7 @@ use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role::Operator;
 use comity_core::Timestamp;
+use comity_core::list::ListState;
 use comity_core::rule::{BallotKind, Rules};
 use comity_demo::federation::Plan;
 use comity_tests::commands::live;
@@ -219,7 +220,7 @@ async fn a_member_that_is_cut_off_after_it_took_notice_does_not_consent() {
     }
     let instant = |value: &Value| value.as_str().unwrap().parse::<Timestamp>().unwrap();
     let shown = setup.ballot("FR", &ballot, |b| names(&b["silence"]["acknowledged"]).len() == 4).await;
-    assert_eq!((&shown["rules_version"], &shown["waited_days"]), (&2.into(), &0.into()));
+    assert_eq!((&shown["rules_version"], &shown["waited_days"]), (&ListState::SUPPORTED_RULES.into(), &0.into()));
 
     // AU's node is not heard any more. The period is extended for it, at most by its own length.
     let end = instant(&shown["silence"]["complete_time"]);

@@ -4,8 +4,9 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use comity_client::read_bounded;
+use comity_client::list_file;
 use comity_core::counted;
+use comity_core::export::ListExport;
 use comity_core::genesis::Genesis;
 use comity_publish::{FollowedFolder, FollowedList, How, Index, Pages, PublishError};
 use serde::Serialize;
@@ -15,7 +16,7 @@ use super::options::PublishOptions;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::list::export;
-use crate::list::proven::{FILE_MAX_BYTES, proven};
+use crate::list::proven::proven;
 use crate::page::Page;
 use crate::session::Session;
 
@@ -52,7 +53,10 @@ pub(super) async fn once(
     mut followed: Option<&mut FollowedFolder>,
 ) -> Result<u64, NotPublished> {
     let (bytes, source) = match &options.from {
-        Some(file) => (read_bounded(file, FILE_MAX_BYTES).map_err(Failure::from)?, file.clone()),
+        Some(file) => {
+            let public = ListExport::read_public(&mut list_file::open(file).map_err(Failure::from)?);
+            (proven(file, genesis, public)?.to_bytes(), file.clone())
+        }
         None => match export::collect(session).await? {
             Ok(bytes) => (bytes, PathBuf::from("the node's export")),
             Err(cut) => return Err(NotPublished::Temporary(*cut)),

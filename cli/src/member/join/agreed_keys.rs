@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use comity_client::invitation::Invitation;
 use comity_client::read_row;
 use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
@@ -11,12 +12,11 @@ use comity_core::roster::{MemberStatus, Standing};
 use super::files::CONFIG_FILE;
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::member::invite::Proven;
 use crate::pki::MEMBER_FILE;
 
 /// Refuses, before any file is made, if the roster has keys for this member and the folder has none.
-pub(super) fn ensure_here(proven: &Proven, member: MemberId, folder: &Path) -> Result<(), Failure> {
-    let known = proven.state.roster().get(member).filter(|standing| standing.status != MemberStatus::Expelled);
+pub(super) fn ensure_here(invitation: &Invitation, member: MemberId, folder: &Path) -> Result<(), Failure> {
+    let known = invitation.list.state.roster().get(member).filter(|standing| standing.status != MemberStatus::Expelled);
     let Some(known) = known.filter(|_| !folder.join(MEMBER_FILE).exists()) else { return Ok(()) };
     let message = format!(
         "{member} is {} in this federation, and its keys are not in {}: nothing was created, because the members must accept new keys first",
@@ -40,7 +40,7 @@ pub(super) fn ensure_here(proven: &Proven, member: MemberId, folder: &Path) -> R
             row.endpoint,
             there.display()
         )),
-        None if proven.state.rules_version() >= 2 => failure.next(format!(
+        None if invitation.list.state.rules_version() >= 2 => failure.next(format!(
             "comity member join ... --member {member} --endpoint {} --dir DIR, where DIR has the {MEMBER_FILE} with decision key {}; if that is lost:  comity member replace-node INVITE --member {member} --recovery-key FILE",
             row.endpoint, row.decision_key
         )),

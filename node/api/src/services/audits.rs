@@ -17,7 +17,7 @@ use tonic::{Request, Response, Status};
 use crate::caller::{AccessScope, context};
 use crate::convert::{self, parse_optional};
 use crate::paging::{page, position};
-use crate::services::chunks::{Answers, chunks, within};
+use crate::services::chunks::{Answers, chunks, whole_within, within};
 use crate::services::service::service;
 use crate::{status, witnessing};
 
@@ -290,6 +290,6 @@ impl v1::audit_service_server::AuditService for Audits {
         let (archived, pieces) = self.node.access_log.export_access_log(asked).await.map_err(status::of)?;
         let begins = iter((archived > 0).then(|| Ok(v1::ExportAccessLogResponse { archived, ..Default::default() })));
         let answers = chunks(pieces).map_ok(|chunk| v1::ExportAccessLogResponse { chunk, ..Default::default() });
-        Ok(Response::new(within(caller.lifetime, begins.chain(answers))))
+        Ok(Response::new(whole_within(caller.lifetime, begins.chain(answers))))
     }
 }

@@ -1,17 +1,20 @@
-//! `CheckpointService`: cosigns the heads that this node computed itself.
+//! `CheckpointService`: cosigns the heads and digests that this node computed itself, and gives recipients the roster.
 
 use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::AppError;
-use comity_consensus::cosign::Heads;
+use comity_consensus::DigestKind;
+use comity_consensus::cosign::{CosignError, Heads};
 use comity_core::checkpoint::SignedCheckpoint;
 use comity_core::reason::Reason;
-use comity_core::{FieldProblem, Timestamp};
+use comity_core::{FieldProblem, MemberId, Timestamp};
 use comity_proto::v1;
+use futures::{StreamExt as _, TryStreamExt as _};
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
+use crate::services::chunks::{Answers, within};
 use crate::services::peers::ensure_federation;
 use crate::services::service::service;
 use crate::status;
@@ -21,6 +24,24 @@ service!(Checkpoints);
 /// How long a node that is behind waits to catch up before it answers that it is.
 const CATCH_UP: Duration = Duration::from_secs(3);
 
+impl Checkpoints {
+    /// INVARIANT: only members that hold the list learn its roots, and have something cosigned.
+    fn ensure_voter(&self, member: MemberId) -> Result<(), Status> {
+        if self.node.members.roster(|roster| roster.voters_history().any(|voters| voters.contains_key(&member))) {
+            return Ok(());
+        }
+        Err(status::of(AppError::Forbidden {
+            reason: Reason::NotAVoter,
+            problem: format!("{member} has no vote: it does not cosign what the members decided"),
+        }))
+    }
+}
+
+fn not_cosigned(error: &CosignError) -> Status {
+    tracing::error!(%error, "nothing was cosigned");
+    Status::internal("nothing was cosigned")
+}
+
 #[tonic::async_trait]
 impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
     async fn cosign(&self, request: Request<v1::CosignRequest>) -> Result<Response<v1::CosignResponse>, Status> {
@@ -29,14 +50,7 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
         ensure_federation(&self.node, &request.federation)?;
         let consensus = self.node.agreed_list.consensus();
         let member = caller.peer.member;
-        // INVARIANT: only members that hold the list learn its size and roots.
-        let votes = consensus.roster(|roster| roster.voters_history().any(|voters| voters.contains_key(&member)));
-        if !votes {
-            return Err(status::of(AppError::Forbidden {
-                reason: Reason::NotAVoter,
-                problem: format!("{member} has no vote: it does not cosign what the members decided"),
-            }));
-        }
+        self.ensure_voter(member)?;
         let behind = || v1::CosignResponse { command_note: Vec::new(), public_note: Vec::new() };
         let mut position = consensus.subscribe();
         let caught_up = position.wait_for(|p| p.commands >= request.commands);
@@ -71,10 +85,68 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
                 command_note: heads.commands.to_bytes(),
                 public_note: heads.public.to_bytes(),
             })),
-            Err(error) => {
-                tracing::error!(%error, "nothing was cosigned");
-                Err(Status::internal("nothing was cosigned"))
-            }
+            // The caller is far behind, and will ask for a later position.
+            Err(CosignError::Pruned { .. }) => Ok(Response::new(behind())),
+            Err(error) => Err(not_cosigned(&error)),
         }
+    }
+
+    async fn cosign_digest(
+        &self,
+        request: Request<v1::CosignDigestRequest>,
+    ) -> Result<Response<v1::CosignDigestResponse>, Status> {
+        let (caller, _) = context(&request)?;
+        let (request, member) = (request.into_inner(), caller.peer.member);
+        ensure_federation(&self.node, &request.federation)?;
+        self.ensure_voter(member)?;
+        let kind = match request.kind() {
+            v1::DigestKind::State => DigestKind::State,
+            v1::DigestKind::Roster => DigestKind::Roster,
+            v1::DigestKind::Unspecified => {
+                return Err(status::field("kind", FieldProblem::Required.explained("expected a state or the roster")));
+            }
+        };
+        let theirs = (!request.note.is_empty()).then(|| SignedCheckpoint::from_bytes(&request.note)).transpose();
+        let theirs = theirs.map_err(|e| status::field("note", FieldProblem::Invalid.explained(e.to_string())))?;
+        let (list, size) = (&self.node.agreed_list, request.size);
+        let has_reached = move |own: Option<u64>| own.unwrap_or(0) >= size;
+        let _ = tokio::time::timeout(CATCH_UP, list.wait_for_digest_size(kind, &has_reached)).await;
+        let Some(digest) = list.digest(kind, size).await else {
+            return Ok(Response::new(v1::CosignDigestResponse::default()));
+        };
+        let ours = match list.cosigner().sign_digest(&digest, Timestamp::from_jiff(jiff::Timestamp::now())).await {
+            Ok(ours) => ours,
+            Err(CosignError::Pruned { .. }) => return Ok(Response::new(v1::CosignDigestResponse::default())),
+            Err(error) => return Err(not_cosigned(&error)),
+        };
+        // A caller with another digest gets this node's note, so that both raise the alarm.
+        if let (Some(theirs), Some(voter)) = (theirs, digest.voters.get(&member))
+            && let Err(error) = list.cosigner().merge_note(&mut ours.clone(), theirs, member, voter).await
+        {
+            tracing::error!(%member, %error, "a digest was not accepted");
+        }
+        let note = if ours.signature_count() == 0 { Vec::new() } else { ours.to_bytes() };
+        Ok(Response::new(v1::CosignDigestResponse { note }))
+    }
+
+    type GetRosterStream = Answers<v1::GetRosterResponse>;
+
+    async fn get_roster(
+        &self,
+        request: Request<v1::GetRosterRequest>,
+    ) -> Result<Response<Self::GetRosterStream>, Status> {
+        let (caller, _) = context(&request)?;
+        let request = request.into_inner();
+        ensure_federation(&self.node, &request.federation)?;
+        let Some((roster, note, publications)) = self.node.agreed_list.roster_proof(request.known_version).await else {
+            return Ok(Response::new(within(caller.lifetime.clone(), futures::stream::empty())));
+        };
+        let first = v1::GetRosterResponse { roster, note: note.to_bytes(), ..Default::default() };
+        let publications = publications.map_err(status::of).map_ok(|exported| v1::GetRosterResponse {
+            publication: exported.leaf,
+            evidence: exported.evidence,
+            ..Default::default()
+        });
+        Ok(Response::new(within(caller.lifetime.clone(), futures::stream::iter([Ok(first)]).chain(publications))))
     }
 }

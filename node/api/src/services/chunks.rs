@@ -4,7 +4,7 @@ use std::pin::Pin;
 
 use comity_app::AppError;
 use futures::stream::{BoxStream, try_unfold};
-use futures::{Stream, StreamExt as _, TryStreamExt as _};
+use futures::{FutureExt as _, Stream, StreamExt as _, TryStreamExt as _};
 use tonic::Status;
 
 use crate::connection::Lifetime;
@@ -43,9 +43,38 @@ pub(crate) fn within<T: Send + 'static>(
     Box::pin(stream.take_until(async move { lifetime.over().await }))
 }
 
+/// The parts of a file. If its connection ends first, the stream ends with an error, so that nobody keeps a part of the file.
+pub(crate) fn whole_within<T: Send + 'static>(
+    lifetime: Lifetime,
+    parts: impl Stream<Item = Result<T, Status>> + Send + 'static,
+) -> Answers<T> {
+    whole_before(async move { lifetime.over().await }, parts)
+}
+
+fn whole_before<T: Send + 'static>(
+    end: impl Future<Output = ()> + Send + 'static,
+    parts: impl Stream<Item = Result<T, Status>> + Send + 'static,
+) -> Answers<T> {
+    Box::pin(try_unfold((end.boxed(), parts.boxed()), |(mut end, mut parts)| async move {
+        let part = tokio::select! {
+            biased;
+            () = &mut end => Err(status::file_cut()),
+            part = parts.try_next() => part,
+        };
+        part.map(|part| part.map(|part| (part, (end, parts))))
+    }))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[tokio::test]
+    async fn a_file_that_outlasts_its_connection_is_an_error() {
+        let parts = || futures::stream::iter([Ok(1), Ok(2)]);
+        assert_eq!(whole_before(std::future::pending(), parts()).try_collect::<Vec<_>>().await.unwrap(), [1, 2]);
+        assert!(whole_before(std::future::ready(()), parts()).try_collect::<Vec<_>>().await.is_err());
+    }
 
     #[tokio::test]
     async fn nothing_is_lost_between_pieces_and_chunks() {

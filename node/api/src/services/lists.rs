@@ -14,7 +14,7 @@ use crate::caller::{AccessScope, context};
 use crate::convert;
 use crate::paging::wanted;
 use crate::repeated::Repeatable;
-use crate::services::chunks::{Answers, chunks, within};
+use crate::services::chunks::{Answers, chunks, whole_within, within};
 use crate::services::service::service;
 use crate::status;
 
@@ -105,7 +105,7 @@ impl v1::list_service_server::ListService for Lists {
         let pieces =
             self.node.agreed_list.export_list(request.into_inner().include_commands).await.map_err(status::of)?;
         let answers = chunks(pieces).map_ok(|chunk| v1::ExportListResponse { chunk });
-        Ok(Response::new(within(caller.lifetime, answers)))
+        Ok(Response::new(whole_within(caller.lifetime, answers)))
     }
 
     async fn list_publications(

@@ -13,7 +13,7 @@ use crate::caller::context;
 use crate::convert;
 use crate::paging::page;
 use crate::repeated::Repeatable;
-use crate::services::chunks::{Answers, chunks, within};
+use crate::services::chunks::{Answers, chunks, whole_within};
 use crate::services::service::service;
 use crate::status;
 
@@ -42,10 +42,11 @@ impl v1::member_service_server::MemberService for Members {
         scope.touch(Touched::resource("list"));
         let answer = |part| v1::InviteResponse { part: Some(part) };
         let genesis = answer(Part::Genesis(self.node.members.genesis_file().to_vec()));
-        let export = chunks(self.node.agreed_list.export_invitation().await.map_err(status::of)?);
+        let export = self.node.agreed_list.export_invitation(request.get_ref().from_state);
+        let export = chunks(export.await.map_err(status::of)?);
         let export = export.map_ok(move |chunk| answer(Part::ExportChunk(chunk)));
         let answers = futures::stream::once(async move { Ok(genesis) }).chain(export);
-        Ok(Response::new(within(caller.lifetime, answers)))
+        Ok(Response::new(whole_within(caller.lifetime, answers)))
     }
 
     async fn change_keys(&self, request: Request<v1::ChangeKeysRequest>) -> Result<Response<v1::Approval>, Status> {

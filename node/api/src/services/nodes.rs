@@ -5,9 +5,10 @@ use std::sync::Arc;
 use comity_app::{Node, ServingState, Unanswered};
 use comity_core::access::Touched;
 use comity_core::code::Code as _;
+use comity_core::disk_usage::DiskUsage;
 use comity_core::document::DocumentVersion;
 use comity_core::warning::Warning;
-use comity_core::{FieldProblem, Timestamp};
+use comity_core::{FieldProblem, Role, Timestamp};
 use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
@@ -104,8 +105,19 @@ impl v1::node_service_server::NodeService for Nodes {
         };
         let of_losses = self.node.exchange.loss_warnings(&caller.peer.id).await.map_err(status::of)?;
         let of_groups = self.node.policies.group_warnings().await.map_err(status::of)?;
+        let sees_sizes = may_count || caller.peer.id.role() == Role::Admin;
+        let of_node = self.node.upkeep.warnings().into_iter();
+        let of_node = of_node.filter(|warning| sees_sizes || !matches!(warning, Warning::DiskFullSoon { .. }));
+        let consensus = self.node.agreed_list.consensus();
+        let history = (!consensus.observes()).then(|| consensus.history());
         Ok(Response::new(v1::NodeStatus {
-            warnings: self.node.upkeep.warnings().into_iter().chain(of_losses).chain(of_groups).map(warning).collect(),
+            disks: self.node.upkeep.disks().into_iter().filter(|_| sees_sizes).map(disk_usage).collect(),
+            history: history.map(|history| v1::CommandHistory {
+                segments: history.segments,
+                missing: history.missing,
+                archive_bytes: history.archive_bytes,
+            }),
+            warnings: of_node.chain(of_losses).chain(of_groups).map(warning).collect(),
             quorum: self.node.upkeep.quorum().map(convert::quorum),
             standing: state.as_str().to_owned(),
             witnesses_heard: heard,
@@ -194,4 +206,9 @@ impl v1::node_service_server::NodeService for Nodes {
         };
         Ok(Response::new(call.answer_once(rotate).await?))
     }
+}
+
+fn disk_usage(disk: DiskUsage) -> v1::DiskUsage {
+    let DiskUsage { path, bytes, free_bytes, growth_bytes_per_day, measured_days, full_in_days } = disk;
+    v1::DiskUsage { path, bytes, free_bytes, growth_bytes_per_day, measured_days, full_in_days }
 }

@@ -1,6 +1,6 @@
 //! `WitnessService`: cosigning other members' access logs.
 
-use comity_app::{OfferedHead, Witnessing};
+use comity_app::{Cosigning, OfferedHead, Witnessing};
 use comity_core::FieldProblem;
 use comity_core::access::AccessLeaf;
 use comity_core::access::witness::{OPENINGS_MAX, Opening};
@@ -10,10 +10,10 @@ use comity_proto::v1;
 use tonic::{Request, Response, Status};
 
 use crate::caller::context;
+use crate::comparing::ask_neighbours;
 use crate::services::peers::ensure_federation;
 use crate::services::service::service;
 use crate::status;
-use crate::witnessing::ask_others;
 
 service!(Witnesses);
 
@@ -72,8 +72,12 @@ impl v1::witness_service_server::WitnessService for Witnesses {
         let member = caller.peer.member;
         let (cosigned, known) = match self.node.witness.witness_access_log(member, offered).await.map_err(status::of)? {
             Witnessing::Taken(head) => {
-                let others = ask_others(&self.node, member, &head).await;
-                (self.node.witness.cosign(head, others).await.map_err(status::of)?, None)
+                let others = ask_neighbours(&self.node, member, head.note()).await;
+                match self.node.witness.cosign(head, others).await.map_err(status::of)? {
+                    Cosigning::Cosigned(note) => (Some(note), None),
+                    Cosigning::ProofNeeded(reported) => (None, Some(reported)),
+                    Cosigning::Conflict => (None, None),
+                }
             }
             Witnessing::Refused(known) => (None, known.map(|note| *note)),
         };
@@ -98,8 +102,9 @@ impl v1::witness_service_server::WitnessService for Witnesses {
                 FieldProblem::Invalid.explained("is the caller: expected another member, whose log it witnesses"),
             ));
         }
+        let reporter = Some(caller.peer.member).filter(|caller| self.node.access_log.witnesses().contains_key(caller));
         // INVARIANT: another member's head is revealed only if it contradicts a head that the same log signed.
-        let other = self.node.witness.compare_witnessed(member, &request.note).await.map_err(status::of)?;
+        let other = self.node.witness.compare_witnessed(member, &request.note, reporter).await.map_err(status::of)?;
         Ok(Response::new(v1::CompareCheckpointResponse {
             other: other.map(|note| note.to_bytes()).unwrap_or_default(),
         }))

@@ -51,6 +51,7 @@ fn notes(rpc: &Rpc) -> String {
         (rpc.allowed_when_suspended, "suspended".to_owned()),
         (rpc.allowed_while_needed, "suspended while needed".to_owned()),
         (rpc.recording == Recording::ByConnection, "counted".to_owned()),
+        (rpc.recording == Recording::Routine, "routine".to_owned()),
         (rpc.deadline_ms != usual_ms, format!("{} s", rpc.deadline_ms / 1_000)),
     ];
     notes.into_iter().filter_map(|(is_so, note)| is_so.then_some(note)).collect::<Vec<_>>().join(", ")

@@ -3,18 +3,18 @@
 
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
-use std::io::{Read as _, Write as _};
-use std::path::Path;
-use std::pin::pin;
+use std::io;
+use std::ops::Range;
+use std::time::Duration;
 
-use comity_core::access::bundle::{BundleVerifier, Header, InvalidBundle};
+use comity_core::access::bundle::{Header, Shape};
 use comity_core::access::{AccessRecord, ArchivedSegment, SEGMENT_ARCHIVED, Touched};
-use comity_core::canonical::Hex32;
 use comity_core::{FieldProblem, Timestamp, Violations};
+use comity_store::access_log::{AccessFilter, Order};
 use futures::TryStreamExt as _;
-use sha2::{Digest as _, Sha256};
 
 use crate::access_log::AccessLog;
+use crate::access_log::archive_file::{ArchiveFile, Encoding, ReadBack, digest_of};
 use crate::access_log::export::{AccessExport, SEGMENT_LEAVES};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
@@ -24,8 +24,10 @@ use crate::fresh;
 const SEGMENTS_MAX: usize = 1_000;
 /// The limit of bytes hashed for one answer, so that it arrives before the caller's deadline.
 const ANSWER_HASHED_BYTES: u64 = 256 * 1024 * 1024;
-/// How much of a file is read back at one time.
-const PIECE_BYTES: usize = 256 * 1024;
+/// The most bytes of leaves in one segment. They are in memory at one time, and are deleted in one transaction.
+const SEGMENT_MAX_BYTES: u64 = 32 * 1024 * 1024;
+/// Leaves that do not fill a segment wait so long for more, so that there are few files.
+const FILLS_FOR: Duration = Duration::from_secs(30 * 24 * 3_600);
 
 /// The result of one archiving step.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -51,32 +53,64 @@ impl AccessLog {
     /// # Errors
     /// The instant is too recent, or the file cannot be written or verified. The leaves then stay in the store.
     pub async fn archive_before(&self, before: Timestamp) -> Result<Archived, AppError> {
-        let youngest = fresh::now()
-            .as_micros()
-            .saturating_sub(i64::try_from(self.settings.archive_age.as_micros()).unwrap_or(i64::MAX));
-        if before.as_micros() > youngest {
+        if before > earlier(fresh::now(), self.settings.archive_age) {
             let days = self.settings.archive_age.as_secs() / (24 * 3_600);
             let problem = format!(
                 "leaves stay here for {days} days (access_log.archive_after_days): name an instant before that"
             );
             return Err(Violations::one("before", FieldProblem::Invalid.explained(problem)).into());
         }
-        // In its own task, so that a caller that disconnects does not interrupt it.
-        let log = self.clone();
-        let archived = tokio::spawn(async move { log.archive_next(before).await }).await;
-        archived
-            .map_err(|e| InternalError::Archive { path: self.settings.archive_dir.clone(), problem: e.to_string() })?
+        self.archive_in_task(before, None, Encoding::Plain).await
     }
 
-    async fn archive_next(&self, before: Timestamp) -> Result<Archived, AppError> {
+    /// Archives all leaves that are older than `age`, and than the least age of the settings, in compressed files.
+    ///
+    /// # Errors
+    /// A file cannot be written or verified. Its leaves and all later ones then stay in the store.
+    #[boxed]
+    pub(crate) async fn archive_due(&self, age: Duration) -> Result<(), AppError> {
+        let before = earlier(fresh::now(), age.max(self.settings.archive_age));
+        let overdue = Some(earlier(before, FILLS_FOR));
+        while let Some(segment) = self.archive_in_task(before, overdue, Encoding::Gzip).await?.segment {
+            tracing::info!(first = segment.first, end = segment.end, "archived old leaves of the access log");
+        }
+        Ok(())
+    }
+
+    /// In its own task, so that a caller that stops waiting does not interrupt it.
+    async fn archive_in_task(
+        &self,
+        before: Timestamp,
+        overdue: Option<Timestamp>,
+        encoding: Encoding,
+    ) -> Result<Archived, AppError> {
+        let log = self.clone();
+        let archived = tokio::spawn(async move { log.archive_next(before, overdue, encoding).await }).await;
+        archived.map_err(|error| self.archive_error(&error))?
+    }
+
+    /// With `overdue`, a segment that is not full is archived only if it begins before that instant.
+    async fn archive_next(
+        &self,
+        before: Timestamp,
+        overdue: Option<Timestamp>,
+        encoding: Encoding,
+    ) -> Result<Archived, AppError> {
         // One at a time, because each segment begins where the last one ended.
         let _guard = self.archiving.lock().await;
         let (first, end) = (self.stored.archived(), self.archivable(before).await?);
         if first >= end {
             return Ok(Archived { segment: None, remaining: 0 });
         }
-        let to = end.min(first.saturating_add(SEGMENT_LEAVES));
-        let segment = self.write_segment(first, to).await?;
+        let most = first..end.min(first.saturating_add(SEGMENT_LEAVES));
+        let to = self.stored.segment_end(most, SEGMENT_MAX_BYTES).await.map_err(InternalError::from)?;
+        if let Some(overdue) = overdue.filter(|_| to == end)
+            && self.archivable(overdue).await? <= first
+        {
+            return Ok(Archived { segment: None, remaining: end - first });
+        }
+        let segment = self.file_of(first..to, encoding).await?;
+        let to = segment.end;
         // INVARIANT: leaves are removed only after their file is durable and verified. The log records the file's name
         // in the same step.
         let resource = Touched::resource(segment.file.as_str()).by(format!("leaves {first} to {}", to - 1));
@@ -127,66 +161,82 @@ impl AccessLog {
     /// The end of the leaves that can be archived: those older than `before` that enough members have cosigned.
     async fn archivable(&self, before: Timestamp) -> Result<u64, AppError> {
         let cosigned = self.witnessed_checkpoint().await?.map_or(0, |note| note.checkpoint.size);
-        let log = &self.stored;
-        let younger = log.first_since(before).await.map_err(AppError::of_search)?.unwrap_or_else(|| log.head().size);
+        let rest = self.stored.archived()..self.stored.head().size;
+        let period = |since, until| AccessFilter { since, until: Some(until), ..AccessFilter::default() };
+        // A clock that was wrong leaves times in the future. Such a leaf is as old as the leaves after it.
+        let younger = self.stored.query(&period(Some(before), fresh::now()), Order::OldestFirst, rest.clone(), 1).await;
+        let younger = younger.map_err(AppError::of_search)?.first().map_or(rest.end, |first| first.n);
+        let older = self.stored.query(&period(None, before), Order::NewestFirst, rest.clone(), 1).await;
+        let older = older.map_err(AppError::of_search)?.first().map_or(rest.start, |last| last.n + 1);
         // The last signed leaf stays, because the log is reopened from it.
-        Ok(younger.min(cosigned.saturating_sub(1)))
+        Ok(younger.min(older).min(cosigned.saturating_sub(1)))
     }
 
-    async fn write_segment(&self, first: u64, end: u64) -> Result<ArchivedSegment, AppError> {
-        use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
-        let folder = &self.settings.archive_dir;
-        let name = format!("access-log-{}-{first:012}-{end:012}", self.access_log_incarnation());
-        let part = folder.join(format!("{name}.part"));
-        let failed = |problem: String| InternalError::Archive { path: part.clone(), problem };
-        std::fs::DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(|e| failed(e.to_string()))?;
-        let asked = AccessExport { stretch: Some((first, end)), ..AccessExport::default() };
+    /// A verified and durable file with these leaves, or with the first of them if an earlier attempt has left one.
+    async fn file_of(&self, leaves: Range<u64>, encoding: Encoding) -> Result<ArchivedSegment, AppError> {
+        let file = ArchiveFile::new(&self.settings.archive_dir, self.access_log_incarnation(), leaves.start, encoding);
+        for read in self.with_file(&file, |file| Ok(file.of_earlier_attempts())).await? {
+            if self.proves(&read.header, &leaves).await? {
+                return Ok(segment_of(&file, &read));
+            }
+        }
+        let written = self.write_file(&file, leaves).await;
+        if written.is_err() {
+            tokio::task::spawn_blocking(move || file.discard()).await.ok();
+        }
+        written
+    }
+
+    async fn write_file(&self, file: &ArchiveFile, leaves: Range<u64>) -> Result<ArchivedSegment, AppError> {
+        let asked = AccessExport { stretch: Some((leaves.start, leaves.end)), ..AccessExport::default() };
         let (_, pieces) = self.export_access_log(asked).await?;
-        let mut pieces = pin!(pieces);
-        let mut options = std::fs::OpenOptions::new();
-        let file = options.write(true).create(true).truncate(true).mode(0o600).open(&part);
-        let mut file = file.map_err(|e| failed(e.to_string()))?;
-        while let Some(piece) = pieces.try_next().await? {
-            file.write_all(&piece).map_err(|e| failed(e.to_string()))?;
+        let bundle: Vec<u8> = pieces.try_concat().await?;
+        let read = self.with_file(file, move |file| file.write(&bundle)).await?;
+        if !self.proves(&read.header, &leaves).await? {
+            return Err(self.archive_error(&"the file does not prove the leaves that it is to hold").into());
         }
-        file.sync_all().map_err(|e| failed(e.to_string()))?;
-        drop(file);
-        // Verify the bytes on the disk, not those in memory.
-        let written = part.clone();
-        let read = tokio::task::spawn_blocking(move || read_back(&written)).await;
-        let (header, digest) = read.map_err(|e| failed(e.to_string()))?.map_err(failed)?;
+        let segment = segment_of(file, &read);
+        let name = segment.file.clone();
+        self.with_file(file, move |file| file.keep(&name)).await?;
+        Ok(segment)
+    }
+
+    /// Whether a verified bundle is of this log, and has the first of these leaves, whole, and no others.
+    async fn proves(&self, header: &Header, leaves: &Range<u64>) -> Result<bool, AppError> {
         let checkpoint = &header.note.checkpoint;
-        let root = self.stored.root_at(checkpoint.size).await.map_err(InternalError::from)?;
-        if (header.first, header.end, checkpoint.root) != (first, end, root) || !header.with_annex {
-            return Err(failed("it does not prove the leaves that it is to hold".to_owned()).into());
-        }
-        // INVARIANT: the name depends on the content, so a file that a leaf names is never overwritten by a different
-        // one.
-        let name = format!("{name}-{}.bundle", digest.to_string().get(..8).unwrap_or_default());
-        std::fs::rename(&part, folder.join(&name)).map_err(|e| failed(e.to_string()))?;
-        std::fs::File::open(folder).and_then(|folder| folder.sync_all()).map_err(|e| failed(e.to_string()))?;
-        Ok(ArchivedSegment { first, end, file: name, digest })
+        let is_whole = header.shape == Shape::Range && header.with_annex;
+        let is_within = header.first == leaves.start && header.end <= leaves.end;
+        Ok(is_whole
+            && is_within
+            && checkpoint.size <= self.stored.head().size
+            && checkpoint.root == self.root_at(checkpoint.size).await?)
+    }
+
+    async fn with_file<T: Send + 'static>(
+        &self,
+        file: &ArchiveFile,
+        work: impl FnOnce(ArchiveFile) -> io::Result<T> + Send + 'static,
+    ) -> Result<T, InternalError> {
+        let file = file.clone();
+        let done = tokio::task::spawn_blocking(move || work(file)).await;
+        done.map_err(|error| self.archive_error(&error))?.map_err(|error| self.archive_error(&error))
+    }
+
+    fn archive_error(&self, problem: &impl ToString) -> InternalError {
+        InternalError::Archive { path: self.settings.archive_dir.clone(), problem: problem.to_string() }
     }
 }
 
-fn digest_of(path: &Path) -> std::io::Result<Hex32> {
-    let (mut file, mut digest) = (std::fs::File::open(path)?, Sha256::new());
-    std::io::copy(&mut file, &mut digest)?;
-    Ok(Hex32(digest.finalize().into()))
+fn segment_of(file: &ArchiveFile, read: &ReadBack) -> ArchivedSegment {
+    ArchivedSegment { first: read.header.first, end: read.header.end, file: file.name(read), digest: read.digest }
 }
 
-/// Verifies a bundle, and returns its header and the file's digest. Reads in pieces, because the file may be large.
-fn read_back(path: &Path) -> Result<(Header, Hex32), String> {
-    let mut file = std::fs::File::open(path).map_err(|e| e.to_string())?;
-    let (mut verifier, mut digest, mut piece) = (BundleVerifier::new(Vec::new()), Sha256::new(), vec![0; PIECE_BYTES]);
-    let invalid = |e: InvalidBundle| e.to_string();
-    loop {
-        let read = file.read(&mut piece).map_err(|e| e.to_string())?;
-        let read = piece.get(..read).unwrap_or_default();
-        if read.is_empty() {
-            return Ok((verifier.finish().map_err(invalid)?.header, Hex32(digest.finalize().into())));
-        }
-        digest.update(read);
-        verifier.push(read, |_| {}).map_err(invalid)?;
-    }
+/// At most back to 1970, when no leaf was written.
+fn earlier(at: Timestamp, by: Duration) -> Timestamp {
+    let micros = at.as_micros().saturating_sub(i64::try_from(by.as_micros()).unwrap_or(i64::MAX));
+    Timestamp::from_micros(micros.max(0)).unwrap_or(at)
 }
+
+#[cfg(test)]
+#[path = "archive_tests.rs"]
+mod tests;

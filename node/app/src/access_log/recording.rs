@@ -23,6 +23,36 @@ impl AccessLog {
         Ok(())
     }
 
+    /// Writes counts of calls, and removes those that are durable from `counts`. Counts of allowed calls are routine.
+    ///
+    /// # Errors
+    /// The log cannot be written.
+    #[boxed]
+    pub async fn record_counts(&self, counts: &mut Vec<AccessRecord>) -> Result<(), InternalError> {
+        let mut routine_leaves = self.routine_leaves.lock().await;
+        // Concurrently, so that they share a commit.
+        let appends: Vec<_> = counts.iter().map(|record| self.record_access(record.clone())).collect();
+        let appended = futures::future::join_all(appends).await;
+        let mut result = Ok(());
+        for (record, appended) in std::mem::take(counts).into_iter().zip(appended) {
+            match appended {
+                Ok(()) => *routine_leaves += u64::from(record.outcome == Outcome::Allowed),
+                Err(error) => {
+                    counts.push(record);
+                    result = Err(error);
+                }
+            }
+        }
+        result
+    }
+
+    /// A number that grows with each leaf that is not routine.
+    #[boxed]
+    pub async fn listed_leaves(&self) -> u64 {
+        let routine_leaves = self.routine_leaves.lock().await;
+        self.stored.head().size.saturating_sub(*routine_leaves)
+    }
+
     /// Records that this node starts serving. A node that cannot write its log does not start.
     ///
     /// # Errors

@@ -34,6 +34,20 @@ async fn a_search_gives_each_matching_record_once_and_the_newest_first() {
 }
 
 #[tokio::test]
+async fn only_counts_of_allowed_calls_are_routine() {
+    let node = node_with_accesses().await;
+    let (log, count) = (&node.access_log, AccessRecord::new(fresh::now(), "10.0.0.1", "LineService/Greet"));
+    let (size, listed) = (log.access_log_size(), log.listed_leaves().await);
+    let mut counts = vec![count.clone(), count.clone()];
+    log.record_counts(&mut counts).await.unwrap();
+    assert_eq!((counts.len(), log.access_log_size(), log.listed_leaves().await), (0, size + 2, listed));
+    counts.push(AccessRecord { outcome: comity_core::access::Outcome::Denied, ..count.clone() });
+    log.record_counts(&mut counts).await.unwrap();
+    log.record_access(count).await.unwrap();
+    assert_eq!(log.listed_leaves().await, listed + 2);
+}
+
+#[tokio::test]
 async fn a_watch_gives_the_oldest_first_and_its_end_is_recorded() {
     let (node, who) = (node_with_accesses().await, person("auditor", "audit-1"));
     let reader =

@@ -1,25 +1,27 @@
 //! Exports the agreed list as a verifiable file. It is written in pieces, and is never in memory as a whole.
 
 mod contents;
+mod evidence;
 
 use std::time::Duration;
 
 use comity_consensus::cosign::{Agreed, Heads};
-use comity_core::Envelope;
-use comity_core::canonical::{self, Hex32};
-use comity_core::export::{ExportedPublication, ExportedText, ListExport};
-use comity_core::list::{Authority, Evidence, Publication};
+use comity_core::canonical;
+use comity_core::checkpoint::SignedCheckpoint;
+use comity_core::export::{ExportedPublication, ExportedText, ListExport, escape_into};
+use comity_core::list::{Authority, Publication, SEGMENT_COMMANDS};
 use futures::Stream;
 use futures::stream::try_unfold;
 use tokio::sync::OwnedSemaphorePermit;
 
 use self::contents::{Annulments, Contents};
+use self::evidence::{missing, segments_missing, text, unreadable};
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 
-/// How many envelopes are read at one time.
-const STEP_ENVELOPES: usize = 256;
+/// How much of a state is written at one time.
+const STEP_STATE_BYTES: usize = 256 * 1024;
 /// How long an invitation waits until the latest decision is agreed.
 const AGREEMENT_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -39,6 +41,8 @@ enum Part {
     Publication(u64),
     Annulment(usize),
     Commands,
+    /// The contents of the state, from this byte on.
+    State(usize),
     Envelopes(u64),
     LaterEnvelopes(u64),
     Done,
@@ -49,22 +53,33 @@ struct Writer {
     list: AgreedList,
     contents: Contents,
     commands: Commands,
+    state: Option<State>,
     _permit: OwnedSemaphorePermit,
+}
+
+/// The cosigned state of an export.
+struct State {
+    note: SignedCheckpoint,
+    /// If it replaces the commands before it.
+    contents: Option<Vec<u8>>,
 }
 
 impl AgreedList {
     /// The list for a new node, with all decisions so far, because one of them admits that node. Released versions read only agreed
-    /// commands, so it has later ones only if the members do not agree on them in time.
+    /// commands, so it has later ones only if the members do not agree on them in time. With `from_state`, a cosigned state replaces
+    /// the commands before it.
     ///
     /// # Errors
-    /// Too few nodes have cosigned an annulment, or too many exports are running. A read error ends the stream.
+    /// Too few nodes have cosigned an annulment, old commands are missing, or too many exports are running. A read error ends the
+    /// stream.
     pub async fn export_invitation(
         &self,
+        from_state: bool,
     ) -> Result<impl Stream<Item = Result<Vec<u8>, AppError>> + Send + use<>, AppError> {
         self.ensure_holds_list()?;
         let commands = if self.wait_until_agreed().await { Commands::Agreed } else { Commands::All };
         let at_genesis = self.consensus.read(|list| Heads::at(list, 0));
-        self.export(self.export_contents(at_genesis).await?, commands)
+        self.export(self.export_contents(at_genesis).await?, commands, from_state).await
     }
 
     /// Whether all decisions so far were agreed within [`AGREEMENT_TIMEOUT`].
@@ -86,29 +101,49 @@ impl AgreedList {
     /// The agreed list as a file, in pieces. `include_commands` adds the whole command log, for members.
     ///
     /// # Errors
-    /// Nothing is agreed yet, too few nodes have cosigned an annulment, or too many exports are running. A read error ends the stream.
+    /// Nothing is agreed yet, too few nodes have cosigned an annulment, old commands are missing, or too many exports are running. A read
+    /// error ends the stream.
     pub async fn export_list(
         &self,
         include_commands: bool,
     ) -> Result<impl Stream<Item = Result<Vec<u8>, AppError>> + Send + use<>, AppError> {
         let commands = if include_commands { Commands::Agreed } else { Commands::None };
-        self.export(self.export_contents(None).await?, commands)
+        self.export(self.export_contents(None).await?, commands, false).await
     }
 
-    fn export(
+    async fn export(
         &self,
         contents: Contents,
         commands: Commands,
+        from_state: bool,
     ) -> Result<impl Stream<Item = Result<Vec<u8>, AppError>> + Send + use<>, AppError> {
-        let writer = Writer { list: self.clone(), contents, commands, _permit: self.readers.export()? };
+        let _permit = self.readers.export()?;
+        let state = self.cosigned_state(contents.agreed.commands.checkpoint.size, from_state).await;
+        let writer = Writer { list: self.clone(), contents, commands, state, _permit };
+        if commands != Commands::None && writer.first_command() == 0 && self.consensus.history().missing > 0 {
+            return Err(segments_missing());
+        }
         Ok(try_unfold((writer, Part::Head), |(writer, part)| async move {
             let Some((bytes, next)) = writer.write(part).await? else { return Ok(None) };
             Ok(Some((bytes, (writer, next))))
         }))
     }
+
+    /// The cosigned state, if it is not after the `agreed` commands.
+    #[boxed]
+    async fn cosigned_state(&self, agreed: u64, with_contents: bool) -> Option<State> {
+        let note = self.cosigner.cosigned_state().filter(|note| note.checkpoint.size <= agreed)?;
+        let contents = if with_contents { self.consensus.state_bytes(note.checkpoint.size).await } else { None };
+        Some(State { note, contents })
+    }
 }
 
 impl Writer {
+    /// The leaf of the first envelope.
+    fn first_command(&self) -> u64 {
+        self.state.as_ref().filter(|state| state.contents.is_some()).map_or(0, |state| state.note.checkpoint.size)
+    }
+
     async fn write(&self, part: Part) -> Result<Option<(Vec<u8>, Part)>, AppError> {
         let publications = self.contents.agreed.public.checkpoint.size;
         let commands = self.contents.agreed.commands.checkpoint.size;
@@ -129,19 +164,17 @@ impl Writer {
                 }
             },
             Part::Annulment(number) => match self.contents.annulments.as_ref().and_then(|all| all.leaves.get(number)) {
-                Some(leaf) => (separated(number > 0, &self.without_text(*leaf).await?), Part::Annulment(number + 1)),
+                Some(leaf) => (
+                    separated(number > 0, &self.list.publication_without_text(*leaf).await?),
+                    Part::Annulment(number + 1),
+                ),
                 None => (b"]}".to_vec(), Part::Commands),
             },
             Part::Commands if self.commands == Commands::None => (b"}".to_vec(), Part::Done),
-            Part::Commands => {
-                let checkpoint = json(&text(&self.contents.agreed.commands.to_bytes()));
-                (
-                    format!(",\"commands\":{{\"checkpoint\":{checkpoint},\"envelopes\":[").into_bytes(),
-                    Part::Envelopes(0),
-                )
-            }
+            Part::Commands => self.commands_head(),
+            Part::State(first) => self.state_contents(first),
             Part::Envelopes(first) if first < commands => {
-                let (bytes, next) = self.envelopes(first, commands, first > 0).await?;
+                let (bytes, next) = self.envelopes(first, commands, first > self.first_command()).await?;
                 (bytes, Part::Envelopes(next))
             }
             Part::Envelopes(_) if self.commands == Commands::All && commands < self.contents.decided => {
@@ -156,10 +189,38 @@ impl Writer {
         }))
     }
 
+    /// Everything of the commands before the contents of the state or the first envelope.
+    fn commands_head(&self) -> (Vec<u8>, Part) {
+        let checkpoint = json(&text(&self.contents.agreed.commands.to_bytes()));
+        let (rest, next) = match &self.state {
+            None => ("\"envelopes\":[".to_owned(), Part::Envelopes(0)),
+            Some(State { note, contents }) => {
+                let start = format!("\"state\":{{\"checkpoint\":{}", json(&text(&note.to_bytes())));
+                match contents {
+                    None => (start + "},\"envelopes\":[", Part::Envelopes(0)),
+                    Some(_) => (start + ",\"contents\":\"", Part::State(0)),
+                }
+            }
+        };
+        (format!(",\"commands\":{{\"checkpoint\":{checkpoint},{rest}").into_bytes(), next)
+    }
+
+    fn state_contents(&self, first: usize) -> (Vec<u8>, Part) {
+        let rest = self.state.as_ref().and_then(|state| state.contents.as_ref()?.get(first..));
+        let Some(part) = rest.and_then(|rest| rest.chunks(STEP_STATE_BYTES).next()) else {
+            return (b"\"},\"envelopes\":[".to_vec(), Part::Envelopes(self.first_command()));
+        };
+        let mut bytes = Vec::new();
+        escape_into(part, &mut bytes);
+        (bytes, Part::State(first + part.len()))
+    }
+
     /// Some envelopes from `first` on and before `end`, and the leaf after them.
     async fn envelopes(&self, first: u64, end: u64, comma: bool) -> Result<(Vec<u8>, u64), AppError> {
-        let wanted = usize::try_from(end - first).unwrap_or(usize::MAX).min(STEP_ENVELOPES);
-        let envelopes = self.list.consensus.envelopes(first, wanted).await.map_err(InternalError::List)?;
+        // The rest of the segment, so that its archive is read once.
+        let wanted = (end - first).min(SEGMENT_COMMANDS - first % SEGMENT_COMMANDS);
+        let wanted = usize::try_from(wanted).unwrap_or(usize::MAX);
+        let envelopes = self.list.consensus.envelopes(first, wanted).await.map_err(unreadable)?;
         if envelopes.is_empty() {
             return Err(missing("command", format!("leaf {first} is missing")).into());
         }
@@ -178,7 +239,7 @@ impl Writer {
 
     /// INVARIANT: a text is left out only if its entry is annulled, so that a complete export can always be verified.
     async fn publication(&self, leaf: u64) -> Result<ExportedPublication, AppError> {
-        let exported = self.without_text(leaf).await?;
+        let exported = self.list.publication_without_text(leaf).await?;
         let Publication { event, by, .. } =
             Publication::from_bytes(exported.leaf.as_bytes()).map_err(|e| missing("publication", e.to_string()))?;
         let is_erased =
@@ -193,36 +254,6 @@ impl Writer {
         })?;
         Ok(ExportedPublication { text: Some(ExportedText::from(&text)), ..exported })
     }
-
-    async fn without_text(&self, leaf: u64) -> Result<ExportedPublication, AppError> {
-        let found = self.list.consensus.read(|list| Some((text(list.publication(leaf)?), list.evidence(leaf)?)));
-        let (leaf, Evidence { commands, .. }) =
-            found.ok_or_else(|| missing("publication", format!("leaf {leaf} has none")))?;
-        let mut evidence = Vec::with_capacity(commands.len());
-        for (command, hash) in commands {
-            evidence.push(self.published(command, hash).await?);
-        }
-        Ok(ExportedPublication { leaf, text: None, evidence })
-    }
-
-    /// A command as it is published: only with its member's signature, so that people's keys do not become public.
-    async fn published(&self, leaf: u64, hash: Hex32) -> Result<String, AppError> {
-        let envelope = self.list.consensus.envelope(leaf).await.map_err(InternalError::List)?;
-        let envelope = envelope.ok_or_else(|| missing("command", format!("leaf {leaf} is missing")))?;
-        let envelope = Envelope::from_bytes(&envelope).map_err(|e| missing("command", e.to_string()))?;
-        let published = envelope.published_as(hash);
-        let published =
-            published.ok_or_else(|| missing("command", format!("leaf {leaf} is not what was published")))?;
-        Ok(text(&published.to_bytes()))
-    }
-}
-
-fn missing(what: &'static str, problem: String) -> InternalError {
-    InternalError::Corrupt { what, problem }
-}
-
-fn text(bytes: &[u8]) -> String {
-    String::from_utf8_lossy(bytes).into_owned()
 }
 
 fn json(value: &impl serde::Serialize) -> String {

@@ -1,11 +1,16 @@
-//! Each node regularly attests an instant as past. List time is computed from these attestations.
+//! A node attests an instant as past. List time is computed from these attestations.
 //!
 //! INVARIANT: this node attests no time after a deadline while it knows a command for that deadline that is not in the
 //! log yet. So a leader cannot delay a vote, a hold or an objection until it is too late.
 
+mod attesting;
+mod before_decision;
+mod schedule;
+
 use comity_core::list::{AttestTime, Checked, Command, ListState, Refusal, Submission};
 use comity_core::{MemberId, Timestamp};
 
+use self::schedule::seconds_between;
 use crate::agreed_list::AgreedList;
 use crate::boxed::boxed;
 use crate::error::AppError;
@@ -14,30 +19,32 @@ use crate::fresh;
 /// While a command for a deadline is pending, the attested time is this long before the deadline.
 const BEFORE_DEADLINE_MICROS: i64 = 1_000_000;
 
+/// A node does not attest again while an attestation of this age is undecided.
+const PENDING_MAX_S: i64 = 60;
+
 impl AgreedList {
-    /// Attests the current second, at most once a minute. If a command for a passed deadline is pending, attests an
-    /// instant before that deadline.
+    /// Attests `time`, which is not in the future, at most once a minute. If a command for a deadline up to `time` is pending,
+    /// attests an instant before that deadline. Does nothing while another attestation of this node is under way.
     ///
     /// # Errors
     /// The command could not be committed.
     #[boxed]
-    pub async fn attest_time(&self) -> Result<(), AppError> {
-        // INVARIANT: the attested time is in the past, because it is rounded down to whole seconds.
-        let seconds = fresh::now().as_seconds();
-        let now = Timestamp::from_micros(seconds.saturating_mul(1_000_000)).unwrap_or_else(fresh::now);
+    async fn attest(&self, time: Timestamp) -> Result<(), AppError> {
+        let Ok(_alone) = self.attesting.try_lock() else { return Ok(()) };
         let keyring = self.members.roster(|roster| std::sync::Arc::clone(roster.keyring()));
         // Verify signatures outside `read`, which blocks the applying of commands.
         let pending = self.consensus.pending_commands().into_iter();
         let pending: Vec<Checked> = pending.filter_map(|p| p.checked.verify_with(&keyring).ok()).collect();
-        let missed = self.consensus.read(|list| earliest_missed(list, &pending, now));
-        let time = missed.map_or(now, |due| before(due).min(now));
-        if !self.consensus.read(|list| is_due(list, self.members.member(), time)) {
+        let missed = self.consensus.read(|list| earliest_missed(list, &pending, time));
+        let time = missed.map_or(time, before);
+        let member = self.members.member();
+        if is_pending(&pending, member, time) || !self.consensus.read(|list| is_due(list, member, time)) {
             return Ok(());
         }
         let command = Command::AttestTime(AttestTime {
             federation: self.members.genesis.federation(),
             command_id: fresh::command_id()?,
-            member: self.members.member(),
+            member,
             time,
             supports: ListState::SUPPORTED_RULES,
         });
@@ -47,6 +54,27 @@ impl AgreedList {
             Err(error) => Err(error),
         }
     }
+
+    /// Whether the rules accept attestations of this member.
+    fn can_attest(&self) -> bool {
+        let member = self.members.member();
+        !self.consensus.observes()
+            && self.members.roster(|roster| roster.voters().get(&member).is_some_and(|own| own.node_key.is_some()))
+    }
+}
+
+/// INVARIANT: an attested time is in the past, because it is rounded down to whole seconds.
+fn current_second() -> Timestamp {
+    let now = fresh::now();
+    Timestamp::from_micros(now.as_seconds().saturating_mul(1_000_000)).unwrap_or(now)
+}
+
+/// Whether an attestation of about this time is on its way. More of them would take the places of the member's votes in the pool.
+fn is_pending(pending: &[Checked], member: MemberId, time: Timestamp) -> bool {
+    pending.iter().any(|checked| match checked.command() {
+        Command::AttestTime(it) => it.member == member && seconds_between(it.time, time).abs() < PENDING_MAX_S,
+        _ => false,
+    })
 }
 
 /// Whether `time` should be attested. An earlier attestation that was far in the future is corrected, unless list time

@@ -156,6 +156,7 @@ impl Ballots {
             return Ok(leaf);
         }
         self.ensure_decision_key()?;
+        self.agreed_list.make_time_current(&prepared.command).await?;
         let envelope = prepared.envelope(&self.members.keys.decision, people).to_bytes();
         let submission = Submission { envelope, public_text: prepared.text };
         match self.consensus.submit(submission).await.map_err(AppError::from) {

@@ -20,6 +20,8 @@ use crate::fresh;
 /// A head as it is offered to one member.
 #[derive(Debug, Clone)]
 pub struct Offer {
+    /// It has the other cosignatures only if the log was restored: no witness needs them otherwise.
+    pub note: SignedCheckpoint,
     /// The size at which the consistency proof starts.
     pub old_size: u64,
     pub consistency: Vec<Hex32>,
@@ -28,7 +30,7 @@ pub struct Offer {
 }
 
 impl Confirmation {
-    /// The proofs that `head` continues `named`, which the member asked for, or else the last head that it saw. After a
+    /// The proofs that `note` continues `named`, which the member asked for, or else the last head that it saw. After a
     /// declared loss `named` is an older head, of any incarnation.
     ///
     /// # Errors
@@ -37,9 +39,10 @@ impl Confirmation {
     pub async fn offer_to(
         &self,
         member: MemberId,
-        head: &Checkpoint,
+        note: &SignedCheckpoint,
         named: Option<Checkpoint>,
     ) -> Result<Offer, AppError> {
+        let head = &note.checkpoint;
         let last = || {
             let witnesses = self.witnesses.lock().unwrap_or_else(PoisonError::into_inner);
             let notes = witnesses.heard.get(&member);
@@ -57,7 +60,11 @@ impl Confirmation {
             let inclusion = log.prove_inclusion(head.size, leaf.n).await.map_err(InternalError::from)?;
             openings.push(Opening { n: leaf.n, leaf: leaf.leaf, inclusion });
         }
-        Ok(Offer { old_size, consistency, openings })
+        let mut note = note.clone();
+        if openings.is_empty() {
+            note.retain_log(&self.members.keys.node.verifying_key());
+        }
+        Ok(Offer { note, old_size, consistency, openings })
     }
 
     /// Verifies a member's cosignature and adds it to `note`.

@@ -158,7 +158,7 @@ impl Exchange {
             return Err(format!("{} is above this node's accreditation", discover.record));
         }
         // A party joins the roster before anything is releasable to it, so a node that is behind succeeds on a later
-        // try. A recipient's roster is not kept current, so it skips this check.
+        // try. A recipient may get no newer roster for long, so it skips this check.
         let known = |party: &MemberId| self.consensus.observes() || self.members.party(*party).is_some();
         if let Some(stranger) = discover.marking.releasable_to.iter().find(|party| !known(party)) {
             return Err(format!("{} is releasable to {stranger}, which is not in the roster", discover.record));

@@ -3,7 +3,7 @@
 use comity_core::Timestamp;
 use comity_core::warning::Warning;
 
-/// Clocks may differ by half a minute, and list time is normally minutes behind them.
+/// Clocks may differ by half a minute, and list time is up to half an hour behind them.
 const AHEAD_MAX_S: i64 = 60;
 
 pub(super) fn warning(list_time: Timestamp, now: Timestamp) -> Option<Warning> {

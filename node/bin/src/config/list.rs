@@ -127,13 +127,13 @@ impl Default for Consensus {
 pub struct List {
     /// Between rounds of cosigning, in milliseconds, while there is something new.
     pub cosign_interval_ms: u64,
-    /// Between this node's attestations of time, in seconds; at least 60.
+    /// The longest time between this node's attestations of time, in seconds; 60 to 1800.
     pub attest_interval_s: u64,
 }
 
 impl Default for List {
     fn default() -> Self {
-        Self { cosign_interval_ms: 500, attest_interval_s: 300 }
+        Self { cosign_interval_ms: 500, attest_interval_s: 1_800 }
     }
 }
 

@@ -79,6 +79,7 @@ fn invalid_values_are_refused() {
             "access_log.strangers_max_bytes_per_day",
         ),
         ("[keys]", "[access_log]\narchive_after_days = 99999\n[keys]", "access_log.archive_after_days"),
+        ("[keys]", "[access_log]\nauto_archive_after_days = 99999\n[keys]", "access_log.auto_archive_after_days"),
         ("[keys]", "[access_log]\ncounts_interval_s = 0\n[keys]", "access_log.counts_interval_s"),
         ("data_dir", "incarnation = 0\n        data_dir", "incarnation"),
     ] {

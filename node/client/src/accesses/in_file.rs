@@ -1,6 +1,5 @@
 //! Searches a bundle or an archive as a node searches its log.
 
-use std::fs::File;
 use std::io::Read as _;
 use std::ops::ControlFlow;
 use std::path::Path;
@@ -10,6 +9,7 @@ use comity_core::access::bundle::BundleVerifier;
 use super::filter::AccessFilter;
 use super::logged::LoggedAccess;
 use crate::bundle::{PIECE_BYTES, Unverified};
+use crate::bundle_file;
 
 /// Passes the matching accesses to `take`, in order, until it breaks. It checks no signatures, so verify the file first.
 ///
@@ -20,8 +20,8 @@ pub fn search<B>(
     wanted: &AccessFilter,
     mut take: impl FnMut(LoggedAccess) -> ControlFlow<B>,
 ) -> Result<ControlFlow<B>, Unverified> {
-    let unread = |error| Unverified::Read { path: path.to_owned(), error };
-    let mut file = File::open(path).map_err(unread)?;
+    let unread = |error| Unverified::of_read(path, error);
+    let mut file = bundle_file::open(path).map_err(unread)?;
     let (mut reader, mut piece) = (BundleVerifier::new(Vec::new()), vec![0; PIECE_BYTES]);
     loop {
         let read = file.read(&mut piece).map_err(unread)?;

@@ -1,6 +1,7 @@
 //! The state of a node and of its connections.
 
 use comity_core::canonical::Hex32;
+use comity_core::disk_usage::DiskUsage;
 use comity_core::peer_problem::{ExchangeProblem, WitnessProblem};
 use comity_core::warning::Warning;
 use comity_core::{MemberId, SpiffeId};
@@ -71,6 +72,10 @@ pub struct NodeStatus {
     pub warnings: Vec<NodeWarning>,
     /// `None` if the node has no vote, or its version does not report it.
     pub quorum: Option<Quorum>,
+    /// Empty if the caller may not see sizes, or the node's version does not report them.
+    pub disks: Vec<DiskUsage>,
+    /// `None` for a recipient, or if the node's version does not report it.
+    pub history: Option<CommandHistory>,
     #[serde(skip)]
     pub witnessed: Vec<WitnessedLog>,
 }
@@ -124,7 +129,31 @@ impl NodeStatus {
             uptime_seconds: status.uptime_seconds,
             recipient: status.recipient,
             quorum: status.quorum.map(Quorum::from),
+            disks: status.disks.into_iter().map(disk_usage).collect(),
+            history: status.history.map(CommandHistory::read),
         })
+    }
+}
+
+fn disk_usage(disk: v1::DiskUsage) -> DiskUsage {
+    let v1::DiskUsage { path, bytes, free_bytes, growth_bytes_per_day, measured_days, full_in_days } = disk;
+    DiskUsage { path, bytes, free_bytes, growth_bytes_per_day, measured_days, full_in_days }
+}
+
+/// The old commands of the list, in segments.
+#[derive(Debug, Clone, Copy, Serialize)]
+pub struct CommandHistory {
+    /// How many complete segments the list has.
+    pub segments: u64,
+    /// How many of them the node must still fetch from others.
+    pub missing: u64,
+    /// The size of the node's archives of commands.
+    pub archive_bytes: u64,
+}
+
+impl CommandHistory {
+    fn read(history: v1::CommandHistory) -> Self {
+        Self { segments: history.segments, missing: history.missing, archive_bytes: history.archive_bytes }
     }
 }
 

@@ -14,6 +14,7 @@ use tokio::sync::{Mutex, RwLock, Semaphore};
 use super::{Consensus, Inner};
 use crate::ahead;
 use crate::applied::Applied;
+use crate::archiver;
 use crate::boxed::boxed;
 use crate::config::{ConsensusConfig, Timing, Tuning};
 use crate::guard::Guard;
@@ -28,9 +29,12 @@ use crate::peers::{Dial, Peers};
 use crate::pending;
 use crate::pool::Pool;
 use crate::pull::Puller;
-use crate::replay::{self, ReplayError};
+use crate::replay::ReplayError;
+use crate::restart;
 use crate::server::{self, PeerConsensus, Proposer};
 use crate::state_machine::{Raft, StateMachine};
+use crate::state_upkeep;
+use crate::stored_states::StoredStates;
 use crate::texts;
 
 /// After how many election timeouts without a leader a node asks others for newer commands.
@@ -60,6 +64,9 @@ pub enum OpenError {
     /// The log cannot be opened.
     #[error(transparent)]
     Log(#[from] OpenLogError),
+    /// The folder of stored states cannot be used.
+    #[error("the folder `states` in the data folder cannot be used: {0}")]
+    States(#[source] std::io::Error),
     /// The configured times contradict each other.
     #[error("timing: {0}")]
     Timing(#[from] openraft::ConfigError),
@@ -77,6 +84,7 @@ pub(crate) struct NodeIdentity {
     pub(crate) member: MemberId,
     pub(crate) incarnation: u32,
     pub(crate) bootstrap: Option<Arc<ListState>>,
+    pub(crate) start_state: Option<Arc<ListState>>,
 }
 
 impl Consensus {
@@ -95,24 +103,26 @@ impl Consensus {
             observes,
             incarnation,
             bootstrap,
+            start_state,
             credentials,
             trust,
             timing,
             tuning,
         } = config;
         let (identity, dial) =
-            (NodeIdentity { genesis, member, incarnation, bootstrap }, Dial::Tls { credentials, trust });
+            (NodeIdentity { genesis, member, incarnation, bootstrap, start_state }, Dial::Tls { credentials, trust });
         if observes {
             return Self::observe(identity, dial);
         }
         let owner = LogOwner { federation: identity.genesis.federation(), member, node: node_id(member, incarnation) };
-        let log = LogStore::open(folder, owner).await?;
-        Self::assemble(identity, timing, tuning, dial, log).await
+        let log = LogStore::open(folder.clone(), owner).await?;
+        let states = StoredStates::open(&folder, owner.federation, log.is_empty()).await.map_err(OpenError::States)?;
+        Box::pin(Self::assemble(identity, timing, tuning, dial, log, states)).await
     }
 
     /// For a recipient's node, which only has a roster and connections to the nodes in it.
     fn observe(identity: NodeIdentity, dial: Dial) -> Result<Self, OpenError> {
-        let NodeIdentity { genesis, member, incarnation, bootstrap } = identity;
+        let NodeIdentity { genesis, member, incarnation, bootstrap, .. } = identity;
         let peers = Peers::new(genesis.federation(), node_id(member, incarnation), dial);
         let list = bootstrap.map_or_else(|| ListState::new(genesis), Arc::unwrap_or_clone);
         ensure_not_retired(member, incarnation, [&list])?;
@@ -128,8 +138,11 @@ impl Consensus {
         tuning: Tuning,
         dial: Dial,
         log: LogStore,
+        states: StoredStates,
     ) -> Result<Self, OpenError> {
-        let NodeIdentity { genesis, member, incarnation, bootstrap } = identity;
+        let NodeIdentity { genesis, member, incarnation, bootstrap, start_state } = identity;
+        // Without the earlier commands, no index of ids could be made.
+        let start_state = start_state.filter(|state| !state.needs_old_ids());
         let node = node_id(member, incarnation);
         let raft_config = openraft::Config {
             cluster_name: genesis.federation().to_string(),
@@ -150,7 +163,7 @@ impl Consensus {
         };
         let raft_config = Arc::new(raft_config.validate()?);
         let peers = Peers::new(genesis.federation(), node, dial);
-        let list = replay::commands(&genesis, &log).await?;
+        let list = restart::list(&genesis, &log, &states, start_state.as_ref()).await?;
         ensure_not_retired(member, incarnation, std::iter::once(&list).chain(bootstrap.as_deref()))?;
         let is_founder = incarnation == 1 && genesis.member(member).is_some_and(|row| row.voting);
         if !is_founder && log.is_empty() && bootstrap.is_none() {
@@ -160,13 +173,13 @@ impl Consensus {
         let from = log.purged_before().map_or(0, |purged| purged.last.index + 1);
         let applied = Applied::new(list, from, log.leaves().clone(), bootstrap);
         let quorum_age = QuorumAge::default();
-        let raft = Raft::build(
+        let raft = Box::pin(Raft::build(
             node,
             raft_config,
             PeerNetworks { peers: peers.clone(), log: log.clone(), quorum_age: quorum_age.clone() },
             log.clone(),
-            StateMachine::new(applied.clone(), log.clone(), pool.clone()),
-        )
+            StateMachine::new(applied.clone(), log.clone(), pool.clone()).with_states(states.clone()),
+        ))
         .await
         .map_err(|fatal| OpenError::Recover(fatal.to_string()))?;
         // Everything committed is applied only now. Before, the roster may still be that of the genesis.
@@ -174,7 +187,7 @@ impl Consensus {
         quorum_age.follow(&raft);
         let proposer = Proposer::new(raft.clone());
         let guard = Guard { own: peers.own(), own_member: member, log: log.clone(), applied: applied.clone() };
-        let puller = Puller::new(applied.clone(), log.clone(), peers.clone());
+        let puller = Puller::new(applied.clone(), log.clone(), peers.clone(), states.ids().clone(), start_state);
         let leader_contact = LeaderContact::default();
         let service = PeerConsensus::new(server::Inner {
             raft: raft.clone(),
@@ -205,6 +218,8 @@ impl Consensus {
             puller,
             service,
             timing,
+            tuning,
+            states,
         };
         Ok(Self { member, applied, peers, part: Some(KnownSync::new(inner)) })
     }
@@ -225,6 +240,11 @@ impl Consensus {
         tokio::spawn(lost_leader::run(part.downgrade()));
         tokio::spawn(texts::run(part.downgrade(), election_max));
         tokio::spawn(ahead::run(part.downgrade(), election_max * QUIET_ELECTIONS));
+        tokio::spawn(state_upkeep::run(part.downgrade()));
+        tokio::spawn(archiver::run(part.downgrade(), election_max));
+        if let Some(index) = part.overdue_purge() {
+            raft.trigger().purge_log(index).await.map_err(|fatal| OpenError::Recover(fatal.to_string()))?;
+        }
         // A member that joins later receives the first entries from the others.
         if !is_founder {
             return Ok(());
@@ -234,6 +254,16 @@ impl Consensus {
             Ok(()) | Err(RaftError::APIError(InitializeError::NotAllowed(_))) => Ok(()),
             Err(error) => Err(OpenError::Recover(error.to_string())),
         }
+    }
+}
+
+impl Inner {
+    /// The last entry to purge at the start, if that is overdue. openraft counts the entries until its next snapshot from the start on. So
+    /// a node that is restarted often would never purge, and each start would apply more entries.
+    fn overdue_purge(&self) -> Option<u64> {
+        let (purged, applied) = (self.log.purged()?.index + 1, self.applied.position().borrow().applied);
+        let end = applied.saturating_sub(self.tuning.keep_entries);
+        (end > purged && applied - purged >= self.tuning.snapshot_every_entries).then(|| end - 1)
     }
 }
 

@@ -2,6 +2,7 @@
 
 use std::collections::HashSet;
 use std::io;
+use std::ops::Range;
 
 use comity_core::canonical::Hex32;
 use comity_core::list::Submission;
@@ -10,6 +11,7 @@ use futures::TryStreamExt as _;
 use prost::Message as _;
 use sqlx::sqlite::{SqliteConnection, SqlitePool};
 
+use super::archive_rows;
 use super::leaves::Leaves;
 use super::rows::{broken, column, digest_of, failed, from_sql, log_id, text_of, to_sql};
 use crate::types::{Command, LogId, RaftLeaderId, StoredMembership};
@@ -76,40 +78,35 @@ async fn save_purged(db: &mut SqliteConnection, purged: &Purged) -> io::Result<(
 
 /// Checks that the stored commands end where the log begins.
 pub(super) async fn check_end(db: &mut SqliteConnection, commands: u64) -> io::Result<()> {
-    let row = sqlx::query("SELECT max(leaf) FROM command").fetch_one(db).await.map_err(failed)?;
+    let row = sqlx::query("SELECT max(leaf) FROM command").fetch_one(&mut *db).await.map_err(failed)?;
     let last = column::<Option<i64>>(&row, 0)?.map(from_sql).transpose()?;
-    if last.map_or(0, |leaf| leaf + 1) == commands { Ok(()) } else { Err(broken("commands are missing")) }
+    let end = last.map_or(0, |leaf| leaf + 1).max(archive_rows::end(db).await?);
+    if end == commands { Ok(()) } else { Err(broken("commands are missing")) }
 }
 
-/// The leaves from `first` on, up to `max_bytes`, but at least one if there is one.
-pub(super) async fn read(
-    db: &SqlitePool,
-    first: u64,
-    limit: usize,
-    max_bytes: usize,
-) -> io::Result<(Vec<Submission>, usize)> {
+/// Rows of the table of commands with their leaves, and the leaf before which no row is left out.
+pub(super) type CommandRows = (Vec<(u64, Submission)>, u64);
+
+/// The rows of these leaves, until they have more than `max_bytes`.
+pub(super) async fn read(db: &SqlitePool, leaves: Range<u64>, max_bytes: usize) -> io::Result<CommandRows> {
     let mut rows = sqlx::query(
         "SELECT c.leaf, c.envelope, t.salt, t.text FROM command c LEFT JOIN public_text t ON t.digest = c.text_digest \
-         WHERE c.leaf >= $1 ORDER BY c.leaf LIMIT $2",
+         WHERE c.leaf >= $1 AND c.leaf < $2 ORDER BY c.leaf",
     )
-    .bind(to_sql(first))
-    .bind(i64::try_from(limit).unwrap_or(i64::MAX))
+    .bind(to_sql(leaves.start))
+    .bind(to_sql(leaves.end))
     .fetch(db);
     let (mut found, mut bytes) = (Vec::new(), 0usize);
     while let Some(row) = rows.try_next().await.map_err(failed)? {
-        let expected = first + found.len() as u64;
-        if from_sql(column(&row, 0)?)? != expected {
-            return Err(broken(&format!("command {expected} is missing")));
-        }
+        let leaf = from_sql(column(&row, 0)?)?;
         let submission = Submission { envelope: column(&row, 1)?, public_text: text_of(&row, 2)? };
-        let size = size_bytes(&submission);
-        if !found.is_empty() && bytes.saturating_add(size) > max_bytes {
-            return Ok((found, max_bytes));
+        bytes = bytes.saturating_add(size_bytes(&submission));
+        found.push((leaf, submission));
+        if bytes > max_bytes {
+            return Ok((found, leaf + 1));
         }
-        bytes = bytes.saturating_add(size);
-        found.push(submission);
     }
-    Ok((found, bytes))
+    Ok((found, leaves.end))
 }
 
 /// Roughly how much memory a submission needs.
@@ -232,7 +229,7 @@ pub(super) async fn clear_staged(db: &mut SqliteConnection) -> io::Result<()> {
     Ok(())
 }
 
-/// Installs a snapshot. This node has the leaves before `staged_from` in its log or in the table of commands. The others were fetched.
+/// Installs a snapshot whose leaves from `staged_from` on were fetched. The segments before that which this node lacks are recorded.
 pub(super) async fn install(
     db: &mut SqliteConnection,
     snapshot: &Purged,
@@ -242,6 +239,7 @@ pub(super) async fn install(
     let (leaf, mut indexes) = leaves.below(u64::MAX);
     indexes.truncate(usize::try_from(staged_from.saturating_sub(leaf)).unwrap_or(usize::MAX));
     move_leaves(&mut *db, leaf, &indexes).await?;
+    archive_rows::save_gap(&mut *db, leaf + indexes.len() as u64, staged_from).await?;
     // Commands that were purged since the snapshot was started are there already, and are the same.
     sqlx::query(
         "INSERT OR IGNORE INTO command (leaf, envelope, text_digest) \

@@ -20,7 +20,7 @@ struct Map {
 /// Where to read leaves.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Place {
-    /// In the table of commands. At least this many are there.
+    /// In the table of commands or in archives. At least this many are there.
     Purged(u64),
     /// In the log, at these indexes.
     Logged(Vec<u64>),
@@ -41,6 +41,17 @@ impl Leaves {
         let mut map = self.map();
         map.indexes.extend(accepted);
         map.applied_end = map.applied_end.max(end);
+    }
+
+    /// The first leaf that is not purged.
+    pub(super) fn first(&self) -> u64 {
+        self.map().first
+    }
+
+    /// How many leaves there are, purged or not.
+    pub(super) fn count(&self) -> u64 {
+        let map = self.map();
+        map.first + map.indexes.len() as u64
     }
 
     pub(super) fn applied_end(&self) -> u64 {

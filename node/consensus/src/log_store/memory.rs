@@ -1,6 +1,7 @@
 //! A simulated disk in memory. It keeps its data when its node crashes, except data that was not synced.
 
 use std::collections::{BTreeMap, HashSet};
+use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -10,7 +11,7 @@ use comity_core::list::{PublicText, Submission};
 use openraft::EntryPayload;
 use tokio::sync::mpsc;
 
-use super::commands::{Purged, size_bytes};
+use super::commands::{CommandRows, Purged};
 use super::leaves::Leaves;
 use super::owner::LogOwner;
 use super::recent::{Recent, entry_bytes};
@@ -104,19 +105,9 @@ impl SimulatedDisk {
         self.disk().purged.clone()
     }
 
-    pub(super) fn commands(&self, first: u64, limit: usize, max_bytes: usize) -> (Vec<Submission>, usize) {
-        let disk = self.disk();
-        let (mut found, mut bytes) = (Vec::new(), 0usize);
-        for command in disk.commands.range(first..).map(|(_, command)| command).take(limit) {
-            let submission = disk.submission(command);
-            let size = size_bytes(&submission);
-            if !found.is_empty() && bytes.saturating_add(size) > max_bytes {
-                return (found, max_bytes);
-            }
-            bytes = bytes.saturating_add(size);
-            found.push(submission);
-        }
-        (found, bytes)
+    pub(super) fn commands(&self, leaves: Range<u64>) -> CommandRows {
+        let (disk, end) = (self.disk(), leaves.end);
+        (disk.commands.range(leaves).map(|(leaf, command)| (*leaf, disk.submission(command))).collect(), end)
     }
 
     /// Like on a real disk, the command does not remember the result of its check.
@@ -177,7 +168,7 @@ impl SimulatedDisk {
                 Write::Text { digest, text, .. } if !disk.erased.contains(digest) => {
                     disk.texts.insert(*digest, text.clone());
                 }
-                Write::Text { .. } => {}
+                Write::Text { .. } | Write::Archive { .. } | Write::Compact(_) => {}
                 Write::Committed | Write::Mark { .. } | Write::Witnessed { .. } | Write::Close(_) => {}
             }
         }

@@ -1,6 +1,6 @@
 //! Opens `consensus.db`: checks to which node it belongs, updates its schema, and reads its state.
 
-use std::collections::HashSet;
+use std::collections::{BTreeMap, HashSet};
 use std::fs::{File, TryLockError};
 use std::io;
 use std::path::{Path, PathBuf};
@@ -11,6 +11,7 @@ use sqlx::sqlite::{
 };
 use sqlx::{ConnectOptions as _, Row as _};
 
+use super::archive_rows::{self, ArchiveRow};
 use super::commands::{self, Purged};
 use super::mark::{self, AccessLogMark, WitnessedHead};
 use super::owner::LogOwner;
@@ -22,7 +23,7 @@ use crate::types::{LogId, Vote};
 const SCHEMA_VERSION: i64 = MIGRATIONS.len() as i64;
 
 /// Migration `n` changes schema `n` to `n + 1`. The first one creates the tables.
-const MIGRATIONS: [&str; 4] = [FIRST, COMMANDS, mark::SCHEMA, mark::WITNESSED];
+const MIGRATIONS: [&str; 5] = [FIRST, COMMANDS, mark::SCHEMA, mark::WITNESSED, archive_rows::SCHEMA];
 
 const FIRST: &str = "
 CREATE TABLE meta (
@@ -146,6 +147,7 @@ pub(super) struct Opened {
     pub(super) committed: Option<LogId>,
     pub(super) last: Option<LogId>,
     pub(super) purged: Option<Purged>,
+    pub(super) archives: BTreeMap<u64, Option<ArchiveRow>>,
     pub(super) erased: HashSet<Hex32>,
     pub(super) mark: Option<AccessLogMark>,
     pub(super) witnessed: Vec<WitnessedHead>,
@@ -185,11 +187,12 @@ pub(super) async fn open(folder: PathBuf, owner: LogOwner) -> Result<Opened, Ope
     rows::check_beginning(&mut writer, first).await.map_err(content)?;
     commands::check_end(&mut writer, purged.as_ref().map_or(0, |purged| purged.commands)).await.map_err(content)?;
     commands::clear_staged(&mut writer).await.map_err(content)?;
+    let archives = archive_rows::all(&mut writer).await.map_err(content)?;
     let erased = commands::erased(&mut writer).await.map_err(content)?;
     let mark = mark::read(&mut writer).await.map_err(content)?;
     let witnessed = mark::witnessed(&mut writer).await.map_err(content)?;
     sqlx::raw_sql("COMMIT").execute(&mut writer).await.map_err(database)?;
-    Ok(Opened { writer, reader, lock, vote, committed, last, purged, erased, mark, witnessed })
+    Ok(Opened { writer, reader, lock, vote, committed, last, purged, archives, erased, mark, witnessed })
 }
 
 fn lock_file(folder: &Path) -> Result<File, OpenLogError> {

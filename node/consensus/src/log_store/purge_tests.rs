@@ -6,8 +6,9 @@ use openraft::storage::{RaftLogStorage as _, RaftLogStorageExt as _, RaftSnapsho
 
 use super::tests::{blank, id, machine, open, owner, submission, table};
 use super::*;
-use crate::replay;
+use crate::restart;
 use crate::state_machine::StateMachine;
+use crate::stored_states::StoredStates;
 use crate::types::{Payload, Vote};
 
 async fn apply(machine: &mut StateMachine, entries: &[Entry]) {
@@ -41,7 +42,7 @@ async fn reopened(folder: &tempfile::TempDir, federation: &Federation) -> LogSto
 
 /// The size and the root of the list after a restart.
 async fn rebuilt(federation: &Federation, log: &LogStore) -> (u64, Hex32) {
-    let mut list = replay::commands(&federation.genesis, log).await.unwrap();
+    let mut list = restart::list(&federation.genesis, log, &StoredStates::default(), None).await.unwrap();
     let entries = log.entries(0, u64::MAX, usize::MAX).await.unwrap();
     for entry in entries {
         if let Payload::Normal(command) = entry.payload {

@@ -2,12 +2,15 @@
 
 use std::collections::{HashMap, HashSet};
 use std::io;
+use std::ops::Range;
 
 use comity_core::canonical::Hex32;
-use comity_core::list::{PublicText, Submission};
+use comity_core::list::PublicText;
 use sqlx::sqlite::SqlitePool;
 
-use super::{commands, rows};
+use super::commands::{self, CommandRows};
+use super::compact::Space;
+use super::rows;
 use crate::types::Entry;
 
 /// The place from which the log is read.
@@ -30,16 +33,11 @@ impl Reader {
     }
 
     /// Like [`commands::read`].
-    pub(super) async fn commands(
-        &self,
-        first: u64,
-        limit: usize,
-        max_bytes: usize,
-    ) -> io::Result<(Vec<Submission>, usize)> {
+    pub(super) async fn commands(&self, leaves: Range<u64>, max_bytes: usize) -> io::Result<CommandRows> {
         match self {
-            Self::File(pool) => commands::read(pool, first, limit, max_bytes).await,
+            Self::File(pool) => commands::read(pool, leaves, max_bytes).await,
             #[cfg(feature = "simulation")]
-            Self::Memory(disk) => Ok(disk.commands(first, limit, max_bytes)),
+            Self::Memory(disk) => Ok(disk.commands(leaves)),
         }
     }
 
@@ -67,6 +65,15 @@ impl Reader {
             Self::File(pool) => rows::text_digests(pool).await,
             #[cfg(feature = "simulation")]
             Self::Memory(disk) => Ok(disk.text_digests()),
+        }
+    }
+
+    /// How the pages of the file are used.
+    pub(super) async fn space(&self) -> io::Result<Space> {
+        match self {
+            Self::File(pool) => Space::of(pool).await,
+            #[cfg(feature = "simulation")]
+            Self::Memory(_) => Ok(Space::default()),
         }
     }
 

@@ -66,7 +66,7 @@ impl StoreBuilder<TypeConfig, LogStore, StateMachine, tempfile::TempDir> for Bui
 /// All tests of openraft for log stores. They only use entries without commands.
 #[tokio::test(flavor = "multi_thread")]
 async fn passes_the_storage_tests_of_openraft() {
-    Suite::<TypeConfig, LogStore, StateMachine, Builder, tempfile::TempDir>::test_all(Builder).await.unwrap();
+    Box::pin(Suite::<TypeConfig, LogStore, StateMachine, Builder, tempfile::TempDir>::test_all(Builder)).await.unwrap();
 }
 
 #[tokio::test]
@@ -219,7 +219,7 @@ async fn an_older_schema_is_brought_up_to_date() {
     let file = sqlx::sqlite::SqliteConnectOptions::new().filename(folder.path().join("consensus.db"));
     let mut db = sqlx::ConnectOptions::connect(&file).await.unwrap();
     let older = "DROP TABLE command; DROP TABLE purged; DROP TABLE staged; DROP TABLE erased_text; \
-                 DROP TABLE access_log_mark; DROP TABLE witnessed_head; INSERT INTO raft_vote VALUES (1, 1, 1, 0); UPDATE meta SET schema_version = 1";
+                 DROP TABLE archive; DROP TABLE access_log_mark; DROP TABLE witnessed_head; INSERT INTO raft_vote VALUES (1, 1, 1, 0); UPDATE meta SET schema_version = 1";
     sqlx::raw_sql(older).execute(&mut db).await.unwrap();
     sqlx::Connection::close(db).await.unwrap();
     let log = open(&folder, &federation).await;

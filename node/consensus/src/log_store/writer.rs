@@ -12,7 +12,9 @@ use sqlx::{Connection as _, Row as _};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
+use super::archive_rows::{self, Archived};
 use super::commands::{self, Purged};
+use super::compact;
 use super::leaves::Leaves;
 use super::mark::{self, AccessLogMark, WitnessedHead};
 use super::recent::entry_bytes;
@@ -92,6 +94,13 @@ pub(super) enum Write {
         head: WitnessedHead,
         done: Done,
     },
+    /// Records an archive, and deletes the attestations of its segment.
+    Archive {
+        archived: Archived,
+        done: Done,
+    },
+    /// Gives the free pages of the file back, after the transaction.
+    Compact(Done),
     Close(Done),
 }
 
@@ -100,6 +109,7 @@ impl Write {
         match self {
             Self::Append { entries, .. } => entries.iter().map(entry_bytes).sum(),
             Self::Stage { commands, .. } => commands.iter().map(Command::size_bytes).sum(),
+            Self::Archive { archived, .. } => archived.kept.iter().map(|command| command.envelope.len()).sum(),
             Self::Text { text, .. } => text.bytes.len(),
             _ => 0,
         }
@@ -127,6 +137,8 @@ impl Write {
             | Self::Text { done, .. }
             | Self::Mark { done, .. }
             | Self::Witnessed { done, .. }
+            | Self::Archive { done, .. }
+            | Self::Compact(done)
             | Self::Close(done) => drop(done.send(result)),
             Self::Committed | Self::Purge { done: None, .. } => {}
         }
@@ -183,7 +195,7 @@ pub(super) struct Writer {
     /// The purged part on the disk, and the last entry that may be purged.
     purged: Option<Purged>,
     purge_upto: Option<LogId>,
-    /// When to empty the write-ahead log, if an erased text may still be in it, and how often that has failed.
+    /// When to empty the write-ahead log, after a text was erased or the file was compacted, and how often that has failed.
     checkpoint_due: Option<Instant>,
     checkpoints_failed: u32,
     /// The index after the last entry on the disk.
@@ -214,7 +226,7 @@ impl Writer {
         let purges = |write: &Write| matches!(write, Write::Purge { .. } | Write::Install { .. });
         let cutting = self.purge_upto.is_some() || batch.iter().any(purges);
         lock(&self.state).cutting += u32::from(cutting);
-        let result = self.transaction(batch).await;
+        let mut result = self.transaction(batch).await;
         {
             let mut state = lock(&self.state);
             if result.is_ok() {
@@ -226,6 +238,10 @@ impl Writer {
             }
             state.cutting -= u32::from(cutting);
             state.cuts += u64::from(cutting);
+        }
+        if result.is_ok() && batch.iter().any(|write| matches!(write, Write::Compact(_))) {
+            result = compact::vacuum(&mut self.db).await;
+            self.checkpoint_due = Some(Instant::now());
         }
         if let Err(error) = &result {
             tracing::error!(%error, "consensus.db cannot be written: this node takes no further part until it is restarted");
@@ -301,7 +317,8 @@ impl Writer {
                 Write::Text { digest, text, .. } => rows::keep_text(&mut *db, *digest, text).await?,
                 Write::Mark { mark, .. } => mark::save(&mut *db, mark).await?,
                 Write::Witnessed { head, .. } => mark::save_witnessed(&mut *db, head).await?,
-                Write::Committed | Write::Close(_) => {}
+                Write::Archive { archived, .. } => archive_rows::save(&mut *db, archived).await?,
+                Write::Committed | Write::Compact(_) | Write::Close(_) => {}
             }
         }
         let reached =

@@ -161,7 +161,7 @@ struct Offered {
 impl Offered {
     async fn new(commands: u64) -> Self {
         let world = World::new(3);
-        let fake = Fake::new(&world.federation);
+        let fake = Fake::default();
         let serving = world.serve(member("DE"), fake.clone());
         let node = world.start(member("FR")).await;
         let mut history = History::new(world.federation.clone());

@@ -125,7 +125,7 @@ async fn a_membership_step_may_follow_from_uncommitted_commands() {
 #[tokio::test(flavor = "multi_thread")]
 async fn missed_roster_changes_are_accepted_only_if_signed() {
     let mut world = World::new(3);
-    let fake = Fake::new(&world.federation);
+    let fake = Fake::default();
     let _serving = world.serve(member("DE"), fake.clone());
     let jp = world.invite("JP");
     let mut history = History::new(world.federation.clone());
@@ -152,7 +152,7 @@ async fn missed_roster_changes_are_accepted_only_if_signed() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_replaced_node_stops() {
     let mut world = World::new(3);
-    let fake = Fake::new(&world.federation);
+    let fake = Fake::default();
     let _serving = world.serve(member("DE"), fake.clone());
     let node = world.start(member("FR")).await;
     let mut history = History::new(world.federation.clone());

@@ -92,7 +92,7 @@ async fn announced_commands_are_submitted_by_their_receiver() {
 #[tokio::test(flavor = "multi_thread")]
 async fn undecided_commands_are_announced_and_kept() {
     let world = World::new(3);
-    let fake = Fake::new(&world.federation);
+    let fake = Fake::default();
     let serving = world.serve(member("DE"), fake.clone());
     let node = world.start(member("FR")).await;
     let (tabling, _) = world.federation.table(member("FR"), 1);

@@ -71,11 +71,25 @@ impl From<&PublicText> for ExportedText {
 pub struct ExportedCommands {
     /// The checkpoint of the command log, with the members' cosignatures.
     pub checkpoint: String,
-    /// Every accepted envelope, in order.
+    /// From version 3 of the rules on: a cosigned state at or before the checkpoint.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<ExportedState>,
+    /// Every accepted envelope, in order. If `state` has its contents, only those after it.
     pub envelopes: Vec<String>,
     /// The accepted envelopes after the checkpoint, in order. Only in an invitation, while too few nodes cosign.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub later: Vec<String>,
+}
+
+/// A state of the list whose digest the members have cosigned.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct ExportedState {
+    /// The number of commands and the digest, with the members' cosignatures.
+    pub checkpoint: String,
+    /// The exact text of the state, in place of the commands before it. Only in an invitation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub contents: Option<String>,
 }
 
 impl ListExport {

@@ -3,7 +3,8 @@
 use crate::canonical::{Hex32, InvalidJson};
 use crate::checkpoint::InvalidCheckpoint;
 use crate::export::format::ListExport;
-use crate::list::{EntryId, Refusal};
+use crate::export::json_reader::ReadError;
+use crate::list::{EntryId, InvalidState, Refusal};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum UnprovenExport {
@@ -47,4 +48,37 @@ pub enum UnprovenExport {
     PublicDepth,
     #[error("the commands, replayed, do not lead to the publications of the file")]
     Replay,
+    #[error("cosigned state: {0}")]
+    State(#[from] UnprovenState),
+    /// The system's error. The export may be valid.
+    #[error("{0}")]
+    Io(String),
+}
+
+/// Why the state in an export is not the members'.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+pub enum UnprovenState {
+    #[error("its digest is {found}, the checkpoint says {expected}")]
+    Digest { found: Hex32, expected: Hex32 },
+    #[error(transparent)]
+    Invalid(InvalidState),
+    #[error("its checkpoint is at command {expected}, and the file is at command {found}")]
+    Position { found: u64, expected: u64 },
+    #[error("it has publications that the file does not prove")]
+    OtherPublications,
+    #[error("{found} of the members cosigned it, {needed} are needed")]
+    TooFewCosigners { found: usize, needed: usize },
+    #[error("it has other voters than the publications")]
+    OtherVoters,
+    #[error("it is under version {0} of the rules, which needs all commands")]
+    OldRules(u32),
+}
+
+impl From<ReadError> for UnprovenExport {
+    fn from(error: ReadError) -> Self {
+        match error {
+            ReadError::Json(invalid) => Self::Json(invalid),
+            ReadError::Io(problem) => Self::Io(format!("cannot be read: {problem}")),
+        }
+    }
 }

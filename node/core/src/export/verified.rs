@@ -23,6 +23,8 @@ pub struct VerifiedList {
     pub latest_cosignature_seconds: u64,
     /// How many commands were applied again. `None` for a public export.
     pub replayed: Option<u64>,
+    /// `None` if the export has no cosigned state.
+    pub state_use: Option<StateUse>,
     pub list: PublicList,
     /// The members that vote at this position.
     pub voters: Vec<MemberId>,
@@ -37,11 +39,32 @@ pub struct VerifiedList {
     pub(super) log: Frontier,
 }
 
+/// What was done with the cosigned state of an export. The number is that of the commands before the state.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum StateUse {
+    /// The commands before it are not in the export.
+    StartedFrom(u64),
+    /// The commands before it were applied, and lead to it.
+    Compared(u64),
+}
+
+/// A state whose digest enough of its voters have cosigned.
+#[derive(Debug, Clone)]
+pub struct CosignedState {
+    pub state: ListState,
+    /// Its size is the number of commands, its root the digest.
+    pub note: SignedCheckpoint,
+    /// Whether members, keys or rules were changed by silence before it. No proof shows that nobody objected.
+    pub voters_depend_on_silence: bool,
+}
+
 /// The result of applying the commands of an export for members.
 #[derive(Debug, Clone)]
 pub struct ReplayedList {
-    /// The state after all commands, agreed or not.
+    /// The state after all commands, agreed or not. Under versions 1 and 2 of the rules it lacks old ids.
     pub state: ListState,
+    /// The state from which the commands were applied. `None` if that is the genesis.
+    pub start: Option<CosignedState>,
     /// How many of the commands are agreed. The others are signed, but nobody has cosigned that they are complete and in this order.
     pub agreed_commands: u64,
     /// The checkpoint of the command log at the agreed position.

@@ -19,11 +19,16 @@ use crate::fault::{self, Fault};
 use crate::list::ballot::Ballot;
 use crate::list::checked::{Checked, check_submission};
 use crate::list::command::{BallotId, Command, Submission};
+use crate::list::command_log::SEGMENT_COMMANDS;
 use crate::list::entry_id::EntryId;
 use crate::list::publication::{Authority, Consent, Publication, PublishedEvent};
 use crate::list::refusal::Refusal;
-use crate::list::state::{Accepted, Event, ListState};
+use crate::list::state::{Accepted, Event, ListState, StatePosition};
+use crate::list::used_ids::UsedId;
 use crate::member::MemberId;
+
+/// The shortest list time between two states: an hour. Writing one takes longer the larger the list is, so many commands at once cause one.
+const STATE_PAUSE_MICROS: i64 = 3_600 * 1_000_000;
 
 /// A command while it is applied, with its effects so far.
 pub(super) struct Step<'a> {
@@ -69,9 +74,9 @@ impl ListState {
         self.ensure_known_rules()?;
         self.ensure_rules_know(command)?;
         let id = command.id();
-        if let Some(leaf) = self.accepted_ids.get(&id).copied().filter(|_| !fault::is(Fault::ApplyTwice)) {
-            // INVARIANT: an id is used once. For the same envelope again, the answer is that of the first time.
-            return if self.command_leaf(leaf) == Some(checked.leaf_hash()) {
+        if let Some(UsedId { leaf, hash, .. }) = self.ids.get(id).filter(|_| !fault::is(Fault::ApplyTwice)) {
+            // INVARIANT: a command takes effect once. For the same envelope again, the answer is that of the first time.
+            return if hash == checked.leaf_hash() {
                 Ok(Accepted { leaf, command: id, events: Vec::new(), repeated: true })
             } else {
                 Err(Refusal::CommandIdSpent(id))
@@ -79,9 +84,11 @@ impl ListState {
         }
         let decision_key = self.authorize(checked)?;
         let leaf = self.commands.size();
+        let used = UsedId { id, leaf, hash: checked.leaf_hash() };
         if fault::is(Fault::RefusalsLeaveTraces) {
-            self.accepted_ids.insert(id, leaf);
+            self.ids.keep(used);
         }
+        let needed_old_ids = self.needs_old_ids();
         let mut step = Step { checked, decision_key, leaf, events: Vec::new() };
         match command {
             Command::Table(c) => self.table(c, &mut step)?,
@@ -105,10 +112,26 @@ impl ListState {
             Command::RequireSignatures(c) => self.require_signatures(c, &mut step)?,
         }
         // INVARIANT: a command that gets here was applied; one that was refused has changed nothing. So the leaf is added now.
-        self.commands.append(checked.leaf_hash());
-        self.leaf_hashes.push(checked.leaf_hash());
-        self.accepted_ids.insert(id, leaf);
+        self.append(used, command);
+        if needed_old_ids && !self.needs_old_ids() {
+            self.ids.drop_below(u64::MAX);
+        }
         Ok(Accepted { leaf, command: id, events: step.events, repeated: false })
+    }
+
+    /// Adds an applied command to the command log and to the used ids.
+    fn append(&mut self, used: UsedId, command: &Command) {
+        self.commands.append(used.hash);
+        if self.needs_old_ids() {
+            self.ids.keep(used);
+        }
+        self.ids.remember(used, command, self.list_time);
+        self.ids.forget(self.list_time, |id| self.ballots.get(&id).is_some_and(Ballot::is_open));
+        let (commands, list_time) = (self.commands.size(), self.list_time);
+        let is_old = |last: StatePosition| list_time.as_micros() - last.list_time.as_micros() >= STATE_PAUSE_MICROS;
+        if commands.is_multiple_of(SEGMENT_COMMANDS) && self.last_state.is_none_or(is_old) {
+            self.last_state = Some(StatePosition { commands, list_time });
+        }
     }
 
     /// Checks that this software supports the rules that are in force.
@@ -139,7 +162,7 @@ impl ListState {
         let command = checked.command();
         if command.federation() != self.genesis.federation()
             || self.ensure_rules_know(command).is_err()
-            || self.accepted_ids.contains_key(&command.id())
+            || self.ids.get(command.id()).is_some()
             || self.authorize(checked).is_err()
         {
             return false;

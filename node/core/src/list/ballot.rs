@@ -1,12 +1,14 @@
 //! Ballots: what the members decide or have decided.
 
 mod delisting;
+mod stored;
 
 use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::Arc;
 
 use litemap::LiteMap;
+use serde::{Deserialize, Serialize};
 
 use crate::calendar::days_left_out;
 use crate::canonical::Hex32;
@@ -23,7 +25,8 @@ use crate::rule::Rule;
 use crate::timestamp::Timestamp;
 
 /// Whether a ballot is open, and how it ended.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum BallotState {
     /// It is not decided yet.
     Open,
@@ -47,7 +50,7 @@ impl BallotState {
             Self::Rejected(Rejection::Absence) => BallotOutcome::TooFewPresent,
             Self::Rejected(Rejection::Kept) => BallotOutcome::EntryKept,
             Self::Rejected(Rejection::NobodyAgreed) => BallotOutcome::NobodyAgreed,
-            Self::Rejected(Rejection::Moot(reason)) => BallotOutcome::Moot { reason: (*reason).to_owned().into() },
+            Self::Rejected(Rejection::Moot(reason)) => BallotOutcome::Moot { reason: reason.clone().into() },
             Self::Withdrawn => BallotOutcome::Withdrawn,
         })
     }
@@ -63,7 +66,8 @@ impl fmt::Display for BallotState {
 }
 
 /// A vote that counts.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct CastVote {
     pub command: CommandId,
     pub choice: Choice,
@@ -75,7 +79,8 @@ pub struct CastVote {
 }
 
 /// A vote that its member replaced by another.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct ReplacedVote {
     pub member: MemberId,
     pub replaced: CommandId,
@@ -84,7 +89,8 @@ pub struct ReplacedVote {
 }
 
 /// Evidence that a member replaced the same vote twice, in contradiction to itself. The first replacement counts.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Equivocation {
     pub member: MemberId,
     /// The vote that was replaced twice.
@@ -96,7 +102,8 @@ pub struct Equivocation {
 }
 
 /// How a ballot is decided, fixed at tabling.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Procedure {
     /// By the number of `yes` votes: all, or a quorum.
     Consents(Rule),
@@ -107,7 +114,8 @@ pub enum Procedure {
 }
 
 /// A decision that the members make together.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Ballot {
     pub id: BallotId,
     /// Its number in the order of tabling, from 0.
@@ -118,6 +126,7 @@ pub struct Ballot {
     /// The digest of the text that was tabled.
     pub public_part: Hex32,
     /// The members that decide: the voting members when it was tabled, without those suspended or expelled since.
+    #[serde(with = "stored::shared")]
     pub electorate: Arc<BTreeSet<MemberId>>,
     /// The version of the rules when it was tabled. It is decided by that version.
     pub rules_version: u32,
@@ -130,6 +139,7 @@ pub struct Ballot {
     /// The hash that publications use for that command.
     pub public_hash: Hex32,
     /// The votes that count.
+    #[serde(with = "stored::votes")]
     pub votes: LiteMap<MemberId, CastVote>,
     pub replaced: Vec<ReplacedVote>,
     /// Members that replaced the same vote twice.
@@ -311,7 +321,7 @@ mod tests {
             (rejected(Rejection::Absence), "rejected: too few members were present"),
             (rejected(Rejection::Kept), "rejected: all others voted to keep the entry"),
             (rejected(Rejection::NobodyAgreed), "rejected: no other member that was heard of agreed"),
-            (rejected(Rejection::Moot("KEY_IN_USE")), "rejected: KEY_IN_USE"),
+            (rejected(Rejection::Moot("KEY_IN_USE".into())), "rejected: KEY_IN_USE"),
             (BallotState::Withdrawn, "withdrawn"),
         ];
         let mut codes = Vec::new();

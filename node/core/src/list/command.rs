@@ -33,6 +33,10 @@ impl CommandId {
     pub fn new(random: [u8; 16]) -> Self {
         Self(random)
     }
+
+    pub fn to_bytes(self) -> [u8; 16] {
+        self.0
+    }
 }
 
 /// The text is not a command id.

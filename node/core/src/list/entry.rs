@@ -1,5 +1,7 @@
 //! Entries of the agreed list.
 
+use serde::{Deserialize, Serialize};
+
 use crate::canonical::Hex32;
 use crate::edtf::PartialDate;
 use crate::list::command::{BallotId, Ground, Measure};
@@ -9,7 +11,8 @@ use crate::record::RecordId;
 use crate::timestamp::Timestamp;
 
 /// Whether an entry is on the list.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum EntryStatus {
     /// It is on the list.
     Listed,
@@ -29,7 +32,8 @@ pub enum EntryStatus {
 }
 
 /// A member's national measure on an entry.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct AttachedMeasure {
     pub member: MemberId,
     pub measure: Measure,
@@ -40,7 +44,8 @@ pub struct AttachedMeasure {
 }
 
 /// A subject that is or was on the list. Its text is kept beside the log, under [`Entry::public_part`].
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Entry {
     pub id: EntryId,
     pub status: EntryStatus,

@@ -13,6 +13,8 @@
 //!   during the leap ends with it.
 //! - A node whose clock was wrong can attest an earlier instant than its last one, if that was more than an hour ahead of list time.
 
+use serde::{Deserialize, Serialize};
+
 use crate::timestamp::Timestamp;
 
 /// The longest gap between signs of life, and the longest step of list time that is no leap, in microseconds: two hours.
@@ -20,7 +22,8 @@ const GAP_MAX_MICROS: i64 = 2 * 3_600 * 1_000_000;
 const DAY_MICROS: i64 = 24 * 3_600 * 1_000_000;
 
 /// A period in which a node was heard without a gap of more than two hours, in list time.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Heard {
     /// The first sign of life in it.
     pub since: Timestamp,
@@ -29,7 +32,8 @@ pub struct Heard {
 }
 
 /// The last attestation of a member's node.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Attestation {
     /// The instant that had passed, as the node said.
     pub time: Timestamp,

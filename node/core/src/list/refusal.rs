@@ -64,6 +64,9 @@ pub enum Refusal {
     /// Another command with this id was accepted before.
     #[error("command id {0} was used by another command: generate a new one")]
     CommandIdSpent(CommandId),
+    /// From version 3 on, an attestation expires a day after the time in it.
+    #[error("the attested time {time} is more than a day before list time, {list_time}: check the clock")]
+    AttestationExpired { time: Timestamp, list_time: Timestamp },
     /// Only the proposal's originator can table it.
     #[error("the proposal belongs to {0}: only that member can table it")]
     NotTheOriginator(MemberId),
@@ -203,7 +206,7 @@ impl Refusal {
             Self::AlreadyVoted { .. } => Reason::AlreadyVoted,
             Self::NothingToReplace(_) => Reason::NothingToReplace,
             Self::NotTheProposer { .. } => Reason::NotTheProposer,
-            Self::TooSoon { .. } => Reason::TooSoon,
+            Self::TooSoon { .. } | Self::AttestationExpired { .. } => Reason::TooSoon,
             Self::Field { .. } => Reason::FieldInvalid,
             Self::Suspended(_) => Reason::MemberSuspended,
             Self::Expelled(_) => Reason::MemberExpelled,

@@ -16,12 +16,15 @@
 
 use std::collections::BTreeSet;
 
+use serde::{Deserialize, Serialize};
+
 use crate::calendar::days_after;
 use crate::member::MemberId;
 use crate::timestamp::Timestamp;
 
 /// The state of a ballot that is decided by reverse silence.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct ReverseSilence {
     /// The length of the period, in days.
     pub days: u32,

@@ -15,6 +15,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use serde::{Deserialize, Serialize};
+
 use crate::calendar::{close_of_working_day, closes_between, months_after, nth_close_after, working_days_between};
 use crate::canonical::Hex32;
 use crate::fault::{self, Fault};
@@ -24,7 +26,8 @@ use crate::rule::Silence;
 use crate::timestamp::Timestamp;
 
 /// A member's acknowledgement of a ballot.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Acknowledged {
     /// In list time.
     pub at: Timestamp,
@@ -35,7 +38,8 @@ pub struct Acknowledged {
 }
 
 /// Why a hold has ended.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum HoldEnd {
     /// Its member lifted it.
     Lifted,
@@ -56,7 +60,8 @@ impl std::fmt::Display for HoldEnd {
 }
 
 /// A member's hold on a ballot. Each member can place one.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Hold {
     /// The reason, for the other members.
     pub reason: String,
@@ -87,7 +92,8 @@ impl Hold {
 }
 
 /// Whether the period is running.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Clock {
     /// The period is running.
     Running {
@@ -102,7 +108,8 @@ pub enum Clock {
 }
 
 /// The state of a ballot that is decided by silence.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct SilenceState {
     /// The rule when the ballot was tabled.
     pub rule: Silence,

@@ -8,11 +8,14 @@ use serde::{Deserialize, Serialize};
 use crate::canonical::Hex32;
 use crate::genesis::Genesis;
 use crate::list::ballot::{Ballot, Procedure};
-use crate::list::command::{BallotId, CommandId, MeasureId, Motion};
+use crate::list::checked::Checked;
+use crate::list::command::{BallotId, Command, CommandId, MeasureId, Motion};
+use crate::list::command_log::CommandLog;
 use crate::list::entry::{Entry, EntryStatus};
 use crate::list::entry_id::EntryId;
 use crate::list::heard::Attestation;
 use crate::list::publication::{Authority, Publication};
+use crate::list::used_ids::{UsedId, UsedIds};
 use crate::member::MemberId;
 use crate::merkle::MerkleLog;
 use crate::record::RecordId;
@@ -104,6 +107,14 @@ pub struct Evidence {
     pub commands: Vec<(u64, Hex32)>,
 }
 
+/// The end of a segment at which a state was due.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct StatePosition {
+    pub(crate) commands: u64,
+    pub(crate) list_time: Timestamp,
+}
+
 /// The list, its ballots, the roster and both logs. They are the same on every node that applied the same commands.
 #[derive(Debug, Clone)]
 pub struct ListState {
@@ -135,11 +146,10 @@ pub struct ListState {
     pub(crate) measures: HashMap<(MemberId, MeasureId), EntryId>,
     /// The digest of every text that was ever tabled.
     pub(crate) digests: HashSet<Hex32>,
-    /// The id of every accepted command, with its leaf.
-    pub(crate) accepted_ids: HashMap<CommandId, u64>,
-    pub(crate) commands: MerkleLog,
-    /// The leaf hash of each accepted command.
-    pub(crate) leaf_hashes: Vec<Hex32>,
+    pub(crate) ids: UsedIds,
+    pub(crate) commands: CommandLog,
+    /// Where a state was last due.
+    pub(crate) last_state: Option<StatePosition>,
     pub(crate) public_log: MerkleLog,
     /// The exact bytes of each publication, and the leaf of the command that caused it.
     pub(crate) publications: Vec<(u64, Box<[u8]>)>,
@@ -170,9 +180,9 @@ impl ListState {
             last_numbers: BTreeMap::new(),
             measures: HashMap::new(),
             digests: HashSet::new(),
-            accepted_ids: HashMap::new(),
-            commands: MerkleLog::default(),
-            leaf_hashes: Vec::new(),
+            ids: UsedIds::default(),
+            commands: CommandLog::default(),
+            last_state: None,
             public_log: MerkleLog::default(),
             publications: Vec::new(),
         }
@@ -290,13 +300,18 @@ impl ListState {
         self.entries.len()
     }
 
-    pub fn commands(&self) -> &MerkleLog {
+    pub fn commands(&self) -> &CommandLog {
         &self.commands
     }
 
-    /// The leaf hash of an accepted command.
+    /// The leaf hash of an accepted command, if it is in one of the last segments.
     pub fn command_leaf(&self, leaf: u64) -> Option<Hex32> {
-        usize::try_from(leaf).ok().and_then(|n| self.leaf_hashes.get(n)).copied()
+        self.commands.leaf(leaf)
+    }
+
+    /// Whether every node stores the state as it is now, and cosigns it from version 3 of the rules on.
+    pub fn is_state_due(&self) -> bool {
+        self.last_state.is_some_and(|last| last.commands == self.commands.size())
     }
 
     pub fn public_log(&self) -> &MerkleLog {
@@ -338,8 +353,69 @@ impl ListState {
         self.publications.partition_point(|(leaf, _)| *leaf < commands) as u64
     }
 
-    /// The leaf of an accepted command.
+    /// The leaf of an accepted command, if its id is still known: see `used_ids.rs`.
     pub fn accepted_at(&self, command: CommandId) -> Option<u64> {
-        self.accepted_ids.get(&command).copied()
+        self.ids.get(command).map(|used| used.leaf)
+    }
+
+    /// The id of an accepted command with its leaf and hash, if it is still known.
+    pub fn used_id(&self, command: CommandId) -> Option<UsedId> {
+        self.ids.get(command)
+    }
+
+    /// Whether exactly this command is known as accepted. A tabling is known for ever.
+    pub fn holds(&self, checked: &Checked) -> bool {
+        match self.ids.get(checked.command().id()) {
+            Some(used) => used.hash == checked.leaf_hash(),
+            None => {
+                matches!(checked.command(), Command::Table(_)) && self.ballots.contains_key(&checked.payload_hash())
+            }
+        }
+    }
+
+    /// Whether the id of every past command decides what is accepted, as under versions 1 and 2 of the rules. Then the list has them all,
+    /// unless it was restored or [`Self::drop_ids_below`] was called. In these cases the caller keeps an index of the others, and calls
+    /// [`Self::recall_ids`] before it applies commands.
+    pub fn needs_old_ids(&self) -> bool {
+        self.rules_version < 3
+    }
+
+    /// The ids before this leaf that an index may lack, in no order.
+    pub fn ids_below(&self, leaf: u64) -> Vec<UsedId> {
+        self.ids.kept_below(leaf)
+    }
+
+    /// Frees the memory of the ids before this leaf, after they were written to an index.
+    pub fn drop_ids_below(&mut self, leaf: u64) {
+        self.ids.drop_below(leaf);
+    }
+
+    /// Adds what an index has about the ids of the next commands. Ids of leaves that this list does not have yet are ignored.
+    pub fn recall_ids(&mut self, found: impl IntoIterator<Item = UsedId>) {
+        if self.needs_old_ids() {
+            let size = self.commands.size();
+            found.into_iter().filter(|used| used.leaf < size).for_each(|used| self.ids.keep(used));
+        }
+    }
+
+    /// Adds the next ballot, open or closed, to everything by which ballots are found, except the deadlines.
+    pub(crate) fn add_ballot(&mut self, mut ballot: Ballot) {
+        let (id, number) = (ballot.id, ballot.number);
+        // Most ballots have the electorate of the one before.
+        if self.electorate != ballot.electorate {
+            self.electorate = ballot.electorate;
+        }
+        ballot.electorate = Arc::clone(&self.electorate);
+        if ballot.is_open() {
+            *self.open_counts.entry(ballot.proposer).or_default() += 1;
+            self.open.insert(number, id);
+            if let Motion::Amend { proposal, .. } = ballot.motion {
+                self.open_amendments.insert((proposal, number), id);
+            }
+            self.matters.insert(Matter::of(&ballot.motion), id);
+        }
+        self.digests.insert(ballot.public_part);
+        self.tabled.push(id);
+        self.ballots.insert(id, ballot);
     }
 }

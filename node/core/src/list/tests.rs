@@ -14,6 +14,7 @@ mod released;
 mod replace_node;
 mod roster;
 mod silence;
+mod stored_state;
 mod votes;
 mod world;
 

@@ -1,5 +1,7 @@
 //! What votes or time have decided about a ballot.
 
+use serde::{Deserialize, Serialize};
+
 use crate::member::MemberId;
 
 /// The decision on a ballot so far.
@@ -11,7 +13,8 @@ pub(crate) enum Verdict {
 }
 
 /// Why a ballot was not adopted.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Rejection {
     /// Not enough `yes` votes are possible any more.
     Votes,
@@ -24,5 +27,5 @@ pub enum Rejection {
     /// No other member whose node was heard agreed to the delisting.
     NobodyAgreed,
     /// The motion cannot be carried out any more, for this reason.
-    Moot(&'static str),
+    Moot(String),
 }

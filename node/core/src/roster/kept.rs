@@ -1,4 +1,5 @@
-//! The copy of the roster that a node keeps in a file, so that it can still reach the others if its log is lost or old.
+//! The copy of the roster that a node keeps in a file, so that it can still reach the others if its log is lost or old. Recipients have no
+//! log, and get such a copy from the members.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,16 +7,14 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use super::keyring::{KeyUse, Keyring};
-use super::members::{MemberStatus, Roster, Standing, voters_of};
-use super::people::{Person, PersonName};
+use super::members::{Roster, Standing, voters_of};
 use crate::canonical::{self, Hex32};
-use crate::dsse::PublicKey;
-use crate::genesis::{Genesis, RosterMember};
-use crate::list::ListState;
+use crate::genesis::Genesis;
+use crate::list::{ListState, Publication};
 use crate::member::MemberId;
+use crate::merkle::Frontier;
 use crate::rule::Rules;
-use crate::spiffe::{Role, TrustDomain};
-use crate::timestamp::Timestamp;
+use crate::spiffe::TrustDomain;
 
 /// A roster, and the size of the command log that it was computed from. It only says which nodes to reach and to accept. Earlier votes and
 /// the list itself are proven by the commands alone.
@@ -23,6 +22,33 @@ use crate::timestamp::Timestamp;
 pub struct KeptRoster {
     commands: u64,
     roster: Roster,
+    /// Only in a roster for recipients.
+    publications: Option<RosterPublications>,
+}
+
+/// The number and the Merkle root of the publications about members and rules that led to a roster.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RosterPublications {
+    pub(crate) size: u64,
+    pub(crate) root: Hex32,
+}
+
+impl RosterPublications {
+    pub(crate) fn of(log: &Frontier) -> Self {
+        Self { size: log.size(), root: log.root() }
+    }
+}
+
+/// The leaves of the public log that are about members or rules, up to the last change of the roster.
+pub fn roster_leaves(list: &ListState) -> Vec<u64> {
+    let leaves = 0..list.public_size_at(list.roster().changed_at());
+    leaves.filter(|leaf| list.publication(*leaf).is_some_and(|bytes| !is_about_entry(bytes))).collect()
+}
+
+/// Such a publication begins with `{"event":{"NAME":{"entry":`. Parsing every publication would take too long.
+fn is_about_entry(publication: &[u8]) -> bool {
+    publication.split(|byte| *byte == b'"').nth(5) == Some(b"entry".as_slice())
 }
 
 /// Why the file cannot be used.
@@ -42,7 +68,32 @@ impl KeptRoster {
 
     /// The roster of this list.
     pub fn of(list: &ListState) -> Self {
-        Self { commands: list.commands().size(), roster: list.roster().clone() }
+        Self { commands: list.commands().size(), roster: list.roster().clone(), publications: None }
+    }
+
+    /// The roster of this list as recipients get it: as of its last change, without the members' people, and with the root of its
+    /// [`roster_leaves`].
+    ///
+    /// INVARIANT: its bytes are the same on every node, in every release, until the roster changes. Members cosign their digest.
+    pub fn for_recipients(list: &ListState) -> Self {
+        let mut roster = list.roster().clone();
+        roster.members.values_mut().for_each(|standing| standing.people.clear());
+        let is_in_row = |known: &KeyUse| {
+            roster
+                .get(known.member)
+                .is_some_and(|standing| standing.row.keys().iter().any(|(_, key)| *key == known.key))
+        };
+        let keyring = roster.keyring.iter().filter(|known| known.is_node_key || is_in_row(known)).copied().collect();
+        roster.keyring = Arc::new(keyring);
+        let mut log = Frontier::default();
+        for publication in roster_leaves(list).into_iter().filter_map(|leaf| list.publication(leaf)) {
+            log.push(Publication::leaf_hash(publication));
+        }
+        Self { commands: list.roster().changed_at(), roster, publications: Some(RosterPublications::of(&log)) }
+    }
+
+    pub(crate) fn publications(&self) -> Option<RosterPublications> {
+        self.publications
     }
 
     /// The size of the command log.
@@ -64,9 +115,10 @@ impl KeptRoster {
             commands: self.commands,
             version: *version,
             rules: *rules,
-            members: members.values().map(Row::of).collect(),
-            keys: keyring.iter().map(Key::of).collect(),
+            members: members.values().cloned().collect(),
+            keys: keyring.iter().copied().collect(),
             domains: domains.clone(),
+            publications: self.publications,
         })
     }
 
@@ -85,15 +137,17 @@ impl KeptRoster {
             return Err(InvalidKeptRoster::OtherFederation { found: document.federation, expected });
         }
         let members: BTreeMap<MemberId, Standing> =
-            document.members.into_iter().map(|row| (row.row.member, row.into_standing())).collect();
+            document.members.into_iter().map(|standing| (standing.row.member, standing)).collect();
         let founding = Roster::new(genesis);
         let voters = voters_of(&members);
         let changes =
             if voters == *founding.founders { Vec::new() } else { vec![(document.commands, Arc::new(voters))] };
-        let keyring = Arc::new(document.keys.into_iter().map(Key::into_use).collect::<Keyring>());
+        let keyring = Arc::new(document.keys.into_iter().collect::<Keyring>());
         let (rules, version, domains) = (document.rules, document.version, document.domains);
-        let roster = Roster { members, rules, version, keyring, domains, changes, ..founding };
-        Ok(Self { commands: document.commands, roster })
+        // A member's file does not say when the roster last changed, but it was no later than this.
+        let changed_at = if version == 0 { 0 } else { document.commands };
+        let roster = Roster { members, rules, version, changed_at, keyring, domains, changes, ..founding };
+        Ok(Self { commands: document.commands, roster, publications: document.publications })
     }
 }
 
@@ -105,80 +159,9 @@ struct Document {
     commands: u64,
     version: u64,
     rules: Rules,
-    members: Vec<Row>,
-    keys: Vec<Key>,
+    members: Vec<Standing>,
+    keys: Vec<KeyUse>,
     domains: BTreeMap<TrustDomain, MemberId>,
-}
-
-#[derive(Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Row {
-    row: RosterMember,
-    status: MemberStatus,
-    since: Timestamp,
-    incarnation: u32,
-    decision_revoked: bool,
-    node_revoked: bool,
-    personal_signatures: bool,
-    people: Vec<PersonRow>,
-}
-
-#[derive(Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct PersonRow {
-    name: PersonName,
-    role: Role,
-    key: PublicKey,
-    revoked: bool,
-}
-
-#[derive(Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Key {
-    member: MemberId,
-    key: PublicKey,
-    is_node_key: bool,
-}
-
-impl Row {
-    fn of(standing: &Standing) -> Self {
-        let Standing { row, status, since, incarnation, .. } = standing.clone();
-        let people = standing.people.iter().cloned();
-        let people = people.map(|Person { name, role, key, revoked }| PersonRow { name, role, key, revoked });
-        Self {
-            row,
-            status,
-            since,
-            incarnation,
-            decision_revoked: standing.decision_revoked,
-            node_revoked: standing.node_revoked,
-            personal_signatures: standing.personal_signatures,
-            people: people.collect(),
-        }
-    }
-
-    fn into_standing(self) -> Standing {
-        let people = self.people.into_iter();
-        let people = people.map(|PersonRow { name, role, key, revoked }| Person { name, role, key, revoked });
-        Standing {
-            row: self.row,
-            status: self.status,
-            since: self.since,
-            incarnation: self.incarnation,
-            decision_revoked: self.decision_revoked,
-            node_revoked: self.node_revoked,
-            personal_signatures: self.personal_signatures,
-            people: people.collect(),
-        }
-    }
-}
-
-impl Key {
-    fn of(known: &KeyUse) -> Self {
-        Self { member: known.member, key: known.key, is_node_key: known.is_node_key }
-    }
-
-    fn into_use(self) -> KeyUse {
-        KeyUse { member: self.member, key: self.key, is_node_key: self.is_node_key }
-    }
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    publications: Option<RosterPublications>,
 }

@@ -3,12 +3,15 @@
 
 use std::collections::BTreeMap;
 
+use serde::{Deserialize, Serialize};
+
 use crate::dsse::{KeyId, PublicKey};
 use crate::genesis::RosterMember;
 use crate::member::MemberId;
 
 /// A key and its owner.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct KeyUse {
     pub member: MemberId,
     pub key: PublicKey,

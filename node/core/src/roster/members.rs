@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 
-use super::keyring::Keyring;
+use super::keyring::{KeyUse, Keyring};
 use super::node_id::node_id;
 use super::people::{Person, PersonName};
 use crate::dsse::PublicKey;
@@ -36,7 +36,8 @@ impl std::fmt::Display for MemberStatus {
 }
 
 /// The present state of a member or recipient.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Standing {
     /// Trust domain, authorities, keys, endpoint, ceiling and vote.
     pub row: RosterMember,
@@ -99,7 +100,8 @@ impl Standing {
 }
 
 /// What consensus and cosigning need to know of a voting member.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Voter {
     /// Its node cosigns under the name `<trust domain>/node`.
     pub trust_domain: TrustDomain,
@@ -118,6 +120,8 @@ pub struct Roster {
     pub(crate) rules: Rules,
     /// How many times the roster has changed.
     pub(crate) version: u64,
+    /// The size of the command log after the last change.
+    pub(crate) changed_at: u64,
     pub(crate) keyring: Arc<Keyring>,
     /// Every trust domain that was ever used, and its owner.
     pub(crate) domains: BTreeMap<TrustDomain, MemberId>,
@@ -138,7 +142,16 @@ impl Roster {
         let founders = Arc::new(voters_of(&members));
         let rules = genesis.document().rules;
         let domains = members.values().map(|s| (s.row.trust_domain.clone(), s.row.member)).collect();
-        Self { members, rules, version: 0, keyring: Arc::new(keyring), domains, founders, changes: Vec::new() }
+        Self {
+            members,
+            rules,
+            version: 0,
+            changed_at: 0,
+            keyring: Arc::new(keyring),
+            domains,
+            founders,
+            changes: Vec::new(),
+        }
     }
 
     /// A member or recipient, whatever its status.
@@ -182,6 +195,11 @@ impl Roster {
         self.version
     }
 
+    /// The size of the command log after the last change. 0 for the roster of the genesis.
+    pub fn changed_at(&self) -> u64 {
+        self.changed_at
+    }
+
     pub fn keyring(&self) -> &Arc<Keyring> {
         &self.keyring
     }
@@ -189,6 +207,7 @@ impl Roster {
     /// Records a change by the command that makes the log `commands` leaves long.
     pub(crate) fn changed(&mut self, commands: u64) {
         self.version += 1;
+        self.changed_at = commands;
         let voters = voters_of(&self.members);
         if voters != **self.voters() {
             match self.changes.last_mut() {
@@ -196,6 +215,48 @@ impl Roster {
                 Some((from, last)) if *from == commands => *last = Arc::new(voters),
                 _ => self.changes.push((commands, Arc::new(voters))),
             }
+        }
+    }
+}
+
+/// A roster as part of a stored state.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct RosterDocument {
+    version: u64,
+    changed_at: u64,
+    rules: Rules,
+    members: Vec<Standing>,
+    keys: Vec<KeyUse>,
+    domains: BTreeMap<TrustDomain, MemberId>,
+    changes: Vec<(u64, Voters)>,
+}
+
+impl RosterDocument {
+    pub(crate) fn of(roster: &Roster) -> Self {
+        let Roster { members, rules, version, changed_at, keyring, domains, founders: _, changes } = roster;
+        Self {
+            version: *version,
+            changed_at: *changed_at,
+            rules: *rules,
+            members: members.values().cloned().collect(),
+            keys: keyring.iter().copied().collect(),
+            domains: domains.clone(),
+            changes: changes.iter().map(|(from, voters)| (*from, Voters::clone(voters))).collect(),
+        }
+    }
+
+    pub(crate) fn into_roster(self, genesis: &Genesis) -> Roster {
+        let Self { version, changed_at, rules, members, keys, domains, changes } = self;
+        Roster {
+            members: members.into_iter().map(|standing| (standing.row.member, standing)).collect(),
+            rules,
+            version,
+            changed_at,
+            keyring: Arc::new(keys.into_iter().collect()),
+            domains,
+            founders: Roster::new(genesis).founders,
+            changes: changes.into_iter().map(|(from, voters)| (from, Arc::new(voters))).collect(),
         }
     }
 }

@@ -55,7 +55,8 @@ impl<'de> Deserialize<'de> for PersonName {
 }
 
 /// The signing key of one of a member's people.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Person {
     /// The pseudonym. A person can have several keys.
     pub name: PersonName,

@@ -160,11 +160,18 @@ impl History {
         self.federation.cosigned(Checkpoint { origin, size: log.size(), root: log.root() }, cosigners)
     }
 
+    /// The checkpoint of the command log with cosignatures.
+    pub fn command_note(&self, cosigners: &[MemberId]) -> String {
+        let (origin, log) = (self.federation.genesis.command_log_origin(), self.state.commands());
+        self.federation.cosigned(Checkpoint { origin, size: log.size(), root: log.root() }, cosigners)
+    }
+
     /// An export of the list. These members cosign its checkpoints.
     pub fn export(&self, depth: Depth, cosigners: &[MemberId]) -> ListExport {
         let genesis = &self.federation.genesis;
         let commands = (depth == Depth::Members).then(|| ExportedCommands {
-            checkpoint: self.note(genesis.command_log_origin(), self.state.commands(), cosigners),
+            checkpoint: self.command_note(cosigners),
+            state: None,
             envelopes: self.accepted.iter().map(envelope).collect(),
             later: Vec::new(),
         });

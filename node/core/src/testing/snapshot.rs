@@ -14,8 +14,8 @@ use crate::timestamp::Timestamp;
 /// Two states are equal if their snapshots are.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Snapshot {
-    /// Size, root and leaf hashes of the command log.
-    pub commands: (u64, Hex32, Vec<Hex32>),
+    /// Size and root of the command log.
+    pub commands: (u64, Hex32),
     /// Size and root of the public log.
     pub public: (u64, Hex32),
     /// Each publication, with the leaf of the command that caused it.
@@ -54,7 +54,7 @@ pub struct Snapshot {
 impl From<&ListState> for Snapshot {
     fn from(state: &ListState) -> Self {
         Self {
-            commands: (state.commands.size(), state.commands.root(), state.leaf_hashes.clone()),
+            commands: (state.commands.size(), state.commands.root()),
             public: (state.public_log.size(), state.public_log.root()),
             publications: state.publications.clone(),
             ballots: state.ballots.clone(),
@@ -70,7 +70,7 @@ impl From<&ListState> for Snapshot {
             digests: state.digests.iter().copied().collect(),
             entries: state.entries.clone(),
             last_numbers: state.last_numbers.clone(),
-            accepted_ids: state.accepted_ids.iter().map(|(id, leaf)| (*id, *leaf)).collect(),
+            accepted_ids: state.ids.leaves(),
             attested: state.attested.clone(),
             list_time: state.list_time,
         }

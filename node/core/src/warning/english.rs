@@ -11,8 +11,8 @@ const REPLACE_FILE: &str = "issue a new one and replace the file; the node reloa
 const SET_CLOCK: &str = "set it, and synchronize it by NTP";
 const USE_DEFAULT_TIMING: &str =
     "leave heartbeat_ms, election_min_ms and election_max_ms out of the configuration: the default works for all";
-const INVITE_RECIPIENT: &str = "It is a recipient, and does not learn of this member's new keys, authority or address: if they have \
-    changed, give it a new invitation";
+const INVITE_RECIPIENT: &str = "It is a recipient, and may not know this member's new keys, authority or address: if they have \
+    changed and no member's node tells it, give it a new invitation";
 
 impl fmt::Display for Warning {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -87,6 +87,16 @@ impl fmt::Display for Warning {
                  this clock is wrong, tell the other members' administrators, and object in time to what must not be adopted",
                 apart_by(*ahead_s)
             ),
+            Self::DiskFullSoon { path, free_bytes, days } => format!(
+                "the disk of {path} has {} MB free, and will be full within {} if this node's data grows as it has: make room, because \
+                 a node with a full disk answers nobody",
+                free_bytes / 1_000_000,
+                counted(days.saturating_add(1), "day")
+            ),
+            Self::RetentionFailed { cause } => format!(
+                "old parts of the access log cannot be archived or their space given back, so the store keeps growing. Nothing is lost, \
+                 and the node tries again every hour: {cause}"
+            ),
             Self::ListStopped { cause } => format!(
                 "this node does not participate in the list until it is restarted: nothing can be decided here, and its copy of the list \
                  becomes outdated. Fix the cause, then restart it: {cause}"
@@ -107,13 +117,18 @@ impl fmt::Display for Warning {
                 let others = if *others == 0 { String::new() } else { format!(" and {others} more") };
                 format!("{person}{others} could not be notified: {cause}. The node retries at least once an hour")
             }
+            Self::SegmentsMissing { missing, segments } => format!(
+                "this node lacks old commands ({missing} of {segments} segments) and fetches them from the other nodes. Until it has \
+                 them, its exports and invitations may fail"
+            ),
             Self::DeletedDataRemains => "deleted or replaced keys are still in national.db-wal, because a program keeps reading \
                  national.db, for example a backup: stop it. Until then, no recall is answered with `destroyed`"
                 .to_owned(),
             Self::ChangesNotFetched { partner, this_node_is_recipient } => {
                 let advice = match this_node_is_recipient {
                     true => format!(
-                        "If {partner}'s keys, authority or address have changed, this node needs a newer invitation from any member"
+                        "If {partner}'s keys, authority or address have changed and no member's node reports that, this node needs a newer \
+                         invitation from any member"
                     ),
                     false => "Check the connection to it".to_owned(),
                 };

@@ -62,6 +62,26 @@ impl AccessLog {
         self.append_with(&record, Some(DeclaredChange::Archive(segment))).await
     }
 
+    /// Where a segment that begins with a range must end to have at most `max_bytes`. It has at least one leaf.
+    #[boxed]
+    pub async fn segment_end(&self, stretch: Range<u64>, max_bytes: u64) -> Result<u64, AccessLogError> {
+        let rows = sql::query(
+            "SELECT n, CAST(length(record) + length(annex) AS BIGINT) AS bytes FROM access_leaf WHERE n >= $1 AND n < $2 ORDER BY n",
+        )
+        .bind(sql_int(stretch.start))
+        .bind(sql_int(stretch.end))
+        .fetch_all(&mut self.inner.database.read().await?)
+        .await?;
+        let mut bytes = 0;
+        for row in &rows {
+            bytes += columns::count(row, "bytes")?;
+            if bytes > max_bytes {
+                return Ok(columns::count(row, "n")?.max(stretch.start + 1));
+            }
+        }
+        Ok(stretch.end)
+    }
+
     /// The leaves in a range that were not deleted when the others were archived.
     #[boxed]
     pub async fn kept_leaves(&self, stretch: Range<u64>) -> Result<Vec<StoredLeaf>, AccessLogError> {

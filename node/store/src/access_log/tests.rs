@@ -1,5 +1,6 @@
 mod archive;
 mod search;
+mod superseded;
 
 use comity_core::access::{AccessRecord, DeclaredLoss, Outcome, Touched};
 use comity_core::canonical::Hex32;

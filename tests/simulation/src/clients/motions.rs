@@ -32,9 +32,11 @@ fn pick(world: &mut World, machine: usize, member: MemberId, list: &ListState, s
     {
         return Some(replace(world, standing));
     }
-    if world.plan.rates.raises_version && list.rules_version() == 1 && world.machines[machine].random.percent(20) {
-        return Some(Motion::RaiseVersion { version: 2 });
+    let can_raise = world.plan.rates.raises_version && list.rules_version() < ListState::SUPPORTED_RULES;
+    if can_raise && world.machines[machine].random.percent(20) {
+        return Some(Motion::RaiseVersion { version: list.rules_version() + 1 });
     }
+    let keeps_list_rule = world.plan.rates.churn;
     let random = &mut world.machines[machine].random;
     let roll = random.between(0, 99);
     let (one, other) = (random.pick(&listed).cloned(), random.pick(&listed).cloned());
@@ -44,7 +46,7 @@ fn pick(world: &mut World, machine: usize, member: MemberId, list: &ListState, s
         (26..34, Some(entry), Some(into)) if entry != into => Motion::Merge { entry, into },
         (34..40, ..) => {
             let kinds = [BallotKind::List, BallotKind::Amend, BallotKind::Delist, BallotKind::Merge];
-            Motion::ChangeRule { kind: *random.pick(&kinds)?, rule: rule(random) }
+            Motion::ChangeRule { kind: *random.pick(&kinds[usize::from(keeps_list_rule)..])?, rule: rule(random) }
         }
         (40..62, ..) if changes_membership => return roster(world, machine, member, list),
         _ => Motion::List { proposal },

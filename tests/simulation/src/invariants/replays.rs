@@ -1,7 +1,7 @@
 //! A node's state equals a replay of its leaves. So each command is accepted once, and refused commands change nothing.
 
 use comity_core::canonical::Hex32;
-use comity_core::list::{ListState, check_accepted};
+use comity_core::list::{ListState, SEGMENT_COMMANDS, check_accepted};
 use comity_core::testing::{Federation, Snapshot};
 
 use super::invariant::Invariant;
@@ -21,6 +21,15 @@ impl Replays {
         let roots = vec![(state.commands().root(), state.public_log().root())];
         Self { state, roots }
     }
+}
+
+/// After the first segment, a node may have moved ids to its index.
+fn compared(list: &ListState) -> Snapshot {
+    let mut snapshot = Snapshot::from(list);
+    if list.needs_old_ids() && list.commands().size() >= SEGMENT_COMMANDS {
+        snapshot.accepted_ids.clear();
+    }
+    snapshot
 }
 
 impl Invariant for Replays {
@@ -49,7 +58,7 @@ impl Invariant for Replays {
         if self.roots.get(size as usize) != Some(&roots) {
             return Err(format!("{} has roots {roots:?} at {size} leaves, its leaves come to others", node.member));
         }
-        if size == self.state.commands().size() && Snapshot::from(node.list) != Snapshot::from(&self.state) {
+        if size == self.state.commands().size() && compared(node.list) != compared(&self.state) {
             return Err(format!("{} shows something at {size} leaves that its leaves do not come to", node.member));
         }
         Ok(())

@@ -21,7 +21,7 @@ impl Model {
         if hours_between(from, to) <= 2.0 {
             return;
         }
-        for ballot in self.ballots.iter_mut().filter(|ballot| ballot.is_open() && ballot.version == 2) {
+        for ballot in self.ballots.iter_mut().filter(|ballot| ballot.is_open() && ballot.version >= 2) {
             if let DecidedBy::Reverse { until, .. } = &mut ballot.decided_by {
                 let later = until.as_micros() + to.as_micros() - from.as_micros();
                 *until = Timestamp::from_micros(later).expect("an instant");
@@ -86,7 +86,7 @@ impl Model {
             .map(|vote| vote.member)
             .collect();
         let another = yes.iter().any(|member| *member != ballot.proposer);
-        ballot.version == 2 && (2 * yes.len() > ballot.electorate.len() || own && was_mistaken && another)
+        ballot.version >= 2 && (2 * yes.len() > ballot.electorate.len() || own && was_mistaken && another)
     }
 }
 

@@ -30,7 +30,7 @@ impl Model {
                     && (c.decision_key.is_none() || c.decision_key != c.node_key)
             }
             Command::ReplaceNode(c) => {
-                let is_next = self.version == 2 && c.incarnation == party.incarnation + 1;
+                let is_next = self.version >= 2 && c.incarnation == party.incarnation + 1;
                 is_next && self.is_fresh(&c.node_key) && c.decision_key.is_none_or(|key| self.is_fresh(&key))
             }
             Command::EnrollPerson(c) => self.is_fresh(&c.key),
@@ -42,10 +42,16 @@ impl Model {
                 party.personal != c.required && (!c.required || party.people_without(None) >= 2)
             }
             _ if !party.is_voter() => false,
+            // From version 3 on, an attestation expires after a day.
+            Command::AttestTime(c)
+                if self.version >= 3 && self.now.as_micros() - c.time.as_micros() > 86_400_000_000 =>
+            {
+                false
+            }
             Command::AttestTime(c) => party.attested.is_none_or(|last| {
-                // Under version 2, a node can correct an attestation that is more than an hour ahead of list time.
+                // From version 2 on, a node can correct an attestation that is more than an hour ahead of list time.
                 let ahead = last.as_micros() - self.now.as_micros() > 3_600_000_000;
-                c.time.as_micros() - last.as_micros() >= 60_000_000 || self.version == 2 && ahead && c.time < last
+                c.time.as_micros() - last.as_micros() >= 60_000_000 || self.version >= 2 && ahead && c.time < last
             }),
             Command::Table(c) => {
                 let open = self.ballots.iter().any(|b| b.is_open() && subject(&b.motion) == subject(&c.motion));
@@ -61,7 +67,7 @@ impl Model {
                 entry.into.is_none() && entry.measures.contains(&(by, c.measure.to_string(), false))
             }),
             Command::Review(c) => self.is_listed(&c.entry),
-            Command::ChangeContact(c) => self.version == 2 && party.contact.as_ref() != Some(&c.contact),
+            Command::ChangeContact(c) => self.version >= 2 && party.contact.as_ref() != Some(&c.contact),
             other => {
                 let ballot = other.ballot().and_then(|id| self.ballot(id)).filter(|ballot| ballot.is_open());
                 ballot.is_some_and(|ballot| ballot.electorate.contains(&by) && ballot.accepts(by, other))
@@ -106,10 +112,10 @@ impl Model {
                 }) && keys.into_iter().all(|key| self.is_fresh(key))
             }
             Motion::ChangeRule { kind, rule } => self.rules.of(*kind) != *rule,
-            // Every simulated node supports version 2 and no later one, and says so when it attests.
+            // Every simulated node supports version 3 and no later one, and says so when it attests.
             Motion::RaiseVersion { version } => {
                 let mut voters = self.roster.iter().filter(|party| party.is_voter());
-                self.version == 1 && *version == 2 && voters.all(|party| party.attested.is_some())
+                *version == self.version + 1 && *version <= 3 && voters.all(|party| party.attested.is_some())
             }
         }
     }

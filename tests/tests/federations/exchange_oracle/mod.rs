@@ -52,7 +52,7 @@ async fn play_one_record(policy: Vec<Rule>, rounds: Vec<Vec<Step>>) {
     ];
     let mut rounds = rounds;
     rounds.first_mut().unwrap().splice(0..0, begin);
-    play::play(&Case { policies: vec![((0, 1), policy)], rounds }).await;
+    Box::pin(play::play(&Case { policies: vec![((0, 1), policy)], rounds })).await;
 }
 
 /// A table of equivalences that changed during a member's suspension applies to that member after its readmission.

@@ -8,7 +8,6 @@ use comity_core::dsse::Envelope;
 use comity_core::export::{ExportedCommands, ExportedPublication, ExportedText, ListExport};
 use comity_core::genesis::Genesis;
 use comity_core::list::{Choice, Command, CommandId, ListState, Motion, PublicText, Submission, Table, Vote};
-use comity_core::merkle::MerkleLog;
 use comity_core::{MemberId, Timestamp};
 use comity_demo::federation::Federation;
 use comity_identity::SigningKeyFile;
@@ -48,8 +47,8 @@ pub fn list_without(federation: &Federation, genesis: &Arc<Genesis>, target: Mem
         state.apply(submission).unwrap();
     }
     assert!(state.roster().active().all(|standing| standing.row.member != target), "the vote carried");
-    let note = |origin: String, log: &MerkleLog| {
-        let mut note = SignedCheckpoint::unsigned(Checkpoint { origin, size: log.size(), root: log.root() });
+    let note = |origin: String, size: u64, root| {
+        let mut note = SignedCheckpoint::unsigned(Checkpoint { origin, size, root });
         for member in &others {
             let name = Genesis::cosigner_name(&genesis.member(*member).unwrap().trust_domain);
             note.cosign(&name, &key(federation, *member, "node"), Timestamp::from_jiff(jiff::Timestamp::now()));
@@ -71,11 +70,12 @@ pub fn list_without(federation: &Federation, genesis: &Arc<Genesis>, target: Mem
     ListExport {
         format: ListExport::FORMAT.into(),
         federation: genesis.federation(),
-        checkpoint: note(genesis.public_log_origin(), state.public_log()),
+        checkpoint: note(genesis.public_log_origin(), state.public_log().size(), state.public_log().root()),
         publications: (0..state.public_log().size()).map(publication).collect(),
         annulments: None,
         commands: Some(ExportedCommands {
-            checkpoint: note(genesis.command_log_origin(), state.commands()),
+            checkpoint: note(genesis.command_log_origin(), state.commands().size(), state.commands().root()),
+            state: None,
             envelopes: submissions.iter().map(|submission| text_of(&submission.envelope)).collect(),
             later: Vec::new(),
         }),

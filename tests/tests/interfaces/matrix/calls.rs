@@ -364,7 +364,7 @@ impl Caller<'_> {
                 v1::ReviewEntryRequest { entry: entry.clone(), ..Default::default() }.encode_to_vec()
             }
             "MemberService/ListMembers" => v1::ListMembersRequest::default().encode_to_vec(),
-            "MemberService/Invite" => v1::InviteRequest {}.encode_to_vec(),
+            "MemberService/Invite" => v1::InviteRequest { from_state: true }.encode_to_vec(),
             "MemberService/ChangeKeys" => {
                 let command = Command::RotateKeys(RotateKeys {
                     federation: self.federation(),
@@ -515,6 +515,13 @@ impl Caller<'_> {
                 public_note: agreed.public_note.clone(),
             }
             .encode_to_vec(),
+            "CheckpointService/CosignDigest" => {
+                v1::CosignDigestRequest { federation, kind: v1::DigestKind::Roster.into(), size: 0, note: Vec::new() }
+                    .encode_to_vec()
+            }
+            "CheckpointService/GetRoster" => {
+                v1::GetRosterRequest { federation, known_version: u64::MAX }.encode_to_vec()
+            }
             "ConsensusService/AppendEntries" => v1::AppendEntriesRequest {
                 sender: self.sender(),
                 vote: self.vote(true),

@@ -86,7 +86,8 @@ impl Journal {
             for record in stores::access_records(federation, host.member).await.unwrap() {
                 let Some(who) = &record.who else { continue };
                 let ours = callers.contains(&(who.role(), who.name()));
-                if record.at < self.begun || !ours {
+                // Counts are written when the node stops, also those of the fixture's connections without a call.
+                if record.at < self.begun || !ours || record.action == "handshake" {
                     continue;
                 }
                 let who = who.to_string();
@@ -112,7 +113,9 @@ impl Journal {
         let called = self.calls.lock().unwrap().clone();
         for call in called.keys().chain(recorded.keys()).collect::<BTreeSet<_>>() {
             let (calls, leaves) = (called.get(call).unwrap_or(&0), recorded.get(call).unwrap_or(&0));
-            if calls != leaves {
+            // The counts also have the fixture's requests for the status of the list.
+            let has_more = call.action == "ListService/GetListStatus" && call.who.ends_with("/operator/desk-1");
+            if leaves < calls || leaves > calls && !has_more {
                 wrong.push(format!("{call:?}: called {calls} times, recorded {leaves} times"));
             }
         }
@@ -132,10 +135,17 @@ impl Journal {
 
 /// Checks the fields that every record must have besides those in [`Call`].
 fn find_missing_fields(record: &AccessRecord) -> Option<String> {
-    let by_connection = recording_of(&record.action) == Recording::ByConnection;
+    let by_connection = match recording_of(&record.action) {
+        Recording::EachCall => false,
+        Recording::ByConnection => true,
+        Recording::Routine => record.outcome == Outcome::Allowed && record.touched.is_empty(),
+    };
     let member = record.who.as_ref().map(|who| who.trust_domain().to_string());
     let expected = record.member.map(|member| format!("{}.comity.example", member.to_lowercase()));
-    let from = record.from.parse::<std::net::SocketAddr>().is_ok();
+    let from = match by_connection {
+        true => record.from.parse::<std::net::IpAddr>().is_ok(),
+        false => record.from.parse::<std::net::SocketAddr>().is_ok(),
+    };
     let request = record.request_id.is_some() || by_connection;
     let whole = member == expected && from && request && (by_connection || record.count == 1);
     (!whole).then(|| format!("a record that does not tell all: {record:?}"))
@@ -151,7 +161,7 @@ fn as_it_is_recorded(call: Call) -> Call {
     match recording_of(&call.action) {
         Recording::ByConnection if denied => Call { reason: None, ..call },
         Recording::ByConnection => Call { reason: None, outcome: Outcome::Allowed.as_str(), ..call },
-        Recording::EachCall => call,
+        Recording::EachCall | Recording::Routine => call,
     }
 }
 

@@ -57,6 +57,12 @@ fn differences(then: &Value, now: &Value, at: &str) -> Vec<Difference> {
             });
             found.flatten().collect()
         }
+        // An upgraded node attests the newest rules that it supports.
+        (Value::Number(then), Value::Number(now))
+            if at.ends_with(".supports_rules") && now.as_u64() >= then.as_u64() =>
+        {
+            Vec::new()
+        }
         _ if then == now => Vec::new(),
         _ => vec![Difference { at: at.to_owned(), what: format!("{then} is {now} now") }],
     }

@@ -98,6 +98,11 @@ async fn released_nodes_that_know_the_new_rules_go_on_after_they_are_raised() {
         let export = setup.export("CA", "after.json", &["--commands"]).await;
         let (taken, said) = verified_by(&old.comity, &export, &setup.file_at("genesis.json").display().to_string());
         assert!(taken, "{said}");
+
+        // They prevent the next raise.
+        let next = (release.rules_version() + 1).to_string();
+        let raise = ["member", "raise-version", &next, "--statement", "Two nodes cannot follow it."];
+        setup.refused(Exit::Conflict, "CA", Operator, &raise, &["2 members: DE, FR.", "RULES_VERSION"]).await;
     }
 }
 

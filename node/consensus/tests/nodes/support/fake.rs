@@ -3,9 +3,10 @@
 use std::sync::{Arc, Mutex};
 
 use comity_core::canonical::Hex32;
-use comity_core::list::{ListState, Submission};
+use comity_core::list::Submission;
+use comity_core::merkle;
 use comity_core::roster::node_id;
-use comity_core::testing::{Federation, History};
+use comity_core::testing::History;
 use comity_core::{MemberId, Role};
 use comity_proto::v1;
 use comity_proto::v1::consensus_service_client::ConsensusServiceClient;
@@ -35,31 +36,18 @@ pub(crate) struct FakeState {
     pub(crate) announced: Vec<v1::RaftCommand>,
 }
 
-#[derive(Clone)]
+#[derive(Clone, Default)]
 pub(crate) struct Fake {
-    pub(crate) federation: Federation,
     pub(crate) told: Arc<Mutex<FakeState>>,
 }
 
 impl Fake {
-    pub(crate) fn new(federation: &Federation) -> Self {
-        Self { federation: federation.clone(), told: Arc::default() }
-    }
-
     pub(crate) fn tell(&self, tell: impl FnOnce(&mut FakeState)) {
         tell(&mut self.told.lock().unwrap());
     }
 
     pub(crate) fn asked(&self) -> Vec<u64> {
         std::mem::take(&mut self.told.lock().unwrap().asked)
-    }
-
-    fn root_of_first(&self, leaves: &[Submission]) -> Hex32 {
-        let mut list = ListState::new(Arc::clone(&self.federation.genesis));
-        for submission in leaves {
-            let _ = list.apply(submission);
-        }
-        list.commands().root()
     }
 }
 
@@ -113,13 +101,16 @@ impl ConsensusService for Fake {
         told.asked.push(request.first_leaf);
         let first = request.first_leaf as usize;
         let (before, rest) = told.leaves.split_at(first.min(told.leaves.len()));
-        let root = told.root_before.unwrap_or_else(|| self.root_of_first(before));
+        let root = told
+            .root_before
+            .unwrap_or_else(|| merkle::root_of(before.iter().map(|leaf| merkle::leaf_hash(&leaf.envelope))));
         let give = told.breaks_after.unwrap_or(usize::MAX).min(request.max as usize);
-        // Three leaves in each page.
+        // A short log has several pages, too.
+        let page_leaves = (told.leaves.len() / 10).max(3);
         let mut pages: Vec<Result<v1::ReadCommandsResponse, Status>> = Vec::new();
-        for (n, page) in rest[..give.min(rest.len())].chunks(3).enumerate() {
+        for (n, page) in rest[..give.min(rest.len())].chunks(page_leaves).enumerate() {
             pages.push(Ok(v1::ReadCommandsResponse {
-                first_leaf: (first + n * 3) as u64,
+                first_leaf: (first + n * page_leaves) as u64,
                 commands: page.iter().map(wire).collect(),
                 root_before: if n == 0 { root.0.to_vec() } else { Vec::new() },
             }));

@@ -206,6 +206,7 @@ impl World {
         ConsensusConfig {
             incarnation: 1,
             bootstrap: None,
+            start_state: None,
             folder: self.folder(member),
             genesis,
             member,

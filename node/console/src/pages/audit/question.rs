@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use comity_client::accesses::{Access, AccessFilter, Part, Touch, host};
 use comity_core::access::Outcome;
 use comity_core::list::EntryId;
+use comity_core::rpc::{Recording, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
@@ -170,13 +171,18 @@ impl Question {
         let touch = Touch { version: String::new(), policies, ..touch };
         match self.kind {
             Kind::Record if self.filter.resource.as_ref() != Some(&touch.resource) => None,
-            Kind::Person if touch.resource.is_empty() => None,
+            Kind::Person if touch.resource.is_empty() && !is_routine(&touch) => None,
             Kind::Partner if !matches!(touch.part, Part::Sent | Part::Withdrawn) => None,
             // The port does not identify the caller.
             Kind::Refused | Kind::Record => Some(Touch { who: host(&touch.who).to_owned(), ..touch }),
             Kind::Person | Kind::Partner => Some(touch),
         }
     }
+}
+
+/// Whether the row counts a person's requests for status.
+fn is_routine(touch: &Touch) -> bool {
+    touch.part == Part::Person && Rpc::find(&touch.action).is_some_and(|rpc| rpc.recording == Recording::Routine)
 }
 
 /// An id in the form in which the log has it. INVARIANT: an incomplete id is rejected. Otherwise the answer would be that nobody saw the

@@ -38,7 +38,9 @@ pub(super) fn not_proven(language: Language, error: NotProven) -> Problem {
     let words = Words::of(language);
     let why = match error {
         NotProven::Call(error) => return error.into(),
-        NotProven::Unverified(Unverified::Read { .. } | Unverified::Invalid(_)) => words.invalid_proof,
+        NotProven::Unverified(Unverified::Read { .. } | Unverified::Invalid(_) | Unverified::Damaged(_)) => {
+            words.invalid_proof
+        }
         NotProven::Unverified(Unverified::OtherFederation { .. }) => words.other_federation,
         NotProven::Unverified(Unverified::Unattested(_)) => words.signature,
         NotProven::Checkpoint(_) => words.invalid_checkpoint,

@@ -53,7 +53,7 @@ impl ListState {
                 let Some(ballot) = self.ballots.get(&id).cloned() else { return };
                 match self.enactable_now(&ballot) {
                     // The motion cannot be carried out any more.
-                    Err(why) => self.reject(id, Rejection::Moot(why), step),
+                    Err(why) => self.reject(id, Rejection::Moot(why.to_owned()), step),
                     Ok(()) => self.adopt(&ballot, step),
                 }
             }

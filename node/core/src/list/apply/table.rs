@@ -59,7 +59,7 @@ impl ListState {
             proposer: member,
             motion: motion.clone(),
             public_part: table.public_part,
-            electorate: self.shared(electorate),
+            electorate: Arc::new(electorate),
             rules_version: self.rules_version,
             procedure: self.procedure(motion, member, step),
             tabled_at: self.list_time,
@@ -70,18 +70,10 @@ impl ListState {
             equivocations: Vec::new(),
             state: BallotState::Open,
         };
-        *self.open_counts.entry(member).or_default() += 1;
-        self.open.insert(number, id);
-        if let Motion::Amend { proposal, .. } = motion {
-            self.open_amendments.insert((*proposal, number), id);
-        }
-        self.matters.insert(matter, id);
-        self.digests.insert(table.public_part);
-        self.tabled.push(id);
         if let Some(due) = ballot.due() {
             self.deadlines.insert((due, number, id));
         }
-        self.ballots.insert(id, ballot);
+        self.add_ballot(ballot);
         step.events.push(Event::Tabled(id));
         Ok(())
     }
@@ -102,14 +94,6 @@ impl ListState {
                 Procedure::Silence(Box::new(SilenceState::tabled(rule, member, tabled)))
             }
         }
-    }
-
-    /// Shares an electorate with the newest ballot if both are equal, as most are.
-    fn shared(&mut self, electorate: BTreeSet<MemberId>) -> Arc<BTreeSet<MemberId>> {
-        if *self.electorate != electorate {
-            self.electorate = Arc::new(electorate);
-        }
-        Arc::clone(&self.electorate)
     }
 
     pub(super) fn acknowledgement(&self, step: &Step<'_>) -> Acknowledged {

@@ -7,6 +7,7 @@ use crate::list::command::{AttestTime, BallotId};
 use crate::list::heard::{Attestation, leaps};
 use crate::list::refusal::Refusal;
 use crate::list::state::{Event, ListState};
+use crate::list::used_ids::attestation_expires;
 use crate::member::MemberId;
 use crate::timestamp::Timestamp;
 
@@ -21,8 +22,12 @@ impl ListState {
     /// time, if its last one was far ahead of list time because of a wrong clock.
     ///
     /// # Errors
-    /// It is too soon.
+    /// It is too soon. Or, from version 3 on, the time is more than a day before list time.
     pub fn may_attest(&self, member: MemberId, time: Timestamp) -> Result<(), Refusal> {
+        // INVARIANT: an attestation whose id is forgotten is refused.
+        if !self.needs_old_ids() && attestation_expires(time) < self.list_time {
+            return Err(Refusal::AttestationExpired { time, list_time: self.list_time });
+        }
         let Some(last) = self.attested(member).map(|attested| attested.time) else { return Ok(()) };
         let later = time.as_micros().saturating_sub(last.as_micros());
         let ahead = last.as_micros().saturating_sub(self.list_time.as_micros());

@@ -130,7 +130,7 @@ fn a_measure_that_is_attached_meanwhile_keeps_an_entry_from_reverse_silence() {
             attach(&mut history, au(), &id, "B");
         }
         history.until("2027-01-23T00:00:00Z");
-        assert_eq!(state(&history, ballot), &BallotState::Rejected(Rejection::Moot("MEASURE_IN_FORCE")));
+        assert_eq!(state(&history, ballot), &BallotState::Rejected(Rejection::Moot("MEASURE_IN_FORCE".into())));
         assert!(entry(&history, &id).is_listed());
     }
 }
@@ -238,7 +238,7 @@ fn a_proposal_is_adopted_only_once() {
     let amendment = history.motion(de(), amend(&id, de(), 50));
     history.say_yes(amendment);
     history.say_yes(listing);
-    assert_eq!(state(&history, listing), &BallotState::Rejected(Rejection::Moot("ALREADY_TABLED")));
+    assert_eq!(state(&history, listing), &BallotState::Rejected(Rejection::Moot("ALREADY_TABLED".into())));
     assert_eq!(history.state.entry_count(), 1);
 }
 
@@ -286,7 +286,7 @@ fn two_entries_cannot_be_merged_into_each_other() {
     let back = history.motion(de(), merge(&two, &one));
     history.say_yes(there);
     history.say_yes(back);
-    assert_eq!(state(&history, back), &BallotState::Rejected(Rejection::Moot("ENTRY_OFF_THE_LIST")));
+    assert_eq!(state(&history, back), &BallotState::Rejected(Rejection::Moot("ENTRY_OFF_THE_LIST".into())));
     assert!(entry(&history, &two).is_listed());
 }
 

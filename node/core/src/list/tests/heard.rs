@@ -316,11 +316,13 @@ fn commands_that_need_a_newer_version_are_refused() {
     let mut history = federation(1, RULE);
     let refusal = history.refuse_motion(fr(), leaves_out.clone());
     assert!(matches!(refusal, Refusal::RulesTooOld { needed: 2, in_force: 1, .. }), "{refusal}");
-    // No node has attested yet that it supports another version, and none supports version 3.
+    // No node has attested yet that it supports another version.
     assert!(matches!(history.refuse_motion(fr(), Motion::RaiseVersion { version: 2 }), Refusal::RulesVersion { .. }));
     history.live(&[fr(), de(), ca(), au()], "2026-11-23T10:00:00Z");
     assert!(matches!(history.refuse_motion(fr(), Motion::RaiseVersion { version: 3 }), Refusal::RulesVersion { .. }));
     history.decide(fr(), Motion::RaiseVersion { version: 2 });
-    assert!(matches!(history.refuse_motion(fr(), Motion::RaiseVersion { version: 3 }), Refusal::RulesVersion { .. }));
     history.decide(fr(), leaves_out);
+    history.decide(fr(), Motion::RaiseVersion { version: 3 });
+    assert!(history.state.ids_below(u64::MAX).is_empty());
+    assert!(matches!(history.refuse_motion(fr(), Motion::RaiseVersion { version: 4 }), Refusal::RulesVersion { .. }));
 }

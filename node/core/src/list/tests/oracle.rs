@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use proptest::prelude::*;
 
 use super::attempts::{Act, Attempt, Author, Fault, NEWCOMERS, RULES, attempts, days_of_silence};
+use super::stored_state::check_restored;
 use super::world::{End, World};
 use crate::canonical::Hex32;
 use crate::export::{ListExport, UnprovenExport};
@@ -251,6 +252,7 @@ fn compare(federation: &Federation, acts: &[(Act, Fault)]) -> Result<(), TestCas
         prop_assert!(replayed.apply(submission).unwrap().repeated);
     }
     prop_assert_eq!(Snapshot::from(&replayed), history.snapshot());
+    check_restored(&history);
     Ok(())
 }
 

@@ -227,7 +227,7 @@ fn the_entry_numbers_of_a_year_are_limited() {
     let ballot = history.table(fr());
     history.vote_all(&[fr(), de()], ballot, Choice::Yes);
     history.vote(ca(), ballot, Choice::Yes);
-    let spent = BallotState::Rejected(Rejection::Moot("ENTRY_NUMBERS_SPENT"));
+    let spent = BallotState::Rejected(Rejection::Moot("ENTRY_NUMBERS_SPENT".into()));
     assert_eq!((&history.ballot(ballot).state, history.state.entry_count()), (&spent, 1));
     // The next year has its own.
     let new_year: Timestamp = "2027-01-01T00:00:00Z".parse().unwrap();

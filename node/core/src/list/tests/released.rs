@@ -37,9 +37,8 @@ fn replayed(kept: &str) -> ListState {
     let mut seen = BTreeMap::from([("commands", BTreeMap::new()), ("public", BTreeMap::new())]);
     for envelope in &kept.envelopes {
         let _ = state.apply_checked(&check_accepted(federation, envelope.as_bytes()).unwrap());
-        for (log, of) in [("commands", state.commands()), ("public", state.public_log())] {
-            seen.get_mut(log).unwrap().insert(of.size(), of.root());
-        }
+        seen.get_mut("commands").unwrap().insert(state.commands().size(), state.commands().root());
+        seen.get_mut("public").unwrap().insert(state.public_log().size(), state.public_log().root());
     }
     for (log, roots) in &kept.roots {
         for (size, root) in roots {

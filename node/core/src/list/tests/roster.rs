@@ -115,7 +115,7 @@ fn a_key_that_another_ballot_added_is_not_new() {
     let second = history.motion(fr(), admit(RosterMember { member: member("GB"), ..roster_member(40, member("GB")) }));
     history.say_yes(first);
     history.say_yes(second);
-    assert_eq!(history.ballot(second).state, BallotState::Rejected(Rejection::Moot("KEY_IN_USE")));
+    assert_eq!(history.ballot(second).state, BallotState::Rejected(Rejection::Moot("KEY_IN_USE".into())));
     assert!(history.state.roster().get(member("GB")).is_none());
 }
 
@@ -331,7 +331,7 @@ fn the_rules_version_is_raised_once_all_voters_support_it() {
     // One of them returns to an older version before the ballot is adopted.
     attest_support(&mut history, de(), 1, 5);
     history.say_yes(ballot);
-    assert_eq!(history.ballot(ballot).state, BallotState::Rejected(Rejection::Moot("RULES_VERSION")));
+    assert_eq!(history.ballot(ballot).state, BallotState::Rejected(Rejection::Moot("RULES_VERSION".into())));
     attest_support(&mut history, de(), 2, 9);
     history.decide(fr(), raise(2));
     assert_eq!(history.state.rules_version(), 2);

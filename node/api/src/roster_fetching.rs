@@ -1,0 +1,113 @@
+//! A recipient's node asks the members' nodes in turn for a newer roster. One that answers honestly is enough, and none is trusted.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use comity_app::Node;
+use comity_consensus::Consensus;
+use comity_core::MemberId;
+use comity_core::export::{ExportedPublication, RosterProof, UnprovenRoster};
+use comity_core::roster::{KeptRoster, Roster};
+use comity_proto::v1;
+use comity_proto::v1::checkpoint_service_client::CheckpointServiceClient;
+use tokio::task::JoinSet;
+use tokio::time::{Instant, MissedTickBehavior};
+use tokio_util::sync::CancellationToken;
+use tonic::transport::Channel;
+use tonic::{Code, Status};
+
+use crate::serve::MESSAGE_MAX_BYTES;
+
+/// The time between two calls, each to another member.
+const INTERVAL: Duration = Duration::from_secs(2);
+/// How long a roster may take to arrive with its proof.
+const PROOF_TIMEOUT: Duration = Duration::from_secs(300);
+/// The pause for a node whose roster was not proven.
+const UNPROVEN_PAUSE: Duration = Duration::from_secs(600);
+/// The pause for older nodes that lack this call. It is long because they record each one as refused.
+const OLDER_NODE_PAUSE: Duration = Duration::from_secs(3_600);
+
+/// Puts each newer roster in force that is proven, until shutdown. It does nothing on a member's node.
+pub async fn fetch_rosters_forever(node: Arc<Node>, shutdown: CancellationToken) {
+    let consensus = node.agreed_list.consensus();
+    if !consensus.observes() {
+        return;
+    }
+    // From when on each member may be asked again. The one that has waited longest is next.
+    let mut due: BTreeMap<MemberId, Instant> = BTreeMap::new();
+    let mut answers = JoinSet::new();
+    let mut turn = tokio::time::interval(INTERVAL);
+    turn.set_missed_tick_behavior(MissedTickBehavior::Delay);
+    loop {
+        tokio::select! {
+            _ = turn.tick() => {
+                let (version, voters) = consensus.roster(|roster| (roster.version(), Arc::clone(roster.voters())));
+                let (now, due_of) = (Instant::now(), |member: &MemberId| due.get(member).copied());
+                let next = voters.keys().copied().filter(|member| due_of(member) <= Some(now)).min_by_key(due_of);
+                let Some(member) = next else { continue };
+                due.insert(member, now + PROOF_TIMEOUT + INTERVAL);
+                let Some(channel) = consensus.channel(member) else { continue };
+                let fetched = tokio::time::timeout(PROOF_TIMEOUT, fetch(consensus.clone(), channel, version));
+                answers.spawn(async move { (member, version, fetched.await.unwrap_or(Ok(None))) });
+            }
+            Some(Ok((member, version, answer))) = answers.join_next() => {
+                due.insert(member, Instant::now() + take_up(consensus, member, version, answer));
+            }
+            () = shutdown.cancelled() => return,
+        }
+    }
+}
+
+enum NoRoster {
+    Call(Status),
+    Unproven(UnprovenRoster),
+}
+
+/// Uses the answer to a call that was made with this version in force. Returns the pause before the member is asked again.
+fn take_up(
+    consensus: &Consensus,
+    member: MemberId,
+    version: u64,
+    answer: Result<Option<KeptRoster>, NoRoster>,
+) -> Duration {
+    match answer {
+        // INVARIANT: a roster replaces only the one against which it was proven.
+        _ if consensus.roster(Roster::version) != version => {}
+        Ok(None) => {}
+        Ok(Some(roster)) => {
+            tracing::info!(from = %member, commands = roster.commands(), "a newer roster is in force");
+            consensus.remember_roster(Arc::new(roster));
+        }
+        Err(NoRoster::Call(status)) if status.code() == Code::Unimplemented => return OLDER_NODE_PAUSE,
+        Err(NoRoster::Call(status)) => tracing::debug!(%member, code = ?status.code(), "sent no roster"),
+        Err(NoRoster::Unproven(problem)) => {
+            tracing::warn!(%member, %problem, "a newer roster is not proven, and is ignored");
+            return UNPROVEN_PAUSE;
+        }
+    }
+    Duration::ZERO
+}
+
+/// `None` if the node has no newer roster. Only one publication is in memory at a time.
+async fn fetch(consensus: Consensus, channel: Channel, known_version: u64) -> Result<Option<KeptRoster>, NoRoster> {
+    let mut client = CheckpointServiceClient::new(channel).max_decoding_message_size(MESSAGE_MAX_BYTES);
+    let request = v1::GetRosterRequest { federation: consensus.genesis().federation().0.to_vec(), known_version };
+    let mut messages = client.get_roster(request).await.map_err(NoRoster::Call)?.into_inner();
+    let Some(first) = messages.message().await.map_err(NoRoster::Call)? else { return Ok(None) };
+    let begin =
+        move || RosterProof::new(consensus.genesis(), consensus.recipients_roster(), &first.roster, &first.note);
+    let mut proof = verifying(begin).await?;
+    while let Some(message) = messages.message().await.map_err(NoRoster::Call)? {
+        let exported = ExportedPublication { leaf: message.publication, text: None, evidence: message.evidence };
+        proof = verifying(move || proof.follow(&exported)).await?;
+    }
+    proof.finish().map(Some).map_err(NoRoster::Unproven)
+}
+
+async fn verifying(
+    step: impl FnOnce() -> Result<RosterProof, UnprovenRoster> + Send + 'static,
+) -> Result<RosterProof, NoRoster> {
+    let done = tokio::task::spawn_blocking(step).await;
+    done.map_err(|error| NoRoster::Call(Status::cancelled(error.to_string())))?.map_err(NoRoster::Unproven)
+}

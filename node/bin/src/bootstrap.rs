@@ -1,0 +1,180 @@
+//! The list in the setting `bootstrap`. Verifying it can take minutes, so a node notes in its data folder when it no longer needs it.
+
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader};
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use comity_consensus::Consensus;
+use comity_core::canonical;
+use comity_core::export::{ListExport, ReplayedList, TemporaryFile};
+use comity_core::genesis::Genesis;
+use flate2::bufread::MultiGzDecoder;
+use serde::{Deserialize, Serialize};
+
+use crate::start_error::StartError;
+
+const PASSED_FILE: &str = "bootstrap-passed.json";
+
+/// What this node knows of the file.
+#[derive(Debug, Clone, Default)]
+pub(crate) struct Bootstrap(Arc<Mutex<Known>>);
+
+#[derive(Debug, Default)]
+struct Known {
+    /// The [`stamp`] of the file whose list is in use.
+    in_use: Option<String>,
+    /// The number of commands and the version of the roster in it, until the node has passed them.
+    end: Option<(u64, u64)>,
+}
+
+/// The note that the node has everything that is in a file.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Passed {
+    stamp: String,
+    roster_version: u64,
+    /// False for a recipient, which has only the roster.
+    needs_log: bool,
+}
+
+/// A list that was verified, and the [`stamp`] of its file.
+pub(crate) struct Verified {
+    pub(crate) list: ReplayedList,
+    stamp: String,
+}
+
+impl Bootstrap {
+    /// The list for the start. `None` if the node has passed it, and still has its log and its roster. `kept_roster` is the version of that.
+    pub(crate) fn at_start(
+        &self,
+        path: &Path,
+        data_dir: &Path,
+        genesis: &Arc<Genesis>,
+        kept_roster: Option<u64>,
+    ) -> Result<Option<ReplayedList>, StartError> {
+        self.known().in_use = passed_stamp(data_dir, kept_roster);
+        let verified = self.read_if_changed(path, data_dir, genesis)?;
+        verified.map(|verified| self.adopt(verified, Ok)).transpose()
+    }
+
+    /// Verifies the file, unless its list is in use.
+    pub(crate) fn read_if_changed(
+        &self,
+        path: &Path,
+        data_dir: &Path,
+        genesis: &Arc<Genesis>,
+    ) -> Result<Option<Verified>, StartError> {
+        let unreadable =
+            |e: io::Error| StartError::Joining { setting: "bootstrap", path: path.to_owned(), problem: e.to_string() };
+        let file = File::open(path).map_err(unreadable)?;
+        let stamp = stamp(&file).map_err(unreadable)?;
+        if self.known().in_use.as_ref() == Some(&stamp) {
+            return Ok(None);
+        }
+        // Before the first start there is no data folder.
+        let temporary_file = || -> io::Result<Box<dyn TemporaryFile>> {
+            Ok(Box::new(tempfile::tempfile_in(data_dir).or_else(|_| tempfile::tempfile())?))
+        };
+        let list = ListExport::replay_from(&mut unpacked(file).map_err(unreadable)?, genesis, &temporary_file)
+            .map_err(|source| StartError::Bootstrap { path: path.to_owned(), source: Box::new(source) })?;
+        Ok(Some(Verified { list, stamp }))
+    }
+
+    /// Calls `use_list`. If it succeeds, the file is not verified again.
+    pub(crate) fn adopt<T, E>(
+        &self,
+        verified: Verified,
+        use_list: impl FnOnce(ReplayedList) -> Result<T, E>,
+    ) -> Result<T, E> {
+        let Verified { list, stamp } = verified;
+        let end = (list.state.commands().size(), list.state.roster().version());
+        let result = use_list(list)?;
+        *self.known() = Known { in_use: Some(stamp), end: Some(end) };
+        Ok(result)
+    }
+
+    /// Writes the note once the node has every command of the file. Until then it may need the file's state again.
+    pub(crate) async fn note_if_passed(&self, consensus: &Consensus, data_dir: &Path) {
+        let needs_log = !consensus.observes();
+        let has_all =
+            |commands| consensus.read(|list| list.commands().size()) >= commands && consensus.history().missing == 0;
+        let Some(passed) = self.take_passed(needs_log, has_all) else { return };
+        let path = data_dir.join(PASSED_FILE);
+        // A truncated note is ignored.
+        if let Ok(Err(error)) = tokio::task::spawn_blocking(move || fs::write(path, canonical::to_vec(&passed))).await {
+            tracing::warn!(%error, "{PASSED_FILE} in the data folder could not be written: the next start verifies bootstrap again");
+        }
+    }
+
+    fn take_passed(&self, needs_log: bool, has_all: impl Fn(u64) -> bool) -> Option<Passed> {
+        let mut known = self.known();
+        let (_, roster_version) = known.end.take_if(|(commands, _)| !needs_log || has_all(*commands))?;
+        Some(Passed { stamp: known.in_use.clone()?, roster_version, needs_log })
+    }
+
+    fn known(&self) -> MutexGuard<'_, Known> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// The stamp in the note, if the note is still true.
+fn passed_stamp(data_dir: &Path, kept_roster: Option<u64>) -> Option<String> {
+    let path = data_dir.join(PASSED_FILE);
+    let passed: Passed = canonical::from_slice(&fs::read(&path).ok()?).ok()?;
+    if passed.needs_log && !data_dir.join("consensus.db").exists() {
+        // The next start finds a new log, which has not passed the file.
+        let _ = fs::remove_file(path);
+        return None;
+    }
+    (kept_roster? >= passed.roster_version).then_some(passed.stamp)
+}
+
+/// A text that changes when the file does.
+fn stamp(file: &File) -> io::Result<String> {
+    let found = file.metadata()?;
+    Ok(format!("{} {} {}.{:09}", found.ino(), found.size(), found.ctime(), found.ctime_nsec()))
+}
+
+fn unpacked(file: File) -> io::Result<Box<dyn BufRead>> {
+    let mut file = BufReader::new(file);
+    let is_gzip = file.fill_buf()?.starts_with(&[0x1f, 0x8b]);
+    Ok(if is_gzip { Box::new(BufReader::new(MultiGzDecoder::new(file))) } else { Box::new(file) })
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::testing::{Depth, Federation, History, member};
+
+    use super::*;
+
+    #[test]
+    fn a_file_is_verified_until_the_node_has_passed_it_and_again_after_a_loss_or_a_change() {
+        let mut history = History::new(Federation::new(4));
+        history.list(member("FR"));
+        let folder = tempfile::tempdir().unwrap();
+        let (data, path, log) = (folder.path(), folder.path().join("list.json"), folder.path().join("consensus.db"));
+        let export = history.export(Depth::Members, &history.federation.voters()).to_bytes();
+        let mut packed = flate2::write::GzEncoder::new(File::create(&path).unwrap(), flate2::Compression::fast());
+        io::Write::write_all(&mut packed, &export).unwrap();
+        packed.finish().unwrap();
+        // Starts a node, which gets so many commands. Returns whether it verified the file.
+        let start = |kept_roster, commands: u64| {
+            let bootstrap = Bootstrap::default();
+            let list = bootstrap.at_start(&path, data, &history.federation.genesis, kept_roster)?;
+            fs::write(&log, "").unwrap();
+            if let Some(passed) = bootstrap.take_passed(true, |needed| commands >= needed) {
+                fs::write(data.join(PASSED_FILE), canonical::to_vec(&passed)).unwrap();
+            }
+            Ok::<_, StartError>(list.is_some())
+        };
+        let all = history.accepted.len() as u64;
+        assert_eq!([all - 1, all, all].map(|commands| start(Some(0), commands).unwrap()), [true, true, false]);
+        assert!(start(None, all).unwrap(), "without a kept roster");
+        fs::remove_file(&log).unwrap();
+        assert_eq!([0, all, all].map(|commands| start(Some(0), commands).unwrap()), [true, true, false]);
+        fs::write(&path, &export[1..]).unwrap();
+        assert!(matches!(start(Some(0), all), Err(StartError::Bootstrap { .. })));
+    }
+}

@@ -1,0 +1,68 @@
+//! Reads the file of a bundle, which may be compressed with gzip.
+
+use std::fs::File;
+use std::io::{self, BufRead as _, BufReader, Read};
+use std::path::{Path, PathBuf};
+
+use comity_core::canonical::Hex32;
+use flate2::bufread::MultiGzDecoder;
+use sha2::{Digest as _, Sha256};
+
+/// The first bytes of a gzip file (RFC 1952).
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+
+/// The bytes of the bundle in a file, whatever its name.
+pub(crate) fn open(path: &Path) -> io::Result<Box<dyn Read>> {
+    let mut file = BufReader::new(File::open(path)?);
+    let is_compressed = file.fill_buf()?.starts_with(&GZIP_MAGIC);
+    Ok(if is_compressed { Box::new(MultiGzDecoder::new(file)) } else { Box::new(file) })
+}
+
+/// The SHA-256 of a file as it is stored, by which the access log names an archive.
+///
+/// # Errors
+/// The file cannot be read.
+pub fn digest(path: &Path) -> io::Result<Hex32> {
+    let mut digest = Sha256::new();
+    io::copy(&mut File::open(path)?, &mut digest)?;
+    Ok(Hex32(digest.finalize().into()))
+}
+
+/// The bundles in a folder, in the order of their names. For archives that is the order of their leaves.
+///
+/// # Errors
+/// The folder cannot be read.
+pub fn in_folder(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut paths = folder.read_dir()?.map(|entry| entry.map(|entry| entry.path())).collect::<io::Result<Vec<_>>>()?;
+    paths.retain(|path| [".bundle", ".bundle.gz"].iter().any(|ending| path.to_string_lossy().ends_with(ending)));
+    paths.sort();
+    Ok(paths)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::Write as _;
+
+    use flate2::Compression;
+    use flate2::write::GzEncoder;
+
+    use super::*;
+
+    #[test]
+    fn plain_and_compressed_files_read_the_same_and_a_cut_one_fails() {
+        let folder = tempfile::tempdir().unwrap();
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::default());
+        encoder.write_all(b"a bundle").unwrap();
+        let compressed = encoder.finish().unwrap();
+        let files = [("2.bundle", &b"a bundle"[..]), ("1.bundle.gz", &compressed[..]), ("3.part", &compressed[..15])];
+        for (name, bytes) in files {
+            std::fs::write(folder.path().join(name), bytes).unwrap();
+        }
+        let found = in_folder(folder.path()).unwrap();
+        assert_eq!(found, ["1.bundle.gz", "2.bundle"].map(|name| folder.path().join(name)));
+        for path in found {
+            assert_eq!(io::read_to_string(open(&path).unwrap()).unwrap(), "a bundle");
+        }
+        assert!(io::read_to_string(open(&folder.path().join("3.part")).unwrap()).is_err());
+    }
+}

@@ -1,0 +1,169 @@
+//! Files with an export or an invitation. They have no size limit, and may be compressed with gzip.
+
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, BufWriter, Read as _, Write};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use comity_core::export::{ListExport, TemporaryFile, UnprovenExport, VerifiedList};
+use comity_core::genesis::Genesis;
+use comity_core::unicode::in_utf_8;
+use flate2::Compression;
+use flate2::bufread::MultiGzDecoder;
+use flate2::write::GzEncoder;
+
+use crate::file::Unreadable;
+
+const BUFFER_BYTES: usize = 64 * 1024;
+/// The largest file in UTF-16, as some shells write it. It is converted in memory.
+const UTF_16_MAX_BYTES: u64 = 1024 * 1024 * 1024;
+
+/// The text of a file.
+pub fn open(path: &Path) -> Result<Box<dyn BufRead>, Unreadable> {
+    File::open(path).and_then(text_of).map_err(|source| Unreadable { path: path.to_owned(), source })
+}
+
+/// The first byte says whether a file is compressed or has a byte order mark. JSON begins with none of these.
+pub(crate) fn text_of(file: File) -> io::Result<Box<dyn BufRead>> {
+    let mut file = BufReader::with_capacity(BUFFER_BYTES, file);
+    Ok(match file.fill_buf()? {
+        [0x1f, ..] => Box::new(BufReader::with_capacity(BUFFER_BYTES, MultiGzDecoder::new(file))),
+        [0xef, 0xbb, 0xbf, ..] => {
+            file.consume(3);
+            Box::new(file)
+        }
+        [0xfe | 0xff, ..] => {
+            let mut bytes = Vec::new();
+            if file.take(UTF_16_MAX_BYTES + 1).read_to_end(&mut bytes)? as u64 > UTF_16_MAX_BYTES {
+                return Err(io::Error::other(format!(
+                    "it is in UTF-16 and larger than {UTF_16_MAX_BYTES} bytes: convert it to UTF-8"
+                )));
+            }
+            Box::new(io::Cursor::new(in_utf_8(bytes)))
+        }
+        _ => Box::new(file),
+    })
+}
+
+/// Verifies an export while it is read.
+pub fn verify(export: &mut dyn BufRead, genesis: &Arc<Genesis>) -> Result<VerifiedList, UnprovenExport> {
+    ListExport::verify_from(export, genesis, &temporary_file)
+}
+
+pub(crate) fn temporary_file() -> io::Result<Box<dyn TemporaryFile>> {
+    Ok(Box::new(tempfile::tempfile()?))
+}
+
+pub(crate) fn folder_of(path: &Path) -> &Path {
+    path.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."))
+}
+
+/// Writes a file completely or not at all. It is compressed if its name ends in `.gz`.
+#[derive(Debug)]
+pub struct ListWriter {
+    path: PathBuf,
+    /// The name of the file until it is complete.
+    part: PathBuf,
+    output: Output,
+}
+
+#[derive(Debug)]
+enum Output {
+    Plain(BufWriter<File>),
+    Compressed(Box<GzEncoder<File>>),
+}
+
+impl ListWriter {
+    pub fn create(path: &Path) -> io::Result<Self> {
+        let mut name = path.file_name().unwrap_or_default().to_owned();
+        name.push(format!(".part-{}", std::process::id()));
+        let part = path.with_file_name(name);
+        let file = File::create(&part)?;
+        let output = match path.extension().is_some_and(|extension| extension == "gz") {
+            true => Output::Compressed(Box::new(GzEncoder::new(file, Compression::default()))),
+            false => Output::Plain(BufWriter::with_capacity(BUFFER_BYTES, file)),
+        };
+        Ok(Self { path: path.to_owned(), part, output })
+    }
+
+    /// Syncs the file and gives it its name. Returns its size in bytes.
+    pub fn finish(mut self) -> io::Result<u64> {
+        let file = match &mut self.output {
+            Output::Plain(file) => file.flush().map(|()| file.get_ref())?,
+            Output::Compressed(file) => file.try_finish().map(|()| file.get_ref())?,
+        };
+        file.sync_all()?;
+        fs::rename(&self.part, &self.path)?;
+        // A folder that can be written but not read cannot be synced.
+        File::open(folder_of(&self.path)).map_or(Ok(()), |folder| folder.sync_all())?;
+        Ok(file.metadata()?.len())
+    }
+
+    fn output(&mut self) -> &mut dyn Write {
+        match &mut self.output {
+            Output::Plain(file) => file,
+            Output::Compressed(file) => file,
+        }
+    }
+}
+
+impl Write for ListWriter {
+    fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+        self.output().write(bytes)
+    }
+
+    fn flush(&mut self) -> io::Result<()> {
+        self.output().flush()
+    }
+}
+
+impl Drop for ListWriter {
+    fn drop(&mut self) {
+        // After `finish` it no longer exists.
+        let _ = fs::remove_file(&self.part);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::testing::{Depth, Federation, History, member};
+
+    use super::*;
+
+    #[test]
+    fn a_list_is_compressed_by_its_name_and_read_by_its_first_bytes() {
+        let mut history = History::new(Federation::new(4));
+        history.list(member("FR"));
+        let text = String::from_utf8(history.export(Depth::Members, &history.federation.voters()).to_bytes()).unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        let [plain, packed] = ["list.json", "list.json.gz"].map(|name| {
+            let mut writer = ListWriter::create(&folder.path().join(name)).unwrap();
+            writer.write_all(text.as_bytes()).unwrap();
+            let size = writer.finish().unwrap();
+            let bytes = fs::read(folder.path().join(name)).unwrap();
+            assert_eq!(bytes.len() as u64, size);
+            bytes
+        });
+        assert!(plain == text.as_bytes() && packed.len() < plain.len());
+        let verified = |bytes: &[u8]| {
+            let path = folder.path().join("copy");
+            fs::write(&path, bytes).unwrap();
+            verify(&mut open(&path).unwrap(), &history.federation.genesis).map(|list| list.size)
+        };
+        let marked = format!("\u{feff}{text}");
+        let utf_16: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [&plain, &packed, marked.as_bytes(), &utf_16] {
+            assert_eq!(verified(bytes), Ok(1));
+        }
+        for end in [1, packed.len() / 2, packed.len() - 1] {
+            assert!(matches!(verified(&packed[..end]), Err(UnprovenExport::Json(_))), "{end}");
+        }
+    }
+
+    #[test]
+    fn an_unfinished_file_leaves_nothing() {
+        let folder = tempfile::tempdir().unwrap();
+        ListWriter::create(&folder.path().join("list.json.gz")).unwrap().write_all(b"{").unwrap();
+        assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 0);
+    }
+}

@@ -1,0 +1,84 @@
+//! The space that the store takes. SQLite's file gets smaller when rows were deleted. PostgreSQL uses their space again by itself.
+
+use crate::boxed::boxed;
+use crate::columns;
+use crate::database::{Connection, Database, Dialect};
+use crate::deleted::empty_log;
+use crate::error::StoreError;
+use crate::sql::query;
+
+/// So many free pages of 4 KiB stay in the file for the next writes.
+const KEPT_PAGES: u64 = 256;
+/// The value of `PRAGMA auto_vacuum` with which free pages are given back on request.
+const INCREMENTAL: u64 = 2;
+
+#[derive(Debug, Clone)]
+pub struct Space {
+    database: Database,
+}
+
+impl Space {
+    pub(crate) fn new(database: Database) -> Self {
+        Self { database }
+    }
+
+    /// The size of the store's tables with their indexes in PostgreSQL. `None` if the store is a file.
+    #[boxed]
+    pub async fn bytes_on_server(&self) -> Result<Option<u64>, StoreError> {
+        if self.database.dialect() == Dialect::Sqlite {
+            return Ok(None);
+        }
+        let row = query(
+            "SELECT CAST(COALESCE(SUM(pg_total_relation_size(pg_class.oid)), 0) AS BIGINT) AS bytes FROM pg_class
+             JOIN pg_namespace ON pg_namespace.oid = relnamespace WHERE nspname = current_schema() AND relkind = 'r'",
+        );
+        columns::count(&row.fetch_one(&mut self.database.read().await?).await?, "bytes").map(Some)
+    }
+
+    /// Gives the free pages of SQLite's file back to the file system, in short transactions.
+    #[boxed]
+    pub async fn give_back(&self) -> Result<(), StoreError> {
+        if self.database.dialect() != Dialect::Sqlite || self.needs_conversion().await? {
+            return Ok(());
+        }
+        if free_pages(&mut self.database.read().await?).await? < 2 * KEPT_PAGES {
+            return Ok(());
+        }
+        while self.database.write(|connection| Box::pin(give_back_some(connection))).await? {}
+        // The file is cut when the write-ahead log is copied into it. The task cannot be cancelled, as `empty_log` needs.
+        let database = self.database.clone();
+        let emptied = tokio::spawn(async move { empty_log(&mut database.writer().await?).await });
+        match emptied.await.map_err(|_| StoreError::Interrupted)? {
+            // SQLite copies the log by itself later.
+            Err(StoreError::StillInLog) => Ok(()),
+            emptied => emptied,
+        }
+    }
+
+    /// Whether it is a file that cannot get smaller, as 0.1.0 and 0.2.0 made it.
+    pub(crate) async fn needs_conversion(&self) -> Result<bool, StoreError> {
+        if self.database.dialect() != Dialect::Sqlite {
+            return Ok(false);
+        }
+        let row = query("PRAGMA auto_vacuum").fetch_one(&mut self.database.read().await?).await?;
+        Ok(columns::count(&row, "auto_vacuum")? != INCREMENTAL)
+    }
+}
+
+/// Returns whether to go on.
+async fn give_back_some(connection: &mut Connection) -> Result<bool, StoreError> {
+    let before = free_pages(connection).await?;
+    query("PRAGMA incremental_vacuum(256)").execute(connection).await?;
+    let after = free_pages(connection).await?;
+    // A store that lacks only this write has lost nothing.
+    connection.take_effect();
+    Ok(after < before && after >= 2 * KEPT_PAGES)
+}
+
+async fn free_pages(connection: &mut Connection) -> Result<u64, StoreError> {
+    columns::count(&query("PRAGMA freelist_count").fetch_one(connection).await?, "freelist_count")
+}
+
+#[cfg(test)]
+#[path = "space_tests.rs"]
+mod tests;
