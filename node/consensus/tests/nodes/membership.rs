@@ -239,7 +239,7 @@ async fn a_member_that_lost_its_machine_comes_back_as_another_node() {
     let lost = take(&mut nodes, member("CA"));
     let stolen = world.federation.clone();
     lost.kill();
-    let old_folder = world.folder(member("CA"));
+    let old_folder = world.closed_folder(member("CA")).await;
     let kept = world.folder(member("CA")).with_extension("old");
     std::fs::rename(&old_folder, &kept).unwrap();
     let keys = Box::new(world.replace_keys(member("CA"), 2));
@@ -305,7 +305,7 @@ async fn a_recovery_key_alone_brings_a_lost_member_back() {
     same_everywhere(&nodes).await;
     let kept = list_of(&nodes[0]);
     take(&mut nodes, member("CA")).kill();
-    std::fs::rename(world.folder(member("CA")), world.folder(member("CA")).with_extension("old")).unwrap();
+    world.lose(member("CA")).await;
     // It can be submitted through the node of any other member.
     nodes[1].consensus.submit(replacement(&world, &MemberKeys::of(90))).await.unwrap();
     let list = list_of(&nodes[1]);
@@ -446,7 +446,7 @@ async fn an_expelled_member_rejoins_with_a_new_node() {
     world.decide(&nodes[0], Motion::Expel { target: member("CA") }, "FR", &["FR", "DE"]).await;
     take(&mut nodes, member("CA")).kill();
     decided_by(&nodes.iter().collect::<Vec<_>>(), &["DE", "FR"]).await;
-    std::fs::rename(world.folder(member("CA")), world.folder(member("CA")).with_extension("old")).unwrap();
+    world.lose(member("CA")).await;
     let motion = admit(&mut world, "CA");
     world.decide(&nodes[0], motion, "FR", &["FR", "DE"]).await;
     nodes.push(world.join(member("CA"), 2, list_of(&nodes[0])).await);

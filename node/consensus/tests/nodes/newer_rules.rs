@@ -67,12 +67,12 @@ async fn nodes_that_do_not_know_the_rules_stop_and_write_nothing() {
         node.stop().await;
     }
     for voter in stopped {
-        let before = rows(&world.folder(voter)).await;
+        let before = rows(&world.closed_folder(voter).await).await;
         assert!(!before["raft_log"].is_empty());
         for _ in 0..2 {
             let refused = world.start_with(voter, world.federation.genesis.clone()).await.err().unwrap().to_string();
             assert!(refused.contains(&needed), "{refused}");
-            assert_eq!(rows(&world.folder(voter)).await, before, "{voter}");
+            assert_eq!(rows(&world.closed_folder(voter).await).await, before, "{voter}");
         }
     }
 }

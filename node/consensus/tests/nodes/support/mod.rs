@@ -218,12 +218,17 @@ impl World {
         }
     }
 
-    /// Deletes a member's folder after its killed node has closed its files. SQLite deletes some files by name then, which could be those
-    /// of the next node.
-    pub(crate) async fn lose(&self, member: MemberId) {
+    /// A member's folder, after its stopped or killed node has closed its files. SQLite deletes some files by name then, which could be
+    /// those of the next node.
+    pub(crate) async fn closed_folder(&self, member: MemberId) -> PathBuf {
         let folder = self.folder(member);
-        wait_until("a killed node has closed its files", async || !is_open(&folder)).await;
-        std::fs::remove_dir_all(folder).unwrap();
+        wait_until("a node has closed its files", async || !is_open(&folder)).await;
+        folder
+    }
+
+    /// Deletes a member's folder.
+    pub(crate) async fn lose(&self, member: MemberId) {
+        std::fs::remove_dir_all(self.closed_folder(member).await).unwrap();
     }
 
     /// Starts a member's node.
