@@ -4,6 +4,7 @@
 //! root of a known size, the logs differ: both notes are kept, and the alarm stays on. The same holds for the digests of states and rosters.
 
 mod digests;
+mod newest;
 mod signed;
 
 use std::collections::BTreeMap;
@@ -24,6 +25,7 @@ use sqlx::sqlite::{SqliteConnectOptions, SqliteJournalMode, SqlitePool, SqlitePo
 use sqlx::{Connection as _, Row as _, Sqlite};
 use tokio::sync::watch;
 
+use self::newest::NewestRoots;
 use self::signed::Recorded;
 use crate::boxed::boxed;
 use crate::digest::DigestKind;
@@ -123,6 +125,7 @@ pub struct Cosigner {
     alarm: AtomicBool,
     /// How many roots were recorded since old ones were last deleted.
     recorded: AtomicU32,
+    newest: NewestRoots,
     /// Whether a write was started and may not be on the disk.
     unsettled: AtomicBool,
 }
@@ -162,7 +165,8 @@ impl Cosigner {
         let (agreed, _) = watch::channel(None);
         let (by_majority, alarm) = (watch::Sender::new(None), AtomicBool::new(evidence > 0));
         let (cosigned, recorded, unsettled) = (Mutex::default(), AtomicU32::new(0), AtomicBool::new(false));
-        let cosigner = Self { own, key, db, agreed, by_majority, cosigned, alarm, recorded, unsettled };
+        let newest = NewestRoots::default();
+        let cosigner = Self { own, key, db, agreed, by_majority, cosigned, alarm, recorded, newest, unsettled };
         cosigner.prune().await;
         Ok(cosigner)
     }
@@ -249,9 +253,21 @@ impl Cosigner {
 
     /// Signs all notes or none.
     async fn sign_notes(&self, notes: &mut [&mut SignedCheckpoint], at: Timestamp) -> Result<(), CosignError> {
+        if !notes.iter().all(|note| self.newest.contains(&note.checkpoint)) {
+            self.record(notes).await?;
+        }
+        let name = Genesis::cosigner_name(&self.own.trust_domain);
+        for note in notes {
+            note.cosign(&name, &self.key, at);
+        }
+        Ok(())
+    }
+
+    /// Writes the roots of all notes to the disk, or of none.
+    async fn record(&self, notes: &[&mut SignedCheckpoint]) -> Result<(), CosignError> {
         let mut db = self.writer().await?;
         let mut transaction = db.begin().await?;
-        for note in notes.iter_mut() {
+        for note in notes {
             let Checkpoint { origin, size, root } = note.checkpoint.clone();
             match signed::record(&mut transaction, &note.checkpoint).await? {
                 Recorded::New => {
@@ -267,10 +283,7 @@ impl Cosigner {
         }
         transaction.commit().await?;
         self.written(db);
-        let name = Genesis::cosigner_name(&self.own.trust_domain);
-        for note in notes {
-            note.cosign(&name, &self.key, at);
-        }
+        notes.iter().for_each(|note| self.newest.note(&note.checkpoint));
         if self.recorded.load(Ordering::Relaxed) >= signed::KEPT_ROOTS {
             self.prune().await;
         }

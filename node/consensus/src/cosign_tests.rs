@@ -58,6 +58,24 @@ async fn a_node_never_signs_two_roots_of_one_size() {
     again.sign(heads(&federation, 1), at()).await.unwrap();
 }
 
+#[tokio::test]
+async fn only_the_newest_root_is_signed_again_without_the_database() {
+    let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(3));
+    let at_size = |size, root| {
+        let mut heads = heads(&federation, root);
+        (heads.commands.checkpoint.size, heads.public.checkpoint.size) = (size, size);
+        heads
+    };
+    let cosigner = cosigner(folder.path(), &federation, 0).await;
+    let newest = cosigner.sign(at_size(2, 1), at()).await.unwrap();
+    cosigner.sign(at_size(1, 1), at()).await.unwrap();
+    cosigner.db.close().await;
+    assert_eq!(cosigner.sign(at_size(2, 1), at()).await.unwrap().commands.to_bytes(), newest.commands.to_bytes());
+    for other in [at_size(1, 1), at_size(2, 2), at_size(3, 1)] {
+        assert!(matches!(cosigner.sign(other, at()).await, Err(CosignError::Database(_))));
+    }
+}
+
 async fn merge(
     ours: &Cosigner,
     heads: &mut Heads,
