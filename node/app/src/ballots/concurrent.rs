@@ -9,9 +9,18 @@ use crate::ballots::Ballots;
 use crate::ballots::commands::Prepared;
 use crate::error::AppError;
 
-/// How many commands are on their way at once. Consensus protects 64 of each member against a leader that withholds them, and a few
+/// The most commands on their way at once. Consensus protects 64 of each member against a leader that withholds them, and a few
 /// places stay free for this member's other commands.
 pub(super) const UNDERWAY_MAX: usize = 60;
+/// The default of `peer.max_calls`. The leader divides it among the members, and refuses and records each call beyond a member's share.
+const LEADER_CALLS: usize = 1_024;
+/// How many calls of the share stay free for cosigning, witnessing and the exchange.
+const OTHER_CALLS: usize = 8;
+
+/// How many commands are on their way at once in a federation of this size.
+fn underway(members: usize) -> usize {
+    (LEADER_CALLS / members.max(1)).saturating_sub(OTHER_CALLS).clamp(OTHER_CALLS, UNDERWAY_MAX)
+}
 
 /// The results of [`Ballots::submit_all`].
 pub(super) struct Submitted<K> {
@@ -41,7 +50,8 @@ impl Ballots {
                 }
             });
         }
-        let mut results = futures::stream::iter(submissions).buffer_unordered(UNDERWAY_MAX);
+        let members = self.members.roster(|roster| roster.active().count());
+        let mut results = futures::stream::iter(submissions).buffer_unordered(underway(members));
         let (mut decided, mut stopped, mut unsent) = (Vec::new(), None, Vec::new());
         while let Some(result) = results.next().await {
             match result {
@@ -54,5 +64,15 @@ impl Ballots {
             }
         }
         Submitted { decided, stopped, unsent }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_set_stays_within_the_members_share_of_the_leaders_calls() {
+        assert_eq!([1, 5, 20, 40, 200].map(underway), [60, 60, 43, 17, 8]);
     }
 }
