@@ -3,6 +3,7 @@
 //! Heartbeats and greetings are measured as they come. What happens only a few times an hour is made to happen once, and counted as often as
 //! it does with the default settings: a round of attestations, the counts of routine calls, and a checkpoint of every access log.
 
+use std::sync::Arc;
 use std::time::Duration;
 
 use comity_core::list::ListState;
@@ -13,6 +14,7 @@ use comity_node::config::{AccessLog, List};
 use comity_proto::v1;
 use comity_proto::v1::node_service_client::NodeServiceClient;
 use comity_testkit::wait_until;
+use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, sleep_until};
 use tonic::transport::Channel;
@@ -28,13 +30,14 @@ use crate::seed::SeededRandom;
 
 /// Here a node writes its counts once a minute.
 const COUNTS_INTERVAL: Duration = Duration::from_secs(60);
-const CHECKPOINT_INTERVAL_S: u64 = 15;
 /// By default, routine leaves alone are cosigned after 45 checkpoint intervals.
 const ROUTINE_CHECKPOINT_INTERVALS: u64 = 45;
 /// The first counts after a start are longer than the later ones. The measurement begins between two counts.
 const SETTLED_AFTER: Duration = Duration::from_secs(80);
 /// For the witnesses that a checkpoint did not need.
 const LAST_WITNESSES: Duration = Duration::from_secs(3);
+/// They are all sent as one member, and the leader refuses more calls of a member at once.
+const ATTESTATIONS_AT_ONCE: usize = 16;
 const CALL_TIMEOUT: Duration = Duration::from_secs(30);
 const YEAR_SECONDS: f64 = 365.0 * 24.0 * 3_600.0;
 
@@ -47,13 +50,12 @@ pub(super) struct Idle {
     pub(super) stored_bytes_per_year: f64,
 }
 
-/// The only settings that differ from the defaults.
+/// The only setting that differs from the defaults. More frequent checkpoints would overload a machine that runs forty nodes.
 pub(super) fn settings() -> String {
-    let counts_interval_s = COUNTS_INTERVAL.as_secs();
-    format!("[access_log]\ncounts_interval_s = {counts_interval_s}\ncheckpoint_interval_s = {CHECKPOINT_INTERVAL_S}\n")
+    format!("[access_log]\ncounts_interval_s = {}\n", COUNTS_INTERVAL.as_secs())
 }
 
-/// Takes a little over three minutes. The node `watched` has just started.
+/// Takes about four minutes. The node `watched` has just started.
 pub(super) async fn measure(federation: &Federation, watched: usize, traffic: &Traffic) -> Result<Idle, Problem> {
     let (settled, members) = (Instant::now() + SETTLED_AFTER, federation.hosts.len());
     note(&format!("age: {members} nodes are idle"));
@@ -97,7 +99,7 @@ async fn witness_all(federation: &Federation, monitors: &[Monitor]) -> Result<()
     let (runner, mut sizes) = (CommandRunner::new(&federation.folder), Vec::new());
     for (host, monitor) in federation.hosts.iter().zip(monitors) {
         sizes.push(monitor.status().await?.access_log_size);
-        runner.json(&host.context(Role::Operator, "desk-1"), &["member", "list"]).await?;
+        runner.json(&host.context(Role::Operator, "desk-1"), &["member", "list", "--stale-ok"]).await?;
     }
     for (monitor, size) in monitors.iter().zip(sizes) {
         let is_witnessed = async || monitor.status().await.is_ok_and(|status| status.access_log_witnessed > size);
@@ -107,15 +109,21 @@ async fn witness_all(federation: &Federation, monitors: &[Monitor]) -> Result<()
     Ok(())
 }
 
-/// Sends the leader an attestation of every node, all at once.
+/// Sends the leader an attestation of every node.
 async fn attest_all(federation: &Federation) -> Result<(), Problem> {
     let (authors, mut random) = (Authors::of(federation)?, SeededRandom::fresh()?);
     let connection = NodeConnection::to(federation, leader(federation).await?)?;
     let (now, mut calls) = (Timestamp::from_jiff(jiff::Timestamp::now()), JoinSet::new());
+    let permits = Arc::new(Semaphore::new(ATTESTATIONS_AT_ONCE));
     for member in 0..authors.count() {
         let attestation = authors.attest(member, now, ListState::SUPPORTED_RULES, &mut random).ok_or("no members")?;
         let connection = connection.clone();
-        calls.spawn(async move { connection.hand_in(&attestation, CALL_TIMEOUT).await });
+        let permit = Arc::clone(&permits).acquire_owned().await?;
+        calls.spawn(async move {
+            let answer = connection.hand_in(&attestation, CALL_TIMEOUT).await;
+            drop(permit);
+            answer
+        });
     }
     while let Some(answer) = calls.join_next().await {
         if answer?? != Answer::Committed {
