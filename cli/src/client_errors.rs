@@ -99,6 +99,9 @@ impl From<Unreachable> for Failure {
                 "comity-node status --config FILE on the node's own machine, which answers without a certificate; a new one of \
                  `comity pki issue --role node` is loaded while the node runs"
             }
+            UnreachableCause::Revoked => {
+                "your administrator runs  comity pki issue --member CODE --role ROLE --name NAME --force"
+            }
             UnreachableCause::Untrusted => {
                 "comity context show; where the member moved to another authority, its context names the present \
                  member.json (comity context add NAME --member FILE ...)"

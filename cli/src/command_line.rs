@@ -172,7 +172,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
         Noun::Measure(command) => Box::pin(measure::run(command, session)).await,
         Noun::Member(command) => Box::pin(member::run(command, session)).await,
         Noun::Node(command) => Box::pin(node_status::run(command, session)).await,
-        Noun::Pki(command) => pki::run(command, session),
+        Noun::Pki(command) => Box::pin(pki::run(command, session)).await,
         Noun::Context(command) => Box::pin(context::run(command, session)).await,
         Noun::Console(options) => Box::pin(console::run(options, session)).await,
         Noun::Demo(options) => demonstration(options, session.output).await,

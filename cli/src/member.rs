@@ -6,6 +6,7 @@ pub(crate) mod genesis;
 mod invite;
 mod join;
 mod keys;
+mod keys_folder;
 mod raise_version;
 mod replace_node;
 mod roster;
@@ -71,9 +72,10 @@ pub(crate) enum MemberCommand {
     /// The new member runs this. It verifies the list against the genesis, and shows the federation's name for you to
     /// compare. It makes the certificate authority, the keys and the first people's certificates, unless they exist. It
     /// writes node.toml, contexts.toml and member.json, which the members need for the admission. The node waits until
-    /// the members have decided.
+    /// the members have decided. With --keys, the node's folder gets only the keys that the node uses. On a server,
+    /// `comity-node setup` runs this command.
     #[command(
-        after_long_help = "Examples:\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --federation 3f9a01c2\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --operator-listen 127.0.0.1:7444 --dir jp --run"
+        after_long_help = "Examples:\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --federation 3f9a01c2 --keys /media/safe\n  comity member join invite.json --member JP --endpoint node.jp.example:7101 --operator-listen 127.0.0.1:7444 --dir jp --run"
     )]
     Join(join::JoinOptions),
     /// Table a motion to admit a member or recipient; another person must approve
@@ -186,7 +188,7 @@ pub(crate) enum MemberCommand {
     /// signed command that any other member can submit with `comity member submit`. Needs version 2 of the rules or
     /// later.
     #[command(
-        after_long_help = "Examples:\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key --keys /etc/comity --dir new/fr"
+        after_long_help = "Examples:\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --keys /media/safe\n  comity member replace-node invite.json --member FR --federation 3f9a01c2 --recovery-key /media/safe/signing-recovery.key --keys /etc/comity --dir new/fr"
     )]
     ReplaceNode(replace_node::ReplaceNodeOptions),
     /// Submit the command that replaces another member's lost node, signed with that member's recovery key

@@ -40,10 +40,9 @@ pub(crate) enum NodeCommand {
     ///
     /// If the whole data folder came from a backup, its consensus.db cannot be used again, because Raft's vote and log
     /// must never be restored. The node detects this from what the other nodes remember, shows the state `put-back`,
-    /// and serves nothing. Then do the following, in this order. First, run `comity member replace-node` with the
-    /// recovery key. Second, have another member submit the result and write a new invitation. Third, run `comity
-    /// member join` with a new folder beside the old one. Fourth, before the new node starts, put the old folder's
-    /// national.db, erasures and store key into the new folder. Fifth, run this command.
+    /// and serves nothing. Then first replace the node, with `comity-node setup --replace INVITE --same-machine`, which
+    /// signs `comity member replace-node` with the recovery key. `comity-node restore` puts a backup on a new machine,
+    /// or with --store-only in place of a lost national.db. Run this command afterwards.
     ///
     /// The folder docs/recovery in the source code has a page for each kind of loss, with the commands to type.
     ///

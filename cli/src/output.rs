@@ -35,6 +35,8 @@ pub struct Output {
     colour_allowed: bool,
     terminal: Terminal,
     is_closed: bool,
+    /// Whether notes about the next step are left out, because the program that runs this one names its own.
+    hides_next_steps: bool,
     repeated: RepeatedOptions,
     working: Option<Working>,
 }
@@ -63,7 +65,8 @@ impl Output {
             out: io::stdout().is_terminal(),
             err: io::stderr().is_terminal(),
         };
-        Self::new(Box::new(io::stdout()), Box::new(io::stderr()), terminal)
+        let hides_next_steps = std::env::var_os("COMITY_NEXT_STEPS").is_some_and(|value| value == "off");
+        Self { hides_next_steps, ..Self::new(Box::new(io::stdout()), Box::new(io::stderr()), terminal) }
     }
 
     /// Output that is kept in memory and not treated as a terminal, for tests and the demonstration.
@@ -81,6 +84,7 @@ impl Output {
             colour_allowed: true,
             terminal,
             is_closed: false,
+            hides_next_steps: false,
             repeated: RepeatedOptions::default(),
             working: None,
         }
@@ -193,6 +197,12 @@ impl Output {
 
     /// Writes a note for the user to stderr. Write errors are ignored.
     pub fn note(&mut self, text: &str) {
+        if !(self.hides_next_steps && text.starts_with(NEXT)) {
+            self.write_note(text);
+        }
+    }
+
+    fn write_note(&mut self, text: &str) {
         self.working = None;
         let _ = writeln!(self.err, "{}", self.repeated.in_note(text));
         let _ = self.err.flush();
@@ -227,7 +237,7 @@ impl Output {
         let (on, off) = if red { ("\x1b[1;31m", "\x1b[0m") } else { ("", "") };
         self.note(&format!("{on}error:{off} {}", crate::page::clean(&failure.to_string())));
         if let Some(next) = failure.next_command() {
-            self.note(&format!("{NEXT}{next}"));
+            self.write_note(&format!("{NEXT}{next}"));
         }
     }
 }

@@ -3,6 +3,7 @@
 mod age;
 mod audit;
 mod audit_bundle;
+mod backup;
 mod batch;
 mod compare_etcd;
 mod console;
@@ -114,6 +115,10 @@ enum Bench {
     /// A case is the number of callers (1, 16, 64), or page: the record of a full page of an exchange. With --grow, also an append and an
     /// inclusion proof in a long log; with --case grow, only these.
     Audit(audit::AuditOptions),
+    /// `comity-node backup` of a large store, compared with a synced copy of its file, while the node answers calls
+    ///
+    /// Each is done three times. For `backup`, the memory is that of the command's process. --seconds and --case have no effect.
+    Backup(backup::BackupOptions),
 }
 
 /// Every benchmark with its options, as clap describes them.
@@ -179,6 +184,10 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
         Bench::Audit(audit) => {
             let measured = runtime.block_on(audit::run(&audit));
             (audit.options, measured)
+        }
+        Bench::Backup(backup) => {
+            let measured = runtime.block_on(backup::run(&backup));
+            (backup.options, measured)
         }
         Bench::Import(options) => {
             let measured = import::run(&options);

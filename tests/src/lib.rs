@@ -4,6 +4,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 pub mod agreement;
+pub mod backups;
 pub mod bench;
 pub mod browser;
 pub mod canary;

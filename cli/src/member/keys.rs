@@ -33,7 +33,7 @@ pub(crate) struct RotateOptions {
     /// Where its node listens for peers from now on
     #[arg(long, value_name = "HOST:PORT")]
     endpoint: Option<String>,
-    /// Where the new key files are written, beside the old ones
+    /// Where the new key files are written. The node finds them beside its old ones
     #[arg(long, default_value = ".", value_name = "DIR")]
     dir: PathBuf,
 }
@@ -50,6 +50,8 @@ pub(crate) struct RevokeOptions {
     /// The recovery key, mode 0600
     #[arg(long, value_name = "FILE")]
     recovery_key: PathBuf,
+    #[command(flatten)]
+    passphrase: crate::pki::PassphraseOptions,
     /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
@@ -101,7 +103,7 @@ pub(super) async fn rotate(session: &mut Session<'_>, options: RotateOptions) ->
     for (name, file) in [("decision", decision), ("node", node_key)] {
         if let Some((_, path)) = file {
             session.output.note(&format!(
-                "once it is approved:  set keys.{name} to {} in the node's configuration, and restart the node",
+                "put {} beside the node's {name} key, owned by the node's user: the node switches to it once it is approved",
                 path.display()
             ));
         }
@@ -128,7 +130,7 @@ pub(super) async fn revoke(session: &mut Session<'_>, options: RevokeOptions) ->
         return Err(Failure::usage("nothing is revoked: give --decision, --node or both")
             .next("comity member revoke-keys --help"));
     }
-    let key = signing::load(&options.recovery_key)?;
+    let key = crate::pki::open_signing_key(session, &options.recovery_key, &options.passphrase)?;
     let node = session.node().await?;
     let member = node.member();
     let command = Command::RevokeKeys(RevokeKeys {

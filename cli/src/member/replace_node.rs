@@ -1,90 +1,106 @@
 //! `comity member replace-node`: the recovery key authorizes a new node in place of a lost one.
 
 mod left_over;
+mod new_node;
+mod options;
+mod signed;
 
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use clap::Args;
 use comity_client::invitation::Invitation;
-use comity_client::{signing, write_whole};
+use comity_client::write_whole;
 use comity_core::dsse::PublicKey;
-use comity_core::genesis::RosterMember;
-use comity_core::list::{Command, ReplaceNode};
 use comity_core::roster::{MemberStatus, Standing};
 use comity_core::{KeyId, MemberId};
-use comity_identity::{Authority, SigningKeyFile, pki as authority};
-use serde::Serialize;
+use comity_identity::{Authority, SigningKeyFile, passphrase, pki as authority};
 
 use self::left_over::LeftOver;
+use self::new_node::{NewNode, NodeAuthority};
+pub(crate) use self::options::ReplaceNodeOptions;
+use self::signed::Signed;
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::member::invite;
 use crate::member::join;
+use crate::member::keys_folder::{self, REPLACEMENT_FOLDER};
 use crate::member::submit::COMMAND_FILE;
-use crate::page::Page;
-use crate::pki::{self, DECISION_KEY_FILE, MEMBER_FILE, NODE_KEY_FILE};
+use crate::pki::{self, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE};
 use crate::session::Session;
 
-/// The options of `comity member replace-node`.
-#[derive(Debug, Clone, Args)]
-pub(crate) struct ReplaceNodeOptions {
-    /// An invitation that another member made today with `comity member invite`; it has this member's current entry in
-    /// the roster
-    invite: PathBuf,
-    /// The code of the member whose node is lost
-    #[arg(long, value_name = "CODE")]
-    member: MemberId,
-    /// The member's recovery key, mode 0600
-    #[arg(long, value_name = "FILE")]
-    recovery_key: PathBuf,
-    /// The federation's name, or at least its first 8 digits, as you received it through a separate channel [default:
-    /// you are asked]
-    #[arg(long, value_name = "HEX")]
-    federation: Option<String>,
-    /// A folder with any of the old node's ca.key, ca.pem and signing-decision.key, which are then kept. Leave it out
-    /// if somebody else may have the old machine [default: make new ones]
-    #[arg(long, value_name = "DIR")]
-    keys: Option<PathBuf>,
-    /// Where the other members reach the new node [default: the old node's address]
-    #[arg(long, value_name = "HOST:PORT")]
-    endpoint: Option<String>,
-    /// The folder for the new node's keys; it must not contain keys yet [default: the code in lower case and the node's
-    /// number, such as fr-2]
-    #[arg(long, value_name = "DIR")]
-    dir: Option<PathBuf>,
+pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+    let invitation = join::confirmed_invitation(session, &options.invite, options.federation.as_deref())?;
+    let standing = replaceable(&invitation, options.member)?;
+    // The folder that has the member's subfolder. Then the new keys wait in that, and `member join --keys` moves them up.
+    let keys = options.keys.as_deref().filter(|keys| {
+        let own = keys_folder::of(keys, options.member);
+        options.dir.is_none() && own != **keys && own.is_dir()
+    });
+    let folder = match (&options.dir, keys) {
+        (Some(dir), _) => dir.clone(),
+        (None, Some(keys)) => keys_folder::of(keys, options.member).join(REPLACEMENT_FOLDER),
+        (None, None) => format!("{}-{}", options.member.to_lowercase(), standing.incarnation + 1).into(),
+    };
+    if keys.is_some() && folder.join(COMMAND_FILE).exists() {
+        let signed = Signed::read(&invitation, &folder)?;
+        signed.ensure_as_asked(options, standing)?;
+        return signed.show(session, keys);
+    }
+    if keys.is_some() && folder.exists() {
+        // An interrupted run left it, before it signed.
+        fs::remove_dir_all(&folder).map_err(|error| keys_folder::not_deleted(&folder, &error))?;
+    }
+    sign(session, options, &invitation, standing, &folder)?;
+    Signed::read(&invitation, &folder)?.show(session, keys)
 }
 
-pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let invitation = invite::read(session, &options.invite)?;
-    join::compare(session, &invitation, options.federation.as_deref())?;
-    let standing = replaceable(&invitation, options.member)?;
-    let recovery = recovery_key(&options.recovery_key, standing)?;
-    let incarnation = standing.incarnation + 1;
-    let folder = options.dir.clone();
-    let folder = folder.unwrap_or_else(|| format!("{}-{incarnation}", options.member.to_lowercase()).into());
+/// Writes the new node's keys and the signed command.
+fn sign(
+    session: &mut Session<'_>,
+    options: &ReplaceNodeOptions,
+    invitation: &Invitation,
+    standing: &Standing,
+    folder: &Path,
+) -> Result<(), Failure> {
+    let recovery_file = recovery_file(options);
+    let recovery = recovery_key(session, options, &recovery_file, standing)?;
     if let Some(there) =
         [MEMBER_FILE, NODE_KEY_FILE, COMMAND_FILE].map(|name| folder.join(name)).iter().find(|f| f.exists())
     {
         let message = format!("{}: already exists; nothing was written", there.display());
         return Err(Failure::error(message).next("comity member replace-node ... --dir ANOTHER"));
     }
-    let kept = LeftOver::find(options.keys.as_deref(), standing)?;
-    let parts = NewNode::make(kept, standing, options.endpoint.clone())?;
-    let command = parts.command(&invitation, incarnation)?;
+    let kept = LeftOver::find(session, options, standing)?;
+    let authority = match kept.authority {
+        Some(folder) => NodeAuthority::Kept(folder),
+        None => {
+            let row = &standing.row;
+            let new = Authority::create(row.member, &row.trust_domain, pki::now(), authority::AUTHORITY_VALID_DAYS);
+            let encrypt = options.encrypt || passphrase::is_encrypted(&recovery_file).unwrap_or(false);
+            let passphrase = options.passphrase.for_new_keys(session, encrypt)?;
+            NodeAuthority::New(Box::new(new.map_err(Failure::error)?.with_passphrase(passphrase)))
+        }
+    };
+    let decision_is_new = kept.decision.is_none();
+    let parts = NewNode::make(authority, kept.decision, standing, options.endpoint.clone())?;
+    let command = parts.command(invitation, standing)?;
     invitation.list.state.ensure_rules_know(&command).map_err(|refusal| {
         Failure::new(Exit::Conflict, format!("{refusal}; nothing was written")).next(by_ballot(options.member))
     })?;
     let mut envelope = command.sign(recovery.signing_key());
     envelope.add_signature(parts.node.signing_key());
-    if parts.decision_is_new {
+    if decision_is_new {
         envelope.add_signature(parts.decision.signing_key());
     }
-    parts.save(&folder)?;
+    parts.save(folder)?;
     let file = folder.join(COMMAND_FILE);
     write_whole(&file, &envelope.to_bytes())
-        .map_err(|e| Failure::error(format!("{}: cannot be written: {e}", file.display())))?;
-    report(session, &parts, &command, &folder)
+        .map_err(|e| Failure::error(format!("{}: cannot be written: {e}", file.display())))
+}
+
+fn recovery_file(options: &ReplaceNodeOptions) -> PathBuf {
+    let keys = options.keys.clone().unwrap_or_default();
+    let (own, beside) = (keys_folder::of(&keys, options.member).join(RECOVERY_KEY_FILE), keys.join(RECOVERY_KEY_FILE));
+    options.recovery_key.clone().unwrap_or(if !own.exists() && beside.exists() { beside } else { own })
 }
 
 /// The member's state in the roster, if its node can be replaced.
@@ -104,8 +120,13 @@ fn replaceable(invitation: &Invitation, member: MemberId) -> Result<&Standing, F
     }
 }
 
-fn recovery_key(path: &Path, standing: &Standing) -> Result<SigningKeyFile, Failure> {
-    let key = signing::load(path)?;
+fn recovery_key(
+    session: &mut Session<'_>,
+    options: &ReplaceNodeOptions,
+    path: &Path,
+    standing: &Standing,
+) -> Result<SigningKeyFile, Failure> {
+    let key = pki::open_signing_key(session, path, &options.passphrase)?;
     let (found, expected) = (PublicKey(key.verifying_key()), standing.row.recovery_key);
     if found == expected {
         return Ok(key);
@@ -127,106 +148,4 @@ fn by_ballot(member: MemberId) -> String {
          replace-keys {member} new/{}/{MEMBER_FILE} --next-incarnation --statement TEXT",
         member.to_lowercase()
     )
-}
-
-/// The new node's authority and keys, each either kept or new.
-struct NewNode {
-    authority: Authority,
-    decision: SigningKeyFile,
-    node: SigningKeyFile,
-    authority_is_new: bool,
-    decision_is_new: bool,
-    endpoint_is_new: bool,
-    /// The member's roster row after the replacement.
-    row: RosterMember,
-}
-
-impl NewNode {
-    fn make(kept: LeftOver, standing: &Standing, endpoint: Option<String>) -> Result<Self, Failure> {
-        let mut row = standing.row.clone();
-        let (authority_is_new, decision_is_new) = (kept.authority.is_none(), kept.decision.is_none());
-        let authority = match kept.authority {
-            Some(authority) => authority,
-            None => Authority::create(row.member, &row.trust_domain, pki::now(), authority::AUTHORITY_VALID_DAYS)
-                .map_err(Failure::error)?,
-        };
-        let decision = match kept.decision {
-            Some(key) => key,
-            None => SigningKeyFile::generate().map_err(Failure::error)?,
-        };
-        let node = SigningKeyFile::generate().map_err(Failure::error)?;
-        if authority_is_new {
-            row.roots_pem = vec![authority.certificate_pem().to_owned()];
-        }
-        row.decision_key = PublicKey(decision.verifying_key());
-        row.node_key = PublicKey(node.verifying_key());
-        let endpoint_is_new = endpoint.as_ref().is_some_and(|endpoint| *endpoint != row.endpoint);
-        row.endpoint = endpoint.unwrap_or(row.endpoint);
-        Ok(Self { authority, decision, node, authority_is_new, decision_is_new, endpoint_is_new, row })
-    }
-
-    fn command(&self, invitation: &Invitation, incarnation: u32) -> Result<Command, Failure> {
-        Ok(Command::ReplaceNode(ReplaceNode {
-            federation: invitation.genesis.federation(),
-            command_id: signing::command_id()?,
-            member: self.row.member,
-            incarnation,
-            node_key: self.row.node_key,
-            decision_key: self.decision_is_new.then_some(self.row.decision_key),
-            roots_pem: self.authority_is_new.then(|| self.row.roots_pem.clone()),
-            endpoint: self.endpoint_is_new.then(|| self.row.endpoint.clone()),
-        }))
-    }
-
-    fn save(&self, folder: &Path) -> Result<(), Failure> {
-        fs::create_dir_all(folder)
-            .map_err(|e| Failure::error(format!("{}: cannot be created: {e}", folder.display())))?;
-        self.authority.save(folder, false).map_err(Failure::error)?;
-        self.decision.save(&folder.join(DECISION_KEY_FILE), false).map_err(Failure::error)?;
-        self.node.save(&folder.join(NODE_KEY_FILE), false).map_err(Failure::error)?;
-        let mut json = serde_json::to_vec_pretty(&self.row)
-            .map_err(|e| Failure::error(format!("{MEMBER_FILE} cannot be written as JSON: {e}")))?;
-        json.push(b'\n');
-        // Written last, so that if this file exists, all the others do.
-        authority::write_public(&folder.join(MEMBER_FILE), &json, false).map_err(Failure::error)
-    }
-}
-
-fn report(session: &mut Session<'_>, parts: &NewNode, command: &Command, folder: &Path) -> Result<(), Failure> {
-    let made = |is_new: bool| if is_new { "new" } else { "kept" };
-    let view = ReplacementView {
-        member: parts.row.member.to_string(),
-        folder: folder.display().to_string(),
-        file: folder.join(COMMAND_FILE).display().to_string(),
-        says: signing::in_words(command),
-        authority: made(parts.authority_is_new),
-        decision_key: made(parts.decision_is_new),
-        endpoint: parts.row.endpoint.clone(),
-    };
-    session.output.show(&view, |style| {
-        let mut page = Page::new(style);
-        page.heading(&format!("{}: signed, not yet submitted", view.file));
-        page.field("command", &view.says);
-        page.field("authority", view.authority);
-        page.field("decision key", view.decision_key);
-        page.field("node key", "new");
-        page.finish()
-    })?;
-    session.output.note(&format!(
-        "next:  give {} to another member, whose administrator runs\n       comity member submit {COMMAND_FILE}\n       comity member invite -O \
-         invite.json\n       and with that invitation you run  comity member join invite.json --member {} --endpoint {} --dir {}",
-        view.file, view.member, view.endpoint, view.folder
-    ));
-    Ok(())
-}
-
-#[derive(Debug, Clone, Serialize)]
-struct ReplacementView {
-    member: String,
-    folder: String,
-    file: String,
-    says: String,
-    authority: &'static str,
-    decision_key: &'static str,
-    endpoint: String,
 }

@@ -16,7 +16,7 @@ use crate::session::Session;
 pub(super) const COMMAND_FILE: &str = "replace-node.json";
 
 /// Larger than any valid envelope.
-const FILE_MAX_BYTES: u64 = 256 * 1024;
+pub(super) const FILE_MAX_BYTES: u64 = 256 * 1024;
 
 pub(super) async fn run(session: &mut Session<'_>, file: &Path) -> Result<(), Failure> {
     let envelope = read_bounded(file, FILE_MAX_BYTES)?;

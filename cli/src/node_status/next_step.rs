@@ -5,17 +5,19 @@ use comity_core::warning::{ClockEvidence, UnreportedCause, Warning};
 /// `None` if the text of the warning says all that can be done.
 pub(super) fn of(warning: &Warning) -> Option<&'static str> {
     Some(match warning {
-        Warning::CertificateExpires { .. } | Warning::ClockWrong { evidence: ClockEvidence::CertificateRefused } => {
-            "comity pki issue --role node"
-        }
+        Warning::CertificateExpires { .. } => "comity pki renew",
+        Warning::ClockWrong { evidence: ClockEvidence::CertificateRefused } => "comity pki issue --role node",
         Warning::DnsCertificateExpires { .. } => "comity pki issue --role node --dns NAME",
         Warning::AuthorityExpires { .. } => {
             "comity pki new-authority, then  comity member rotate-keys --root NEW --root OLD"
         }
+        Warning::CertificateRevoked => "comity pki issue --role node --force, then  comity pki renew",
+        Warning::RevocationsNotEnforced { .. } => "comity pki revocations",
         Warning::ClockWrong { .. } => "timedatectl set-ntp true  on the node's machine",
         Warning::RosterOfGenesis { .. } | Warning::RosterMayBeOld { .. } => {
             "at another member:  comity list export --commands -O list.json"
         }
+        Warning::RenewalFailed { .. } => "fix the cause, then on the node's machine, as its user:  comity-node renew",
         Warning::NotNotified { .. } => "fix the cause, then on the node's machine:  comity-node notify test",
         Warning::ChangesNotFetched { this_node_is_recipient: true, .. } => {
             "comity member join INVITE --member CODE --endpoint HOST:PORT --dir FOLDER  with the folder of the node's node.toml"
@@ -25,6 +27,9 @@ pub(super) fn of(warning: &Warning) -> Option<&'static str> {
         Warning::ChangesNotFetched { .. } | Warning::ChangesNotConfirmed { .. } => "see the partner's row in the table",
         Warning::RecordsLost { .. } | Warning::SharesWithheld { .. } => "comity recall lost",
         Warning::PolicyUndecided { .. } => "comity policy group extend GROUP, or  comity policy group decline GROUP",
+        Warning::BackupOld { .. } | Warning::BackupsNotDeleted { .. } => {
+            "on the node's machine:  comity-node backup, and  systemctl status comity-backup.timer"
+        }
         Warning::StoreRestored { .. } => "comity policy list",
         Warning::PartnerCertificateExpires { .. }
         | Warning::PartnerAuthorityExpires { .. }
@@ -45,6 +50,7 @@ pub(super) fn of(warning: &Warning) -> Option<&'static str> {
         | Warning::DeletedDataRemains
         | Warning::HoldingsUnknown { .. }
         | Warning::PartnerPositionUnknown { .. }
+        | Warning::CopiesUnconfirmed { .. }
         | Warning::PartnerRestored { .. }
         | Warning::PartnerLostRecords { .. } => return None,
     })

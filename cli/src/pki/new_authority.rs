@@ -4,22 +4,34 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use clap::Args;
 use comity_client::read_row;
-use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
-use comity_identity::{Authority, key_file, pki};
+use comity_identity::{Authority, key_file, passphrase, pki};
 use serde::Serialize;
 
 use super::clock::now;
-use super::folder::{MEMBER_FILE, in_folder};
+use super::folder::{FolderOptions, MEMBER_FILE, in_folder};
+use super::passphrase::PassphraseOptions;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::page::Page;
 use crate::session::Session;
 use crate::when;
 
-pub(super) fn run(session: &mut Session<'_>, member: MemberId, dir: &Path) -> Result<(), Failure> {
-    let folder = dir.join(member.to_lowercase());
+#[derive(Debug, Clone, Args)]
+pub(crate) struct NewAuthorityOptions {
+    #[command(flatten)]
+    folder: FolderOptions,
+    /// Ask for a passphrase, and encrypt the new key with it [default: if the former key is encrypted]
+    #[arg(long)]
+    encrypt: bool,
+    #[command(flatten)]
+    passphrase: PassphraseOptions,
+}
+
+pub(super) fn run(session: &mut Session<'_>, options: &NewAuthorityOptions) -> Result<(), Failure> {
+    let (member, dir, folder) = (options.folder.member, &options.folder.dir, options.folder.path());
     let path = folder.join(MEMBER_FILE);
     if !path.exists() {
         let message = format!("{}: no such file: it lists the authority and keys of {member}", path.display());
@@ -35,7 +47,9 @@ pub(super) fn run(session: &mut Session<'_>, member: MemberId, dir: &Path) -> Re
             .next(format!("comity pki new-authority --member {}{}", row.member, in_folder(dir))));
     }
     let authority = Authority::create(member, &row.trust_domain, now(), pki::AUTHORITY_VALID_DAYS);
-    let authority = authority.map_err(Failure::error)?;
+    let was_encrypted = passphrase::is_encrypted(&folder.join(pki::AUTHORITY_KEY_FILE)).unwrap_or(false);
+    let passphrase = options.passphrase.for_new_keys(session, options.encrypt || was_encrypted)?;
+    let authority = authority.map_err(Failure::error)?.with_passphrase(passphrase);
     let former = set_aside(&folder)?;
     authority.save(&folder, true).map_err(Failure::error)?;
     // The newest first. During the change this member's people accept either root.
@@ -68,8 +82,7 @@ pub(super) fn run(session: &mut Session<'_>, member: MemberId, dir: &Path) -> Re
     })?;
     let former = view.former.map(|former| format!(" --root {former}")).unwrap_or_default();
     session.output.note(&format!(
-        "next:  comity member rotate-keys --root {}{former}\n       and once that is approved:  comity pki issue --member {member} --role node \
-         --name NAME{} --force, and new certificates for people",
+        "next:  comity member rotate-keys --root {}{former}\n       and once that is approved:  comity pki renew --member {member}{} --all",
         view.certificate,
         in_folder(dir)
     ));

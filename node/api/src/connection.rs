@@ -104,6 +104,7 @@ impl Drop for Registration {
 pub struct ConnectionInfo {
     pub(crate) peer: Peer,
     pub(crate) remote: SocketAddr,
+    pub(crate) opened: Instant,
     pub(crate) lifetime: Lifetime,
     counts: Arc<Counts>,
 }
@@ -150,7 +151,7 @@ impl ServedConnection {
         let counts = Counts::begin(peer.clone(), remote, tally);
         Self {
             connection,
-            info: ConnectionInfo { peer, remote, lifetime, counts },
+            info: ConnectionInfo { peer, remote, opened: Instant::now(), lifetime, counts },
             ending: Box::pin(ended.clone().cancelled_owned()),
             ended,
             _registration: registration,

@@ -80,6 +80,10 @@ async fn round(node: &Arc<Node>, earlier: &mut Option<Gathered>) -> Result<bool,
     if voters.get(&node.members.member()).is_none_or(|own| own.node_key.is_none()) {
         return Ok(true);
     }
+    // The new key may not be loaded yet. A request that the former one signed would be refused, and repeated until the list grows.
+    if !node.agreed_list.cosigner().has_key_of(&voters) {
+        return Ok(false);
+    }
     let Gathered { request, mut heads, mut answered } = match earlier.take().filter(|it| it.request.commands == size) {
         Some(earlier) => earlier,
         None => begin(node, heads).await?,

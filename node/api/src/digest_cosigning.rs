@@ -125,7 +125,10 @@ impl Gatherer {
 
     /// Asks the voters that have not signed. Returns whether enough have now.
     async fn round(&mut self, digest: &Digest, gathered: &mut Option<Gathered>) -> Result<bool, CosignError> {
-        let Gathered { note, request, missing } = match gathered.take() {
+        // The member's new key may have been loaded since the last round, and its signature may be needed.
+        let can_sign = self.node.agreed_list.cosigner().has_key_of(&digest.voters);
+        let earlier = gathered.take().filter(|earlier| !can_sign || !earlier.request.note.is_empty());
+        let Gathered { note, request, missing } = match earlier {
             Some(earlier) => gathered.insert(earlier),
             None => gathered.insert(self.begin(digest).await?),
         };

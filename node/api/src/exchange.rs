@@ -207,6 +207,8 @@ impl Stream {
                         let restored = convert::from_time("restore_time", notice.restore_time)
                             .map_err(|s| not_processed(s.message()))?;
                         self.node.exchange.note_lost(self.partner, notice.lost, restored);
+                        // Every version sends this notice only when it has the receipts of all pages.
+                        self.node.exchange.confirm_copies(self.partner).await;
                     }
                     if notice.held_up_to > 0 && !has_reported_held {
                         has_reported_held = true;

@@ -1,4 +1,4 @@
-//! Short calls that ask each partner's node for round-trip time, clock and consensus timing.
+//! Short calls that ask each partner's node for round-trip time, clock, consensus timing and revocation lists.
 
 use std::collections::BTreeMap;
 use std::error::Error as _;
@@ -8,7 +8,6 @@ use std::time::Duration;
 use comity_app::{Greeting, Node, Unanswered};
 use comity_consensus::Timing;
 use comity_core::{MemberId, Timestamp};
-use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
@@ -18,6 +17,7 @@ use tonic::transport::Channel;
 use tonic::{Code, Request, Status};
 
 use crate::convert;
+use crate::revocations::Revocations;
 
 /// The time between two calls to a partner's node.
 const INTERVAL: Duration = Duration::from_secs(10);
@@ -32,17 +32,24 @@ const RETRY_PAUSE: Duration = Duration::from_millis(400);
 const OLDER_NODE_INTERVAL: Duration = Duration::from_secs(3_600);
 
 /// Calls each partner's node at intervals until shutdown. `after_round` is called when all have answered or failed.
-pub async fn greet_forever(node: Arc<Node>, mut after_round: impl FnMut(&Node), shutdown: CancellationToken) {
+pub async fn greet_forever(
+    node: Arc<Node>,
+    revocations: Revocations,
+    mut after_round: impl FnMut(&Node),
+    shutdown: CancellationToken,
+) {
     let mut older: BTreeMap<MemberId, Instant> = BTreeMap::new();
     loop {
         let mut partners: Vec<MemberId> = node.members.partners().into_iter().map(|row| row.member).collect();
         node.upkeep.retain_partners(&partners);
+        // After its upgrade a node is called again at once, because it may have a revocation list to pass on.
+        older.retain(|member, _| revocations.is_too_old(*member));
         partners.retain(|member| older.get(member).is_none_or(|asked| asked.elapsed() > OLDER_NODE_INTERVAL));
         let mut answers = JoinSet::new();
         for member in partners {
             let Some(channel) = node.agreed_list.consensus().channel(member) else { continue };
-            let request = v1::GreetRequest { federation: node.members.genesis().federation().0.to_vec() };
-            answers.spawn(async move { (member, greet_with_retries(channel, request).await) });
+            let revocations = revocations.clone();
+            answers.spawn(async move { (member, greet_with_retries(channel, member, &revocations).await) });
         }
         let all = async {
             while let Some(answer) = answers.join_next().await {
@@ -90,10 +97,14 @@ enum NoGreeting {
 }
 
 /// One broken connection does not show that a node is gone. And of all calls that wait for a connection, only one learns why it was refused.
-async fn greet_with_retries(channel: Channel, message: v1::GreetRequest) -> Result<Greeting, NoGreeting> {
+async fn greet_with_retries(
+    channel: Channel,
+    member: MemberId,
+    revocations: &Revocations,
+) -> Result<Greeting, NoGreeting> {
     let begin = Instant::now();
     loop {
-        match greet(channel.clone(), message.clone()).await {
+        match greet(channel.clone(), member, revocations).await {
             Err(NoGreeting::Unanswered(Unanswered::Unreachable)) if begin.elapsed() < RETRY_FOR => {
                 tokio::time::sleep(RETRY_PAUSE).await;
             }
@@ -102,9 +113,9 @@ async fn greet_with_retries(channel: Channel, message: v1::GreetRequest) -> Resu
     }
 }
 
-async fn greet(channel: Channel, message: v1::GreetRequest) -> Result<Greeting, NoGreeting> {
+async fn greet(channel: Channel, member: MemberId, revocations: &Revocations) -> Result<Greeting, NoGreeting> {
     let mut client = LineServiceClient::new(channel);
-    let mut request = Request::new(message);
+    let mut request = Request::new(revocations.greeting());
     request.set_timeout(ANSWER_TIMEOUT);
     let asked = Instant::now();
     let answer = tokio::time::timeout(ANSWER_TIMEOUT, client.greet(request)).await;
@@ -112,6 +123,7 @@ async fn greet(channel: Channel, message: v1::GreetRequest) -> Result<Greeting, 
     match answer {
         Ok(Ok(answer)) => {
             let answer = answer.into_inner();
+            revocations.note_answer(member, answer.revocations.as_ref());
             let clock = convert::from_time("clock", answer.clock).ok().flatten();
             let timing = answer.timing.map(|it| Timing {
                 heartbeat_ms: it.heartbeat_ms,
@@ -122,6 +134,7 @@ async fn greet(channel: Channel, message: v1::GreetRequest) -> Result<Greeting, 
             Ok(Greeting { round_trip, clock, timing, certificate_ends })
         }
         Ok(Err(status)) if status.source().is_none() && status.code() == Code::Unimplemented => {
+            revocations.note_answer(member, None);
             let clock = date_of(status.metadata());
             Err(NoGreeting::Older(Greeting { round_trip, clock, timing: None, certificate_ends: None }))
         }

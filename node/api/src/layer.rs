@@ -29,6 +29,7 @@ use crate::caller::{AccessScope, Caller};
 use crate::connection::ConnectionInfo;
 use crate::reading;
 use crate::recorded_stream::RecordedStream;
+use crate::revocations::Revocations;
 use crate::status;
 use crate::table::{self, Listener, Recording, Rpc};
 
@@ -45,6 +46,7 @@ pub struct AccessLayer {
 struct Shared {
     node: Arc<Node>,
     trust: SharedTrust,
+    revocations: Revocations,
     listener: Listener,
     max_calls: usize,
     /// Calls at one time: each member has a share of its own, so that none can use up the others'.
@@ -60,8 +62,14 @@ struct Shares {
 
 impl AccessLayer {
     /// A layer for one listener, which lets at most `max_calls` run at one time, in equal shares for the members.
-    pub fn new(node: Arc<Node>, trust: SharedTrust, listener: Listener, max_calls: usize) -> Self {
-        Self { shared: Arc::new(Shared { node, trust, listener, max_calls, calls: Mutex::default() }) }
+    pub fn new(
+        node: Arc<Node>,
+        trust: SharedTrust,
+        revocations: Revocations,
+        listener: Listener,
+        max_calls: usize,
+    ) -> Self {
+        Self { shared: Arc::new(Shared { node, trust, revocations, listener, max_calls, calls: Mutex::default() }) }
     }
 }
 
@@ -113,6 +121,11 @@ fn needs_log(rpc: &Rpc) -> bool {
     rpc.recording != Recording::ByConnection || rpc.ends_with_log
 }
 
+/// Whether a call can give records or texts away, so that it waits for revocations that this node may have missed.
+fn needs_revocations(rpc: &Rpc) -> bool {
+    rpc.recording != Recording::ByConnection && !rpc.while_held || rpc.name == "ConsensusService/ReadCommands"
+}
+
 /// Whether a call is counted and gets no leaf of its own.
 fn is_counted(rpc: &Rpc, outcome: Outcome, touched: &[Touched]) -> bool {
     match rpc.recording {
@@ -145,7 +158,14 @@ impl Shared {
         if row.is_some_and(needs_log) {
             self.node.access_log.wait_if_recovering().await;
         }
-        let admitted = self.admit(row, &info, &path);
+        let mut admitted = self.admit(row, &info, &path);
+        if admitted.as_ref().is_ok_and(|rpc| needs_revocations(rpc)) {
+            match self.listener {
+                Listener::Peer => self.revocations.catch_up_for(info.peer.member, info.opened).await,
+                Listener::Operator => self.revocations.catch_up_since_start().await,
+            }
+            admitted = self.admit(row, &info, &path);
+        }
         let reached_handler = admitted.is_ok();
         // Only people ask for things by their ids.
         let asked = (self.listener == Listener::Operator).then(RequestPrefix::default);

@@ -16,6 +16,7 @@ use tonic::transport::Server;
 
 use crate::connection::{LiveConnections, ServedConnection};
 use crate::layer::AccessLayer;
+use crate::revocations::Revocations;
 use crate::services;
 use crate::strangers::{RefusedHandshakeQuota, record_refused};
 use crate::table::Listener;
@@ -46,6 +47,10 @@ pub struct ListenerParts {
     pub dns: Option<SharedDnsCredentials>,
     /// Whom it trusts.
     pub trust: SharedTrust,
+    /// The revocation lists of that trust.
+    pub revocations: Revocations,
+    /// The proxy for connections to other nodes.
+    pub proxy: Option<comity_identity::Proxy>,
     /// Ends the listeners: no new connections, open calls may finish.
     pub shutdown: CancellationToken,
     /// The open connections of both listeners.
@@ -77,6 +82,8 @@ impl ListenerParts {
             Arc::clone(&self.node),
             self.credentials.clone(),
             self.trust.clone(),
+            self.proxy.clone(),
+            self.revocations.clone(),
         ));
         let routes = consensus
             .add_service(witness)
@@ -98,6 +105,7 @@ impl ListenerParts {
         let policies = v1::policy_service_server::PolicyServiceServer::new(services::Policies::new(node()));
         let imports = v1::import_service_server::ImportServiceServer::new(services::Imports::new(node()));
         let gaps = v1::gap_service_server::GapServiceServer::new(services::Gaps::new(node()));
+        let revocations = services::RevocationLists::new(node(), self.revocations.clone());
         let routes = Routes::new(records.max_decoding_message_size(MESSAGE_MAX_BYTES))
             .add_service(v1::release_service_server::ReleaseServiceServer::new(services::Releases::new(node())))
             .add_service(v1::recall_service_server::RecallServiceServer::new(services::Recalls::new(node())))
@@ -111,6 +119,7 @@ impl ListenerParts {
             .add_service(v1::list_service_server::ListServiceServer::new(services::Lists::new(node())))
             .add_service(v1::delisting_service_server::DelistingServiceServer::new(services::Delistings::new(node())))
             .add_service(v1::member_service_server::MemberServiceServer::new(services::Members::new(node())))
+            .add_service(v1::revocation_service_server::RevocationServiceServer::new(revocations))
             .add_service(v1::audit_service_server::AuditServiceServer::new(services::Audits::new(node())))
             .add_service(v1::node_service_server::NodeServiceServer::new(services::Nodes::new(node())));
         let (trust, member) = (self.trust.clone(), self.node.members.member());
@@ -145,7 +154,8 @@ impl ListenerParts {
             let age_max = limits.connection_age_max;
             Ok::<_, std::io::Error>(ServedConnection::new(connection, tally.clone(), &live, &trust, age_max))
         });
-        let access = AccessLayer::new(Arc::clone(&self.node), self.trust.clone(), name, limits.max_calls);
+        let revocations = self.revocations.clone();
+        let access = AccessLayer::new(Arc::clone(&self.node), self.trust.clone(), revocations, name, limits.max_calls);
         let server = Server::builder()
             .http2_keepalive_interval(Some(Duration::from_secs(20)))
             .http2_keepalive_timeout(Some(Duration::from_secs(10)))

@@ -283,7 +283,7 @@ mod tests {
     fn peer() -> Peer {
         let id = "spiffe://de.comity.example/node/berlin-1".parse().unwrap();
         let not_after = Timestamp::from_micros(0).unwrap();
-        Peer { member: "DE".parse().unwrap(), id, not_after, certificate_sha256: [0; 32] }
+        Peer { member: "DE".parse().unwrap(), id, not_after, certificate_sha256: [0; 32], chain: Arc::default() }
     }
 
     fn written(to_write: &mut TallyWriter, only_refusals: bool) -> Vec<(String, u64)> {

@@ -82,7 +82,7 @@ impl Deref for Fields {
 
 impl Approvals {
     pub(crate) fn new(store: NationalStore, rooms: Rooms) -> Self {
-        let tokens = Tokens::new(rooms.members.keys.node.as_bytes());
+        let tokens = Tokens::new(rooms.members.keys().node.as_bytes());
         Self(KnownSync::new(Fields { store, tokens, rooms }))
     }
 

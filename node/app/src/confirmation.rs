@@ -91,7 +91,7 @@ impl Confirmation {
     /// How many witnesses must answer before this node serves. None if the member is not admitted yet, or if this is a
     /// replacement node with an empty log whose keys are not in the roster yet: nobody would answer it.
     fn answers_needed(&self) -> usize {
-        let key = PublicKey(self.members.keys.node.verifying_key());
+        let key = PublicKey(self.members.keys().node.verifying_key());
         let (is_member, knows_key) =
             self.members.roster(|roster| (roster.get(self.members.member()).is_some(), roster.keyring().knows(key)));
         let nobody_knows = !is_member || (!knows_key && self.access_log.stored.head().size == 0);
@@ -294,7 +294,7 @@ impl Confirmation {
                         AccessLogMark { incarnation: self.access_log.incarnation(note), size: head.size } > mark
                     }
                     // A new file belongs to a new machine, whose key has signed nothing yet.
-                    None => note.verify(&head.origin, &self.members.keys.node.verifying_key()).is_ok(),
+                    None => note.verify(&head.origin, &self.members.keys().node.verifying_key()).is_ok(),
                 };
                 if is_more && !self.has_grown_to(head).await? && !remembered_by.contains(member) {
                     remembered_by.push(*member);
@@ -327,7 +327,7 @@ impl Confirmation {
     #[boxed]
     pub async fn head_to_offer_again(&self) -> Result<SignedCheckpoint, AppError> {
         let last = self.access_log.stored.latest_checkpoint().await.map_err(InternalError::from)?;
-        let (origin, key) = (self.access_log.access_log_origin(), self.members.keys.node.verifying_key());
+        let (origin, key) = (self.access_log.access_log_origin(), self.members.keys().node.verifying_key());
         match last.filter(|note| note.verify(&origin, &key).is_ok()) {
             Some(note) => self.mark_as_offered(note).await,
             None => self.head_to_offer().await,
@@ -394,7 +394,7 @@ impl Confirmation {
             let expected = format!("{}/access-log/INCARNATION", self.members.trust_domain());
             return Err(InvalidCheckpoint::OtherOrigin { found: origin.clone(), expected });
         }
-        if note.verify(origin, &self.members.keys.node.verifying_key()).is_ok() {
+        if note.verify(origin, &self.members.keys().node.verifying_key()).is_ok() {
             return Ok(());
         }
         let member = self.members.member();
@@ -408,7 +408,7 @@ impl Confirmation {
     pub(crate) async fn declared_losses(&self) -> Result<Vec<DeclaredLoss>, AppError> {
         let openings = self.access_log.stored.openings().await.map_err(InternalError::from)?;
         let mut keys = self.members.node_keys_ever(self.members.member());
-        keys.push(self.members.keys.node.verifying_key());
+        keys.push(self.members.keys().node.verifying_key());
         let losses = openings.iter().filter_map(|leaf| leaf.record().ok()?.loss);
         Ok(losses.map(|loss| *loss).filter(|loss| loss.is_signed_by(&keys)).collect())
     }

@@ -84,7 +84,7 @@ impl Exchange {
         settings: ExchangeSettings,
     ) -> Self {
         Self(KnownSync::new(Fields {
-            cursors: Cursors::new(members.keys.node.as_bytes()),
+            cursors: Cursors::new(members.keys().node.as_bytes()),
             members,
             store,
             consensus,

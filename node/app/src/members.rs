@@ -21,7 +21,8 @@ use ed25519_dalek::{SigningKey, VerifyingKey};
 use crate::error::AppError;
 use crate::room::room;
 
-/// The member's keys that are stored on this node.
+/// The member's keys that are stored on this node. `Debug` shows only their public halves.
+#[derive(Debug, Clone)]
 pub struct Keys {
     /// Signs deciding commands.
     pub decision: SigningKey,
@@ -39,7 +40,7 @@ pub struct Fields {
     own: RosterMember,
     pub(crate) genesis: Arc<Genesis>,
     genesis_file: Vec<u8>,
-    pub(crate) keys: Keys,
+    keys: Mutex<Arc<Keys>>,
     consensus: Consensus,
     /// As in the store. At most one item per party in the roster.
     document_versions: Mutex<BTreeMap<MemberId, DocumentVersion>>,
@@ -77,7 +78,7 @@ impl Members {
             own,
             genesis,
             genesis_file,
-            keys,
+            keys: Mutex::new(Arc::new(keys)),
             consensus,
             document_versions: Mutex::default(),
         }))
@@ -119,9 +120,13 @@ impl Members {
         self.consensus.roster(look)
     }
 
-    /// The key that signs this node's pages, receipts, times and checkpoints.
-    pub fn node_key(&self) -> &SigningKey {
-        &self.keys.node
+    /// The keys that this node signs with now.
+    pub fn keys(&self) -> Arc<Keys> {
+        Arc::clone(&self.keys.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    pub(crate) fn replace_keys(&self, keys: Keys) {
+        *self.keys.lock().unwrap_or_else(PoisonError::into_inner) = Arc::new(keys);
     }
 
     /// A member or recipient as input for the release decision.
@@ -185,8 +190,8 @@ impl Members {
 
     /// Whether this node signs with the keys that a row names.
     pub fn signs_as(&self, row: &RosterMember) -> bool {
-        let keys = [&self.keys.node, &self.keys.decision].map(|key| PublicKey(key.verifying_key()));
-        keys == [row.node_key, row.decision_key]
+        let keys = self.keys();
+        [&keys.node, &keys.decision].map(|key| PublicKey(key.verifying_key())) == [row.node_key, row.decision_key]
     }
 
     pub(crate) fn list_time(&self) -> Timestamp {

@@ -247,6 +247,12 @@ impl Node {
         Ok(given_back.map_err(InternalError::Store)?)
     }
 
+    /// Signs with these keys from now on. Cursors and page tokens stay valid, because their secret was derived at the start.
+    pub fn replace_signing_keys(&self, keys: Keys) {
+        self.agreed_list.cosigner().replace_key(keys.node.clone());
+        self.members.replace_keys(keys);
+    }
+
     /// Replaces the key that wraps the keys of records. Returns how many were wrapped again.
     ///
     /// # Errors

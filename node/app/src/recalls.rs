@@ -236,7 +236,7 @@ impl Recalls {
                 record: told.record,
                 recalled_at: told.started,
             };
-            sign_recall(&statement, &self.members.keys.node).to_bytes()
+            sign_recall(&statement, &self.members.keys().node).to_bytes()
         };
         Ok(OutgoingRecalls { recalls: told.into_iter().map(sign).collect(), position, touched })
     }

@@ -66,7 +66,7 @@ pub enum Withdrawal {
 impl Records {
     pub(crate) fn new(members: Members, store: NationalStore, consensus: Consensus, policies: Policies) -> Self {
         Self(KnownSync::new(Fields {
-            tokens: Tokens::new(members.keys.node.as_bytes()),
+            tokens: Tokens::new(members.keys().node.as_bytes()),
             members,
             store,
             consensus,

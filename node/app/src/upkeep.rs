@@ -169,6 +169,11 @@ impl Upkeep {
         self.ends.known().ends.insert(ends, at);
     }
 
+    /// When each watched certificate expires.
+    pub fn expiries(&self) -> BTreeMap<Ends, Timestamp> {
+        self.ends.known().ends.clone()
+    }
+
     /// This member's certificates that expire by `until`, or have expired.
     pub(crate) fn own_ends_until(&self, until: Timestamp) -> Vec<(&'static str, Timestamp)> {
         let known = self.ends.known();

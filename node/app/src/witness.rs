@@ -172,7 +172,7 @@ impl Witness {
         let head = WitnessedHead { member, note: note.to_bytes(), at };
         self.consensus.remember_witnessed(head).await.map_err(InternalError::List)?;
         let mut cosigned = SignedCheckpoint::unsigned(note.checkpoint);
-        cosigned.cosign(&Genesis::cosigner_name(self.members.trust_domain()), &self.members.keys.node, at);
+        cosigned.cosign(&Genesis::cosigner_name(self.members.trust_domain()), &self.members.keys().node, at);
         Ok(Cosigning::Cosigned(cosigned))
     }
 

@@ -137,7 +137,8 @@ fn stamp(file: &File) -> io::Result<String> {
     Ok(format!("{} {} {}.{:09}", found.ino(), found.size(), found.ctime(), found.ctime_nsec()))
 }
 
-fn unpacked(file: File) -> io::Result<Box<dyn BufRead>> {
+/// The text of a file that may be compressed.
+pub(crate) fn unpacked(file: File) -> io::Result<Box<dyn BufRead>> {
     let mut file = BufReader::new(file);
     let is_gzip = file.fill_buf()?.starts_with(&[0x1f, 0x8b]);
     Ok(if is_gzip { Box::new(BufReader::new(MultiGzDecoder::new(file))) } else { Box::new(file) })

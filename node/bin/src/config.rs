@@ -1,11 +1,15 @@
 //! The node's configuration: one TOML file, `COMITY__*` overrides, unknown keys refused by name.
 
 mod access_log;
+mod backup;
 mod error;
 mod list;
 mod listeners;
+mod log;
+mod metrics;
 mod read;
 mod records;
+mod renewal;
 #[cfg(test)]
 pub(crate) mod tests;
 
@@ -14,11 +18,15 @@ use std::path::{Path, PathBuf};
 use serde::Deserialize;
 
 pub use access_log::AccessLog;
+pub use backup::Backup;
 pub use error::ConfigError;
 use error::Problem;
 pub use list::{Consensus, List};
 pub use listeners::{Health, Listen, Tls};
+pub use log::{Log, LogFormat};
+pub use metrics::{Metrics, MetricsTls};
 pub use records::{Exchange, Store};
+pub use renewal::Renewal;
 
 use crate::notify::Notify;
 
@@ -45,6 +53,9 @@ pub struct Config {
     pub policy_dir: PathBuf,
     /// The node's certificate.
     pub tls: Tls,
+    /// Fetches the next one.
+    #[serde(default)]
+    pub renewal: Option<Renewal>,
     /// The member's signing keys that live on this node.
     pub keys: Keys,
     /// Where other members' nodes connect.
@@ -54,6 +65,11 @@ pub struct Config {
     /// grpc.health.v1, without TLS: loopback only.
     #[serde(default)]
     pub health: Option<Health>,
+    /// `/metrics` for Prometheus.
+    #[serde(default)]
+    pub metrics: Option<Metrics>,
+    #[serde(default)]
+    pub log: Log,
     #[serde(default)]
     pub consensus: Consensus,
     #[serde(default)]
@@ -67,6 +83,8 @@ pub struct Config {
     pub list: List,
     #[serde(default)]
     pub access_log: AccessLog,
+    #[serde(default)]
+    pub backup: Option<Backup>,
     #[serde(default)]
     pub notify: Option<Notify>,
     #[serde(default = "default_shutdown_ms")]
@@ -115,6 +133,15 @@ impl Config {
             tls.certificate = folder.join(&tls.certificate);
             tls.key = folder.join(&tls.key);
         }
+        if let Some(metrics) = &mut self.metrics {
+            metrics.under(folder);
+        }
+        if let Some(backup) = &mut self.backup {
+            backup.dir = folder.join(&backup.dir);
+        }
+        if let Some(renewal) = &mut self.renewal {
+            renewal.under(folder);
+        }
         if let Some(notify) = &mut self.notify {
             notify.under(folder);
         }
@@ -122,6 +149,7 @@ impl Config {
             &mut self.bootstrap,
             &mut self.member_file,
             &mut self.equivalences,
+            &mut self.peer.proxy_password_file,
             &mut self.store.password_file,
             &mut self.access_log.archive_dir,
         ];
@@ -138,13 +166,21 @@ impl Config {
             let problem = "other members' nodes refuse a certificate with DNS names: leave it out, or name it under [operator.dns]";
             return Err(("peer.dns", problem.into()));
         }
+        if self.operator.has_proxy_settings() {
+            return Err(("operator.proxy", "the node connects only to partners: move it to [peer]".into()));
+        }
+        self.peer.check_proxy()?;
+        self.renewal.as_ref().map_or(Ok(()), |renewal| renewal.check(&self.tls))?;
         self.health.as_ref().map_or(Ok(()), Health::check)?;
+        self.metrics.as_ref().map_or(Ok(()), Metrics::check)?;
+        self.log.check()?;
         self.consensus.check()?;
         if !(1..=comity_core::roster::MAX_INCARNATION).contains(&self.incarnation) {
             return Err(("incarnation", format!("expected 1 to {}", comity_core::roster::MAX_INCARNATION)));
         }
         self.exchange.check()?;
         self.store.check()?;
+        self.backup.as_ref().map_or(Ok(()), |backup| backup.check(self.store.backup_days))?;
         self.list.check()?;
         self.access_log.check()?;
         self.notify.as_ref().map_or(Ok(()), Notify::check)

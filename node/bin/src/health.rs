@@ -35,18 +35,46 @@ const LASTS: [(&str, u32); 2] = [("certificates-14-days", 14), ("certificates-7-
 /// Whether all partners' certificates are valid for two more weeks. Only a warning.
 const PARTNERS_LAST: &str = "partners-certificates";
 
+/// What the health services and the metrics report.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct Health {
+    log: bool,
+    pub(crate) confirmed: bool,
+    pub(crate) list: bool,
+    pub(crate) agreed: bool,
+    pub(crate) clock: bool,
+    partners_clocks: bool,
+    certified: bool,
+}
+
+impl Health {
+    pub(crate) fn of(node: &Node) -> Self {
+        let is_serving = node.confirmation.serving_state() == ServingState::Serving;
+        let is_led = node.agreed_list.list_view().leader.is_some() && node.members.list_stopped().is_none();
+        let (clock, partners_clocks) = node.upkeep.clocks_agree();
+        Self {
+            log: node.access_log.can_record() && is_serving,
+            confirmed: is_serving && node.confirmation.unconfirmed().is_none(),
+            list: node.agreed_list.consensus().observes() || is_led,
+            agreed: node.upkeep.quorum().is_none_or(|quorum| !quorum.is_stalled()),
+            clock,
+            partners_clocks,
+            certified: node.upkeep.is_certified(),
+        }
+    }
+
+    /// The health of the node as a whole.
+    pub(crate) fn serves(self) -> bool {
+        self.log && self.list && self.clock && self.certified
+    }
+}
+
 /// Reports the health of the node and of its parts until shutdown.
 pub(crate) async fn report(node: Arc<Node>, reporter: HealthReporter, shutdown: CancellationToken) {
     let mut known = None;
     loop {
-        let log = node.access_log.can_record() && node.confirmation.serving_state() == ServingState::Serving;
-        let confirmed =
-            node.confirmation.serving_state() == ServingState::Serving && node.confirmation.unconfirmed().is_none();
-        let is_led = node.agreed_list.list_view().leader.is_some() && node.members.list_stopped().is_none();
-        let list = node.agreed_list.consensus().observes() || is_led;
-        let agreed = node.upkeep.quorum().is_none_or(|quorum| !quorum.is_stalled());
-        let (clock, partners_clocks) = node.upkeep.clocks_agree();
-        let certified = node.upkeep.is_certified();
+        let health = Health::of(&node);
+        let Health { log, confirmed, list, agreed, clock, partners_clocks, certified } = health;
         let [fortnight, week] = LASTS.map(|(part, days)| (part, node.upkeep.lasts(days)));
         let parts = [
             (ACCESS_LOG, log),
@@ -58,7 +86,7 @@ pub(crate) async fn report(node: Arc<Node>, reporter: HealthReporter, shutdown: 
             fortnight,
             week,
             (PARTNERS_LAST, node.upkeep.partners_valid_for(14)),
-            (NODE, log && list && clock && certified),
+            (NODE, health.serves()),
         ];
         if known.replace(parts) != Some(parts) {
             for (part, serves) in parts {

@@ -4,39 +4,54 @@
 //! Wires everything below it and holds no rule of its own.
 #![allow(missing_docs, reason = "a comment that would only repeat the name or the error's message is left out")]
 
+mod backup;
 mod bootstrap;
+mod certificate_files;
 pub mod config;
+mod config_file;
 mod destroying;
 mod disk_space;
 mod disk_usage;
+mod doctor;
+mod firewall;
 mod health;
 mod kept_roster;
+mod known_parties;
 mod local_status;
+mod logging;
 mod materials;
+mod metrics;
+mod node_user;
 pub mod notify;
 mod open;
+mod packaging;
+mod program;
 mod reload;
+mod renewal;
+mod restore;
 mod retention;
 mod run;
+mod setup;
 mod shutdown;
+mod signing_key_files;
 mod signing_keys;
 mod start_error;
 mod warnings;
 mod whole_databases;
 
 use std::ffi::OsString;
-use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::{CommandFactory as _, Parser, Subcommand};
 use comity_identity::with_causes;
 use comity_store::{OpenError, StoreError};
 use config::Config;
+use config_file::ConfigFile;
 use tokio_util::sync::CancellationToken;
-use tracing_subscriber::EnvFilter;
 
 pub use local_status::ask::AskError;
 pub use materials::{DnsMaterials, Materials};
+pub use metrics::tls::MetricsTlsError;
 pub use open::{Opened, open};
 pub use run::run;
 pub use signing_keys::UnfitKey;
@@ -53,11 +68,15 @@ struct CommandLine {
 
 #[derive(Debug, Subcommand)]
 enum Command {
+    /// Set up the node on this machine, and start it
+    ///
+    /// Root runs this to found or join a federation, or to replace a lost node. On a terminal it asks for what no option gives. If
+    /// it is repeated, it continues where it stopped, or changes nothing.
+    Setup(Box<setup::Args>),
     /// Run the node until it is stopped
     Run {
-        /// The node's configuration
-        #[arg(long, value_name = "FILE")]
-        config: PathBuf,
+        #[command(flatten)]
+        config: ConfigFile,
         /// Also stop when standard input is closed, so that the node stops when the program that started it exits
         #[arg(long)]
         until_stdin_closes: bool,
@@ -67,28 +86,54 @@ enum Command {
     /// The node's administrator runs this, as root or as the node's own user, when `comity node status` gets no answer:
     /// for example because the node's certificate has expired or its disk is full.
     Status {
-        /// The node's configuration
-        #[arg(long, value_name = "FILE")]
-        config: PathBuf,
+        #[command(flatten)]
+        config: ConfigFile,
         /// Write it as one JSON document
         #[arg(long)]
         json: bool,
     },
+    /// Write an encrypted backup while the node runs, and delete those older than store.backup_days
+    ///
+    /// It goes into backup.dir. Started by root, it runs as the owner of data_dir.
+    Backup(backup::BackupArgs),
+    /// Restore a backup: on an empty machine as this member's next node, or into the node that has lost its store
+    ///
+    /// It verifies the whole backup first. The node then serves once two people have declared the loss.
+    Restore(Box<restore::Args>),
+    /// Fetch a new certificate now, with the command in [renewal]
+    ///
+    /// The node does this by itself when half of its certificate's lifetime has passed. Run it as the node's user to test the command.
+    #[command(after_long_help = "Example:\n  runuser -u comity -- comity-node renew")]
+    Renew(renewal::command::RenewOptions),
+    /// Check the node on this machine, running or not, and say what fixes each problem
+    ///
+    /// It checks configuration, permissions, keys, certificates, disk, database, each partner, clock, quorum and backups, and repairs
+    /// nothing. Run it as root or as the node's user. The exit code is 1 if a check failed; warnings do not change it.
+    #[command(after_long_help = "Examples:\n  comity-node doctor\n  comity-node doctor --json")]
+    Doctor(doctor::Args),
+    /// Print the firewall rules that the roster needs
+    ///
+    /// Partners are expected to connect from the addresses of their endpoints. Nothing is changed.
+    #[command(
+        after_long_help = "Examples:\n  comity-node firewall\n  comity-node firewall --nftables --from DE=192.0.2.0/24"
+    )]
+    Firewall(firewall::Args),
     /// Notifications that tell people that something waits for them
     #[command(subcommand)]
     Notify(NotifyCommand),
     /// Check the configuration without running the node
     #[command(subcommand)]
     Config(ConfigCommand),
+    #[command(flatten)]
+    Packaging(packaging::PackagingCommand),
 }
 
 #[derive(Debug, Subcommand)]
 enum NotifyCommand {
     /// Send a person a test message, in the same way as the node's notifications
     Test {
-        /// The node's configuration
-        #[arg(long, value_name = "FILE")]
-        config: PathBuf,
+        #[command(flatten)]
+        config: ConfigFile,
         /// One of the people under [[notify.people]], such as desk-2 or approver/desk-2
         #[arg(long, value_name = "PERSON")]
         to: String,
@@ -99,9 +144,8 @@ enum NotifyCommand {
 enum ConfigCommand {
     /// Check the configuration and every file that it names: genesis, certificate, keys
     Check {
-        /// The node's configuration
-        #[arg(long, value_name = "FILE")]
-        config: PathBuf,
+        #[command(flatten)]
+        config: ConfigFile,
     },
 }
 
@@ -121,13 +165,24 @@ pub fn main_with(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
             return ExitCode::from(code);
         }
     };
-    let done = match line.command {
-        Command::Config(ConfigCommand::Check { config }) => check(&config),
-        Command::Run { config, until_stdin_closes } => start(&config, until_stdin_closes),
-        Command::Status { config, json } => status(&config, json),
-        Command::Notify(NotifyCommand::Test { config, to }) => notify_test(&config, &to),
-    };
-    match done {
+    match line.command {
+        Command::Config(ConfigCommand::Check { config }) => exit_code(check(&config.path)),
+        Command::Run { config, until_stdin_closes } => exit_code(start(&config.path, until_stdin_closes)),
+        Command::Status { config, json } => exit_code(status(&config.path, json)),
+        Command::Backup(args) => exit_code(backup::run(args)),
+        Command::Renew(options) => exit_code(renewal::command::run(options)),
+        Command::Doctor(args) => exit_code(doctor::run(args)),
+        Command::Firewall(args) => exit_code(firewall::run(args)),
+        Command::Notify(NotifyCommand::Test { config, to }) => exit_code(notify_test(&config.path, &to)),
+        Command::Restore(args) => exit_code(restore::run(*args)),
+        Command::Setup(args) => exit_code(setup::run(*args)),
+        Command::Packaging(command) => exit_code(packaging::run(command, command_line())),
+    }
+}
+
+/// Prints the error, if there is one.
+fn exit_code(result: Result<(), impl std::error::Error + 'static>) -> ExitCode {
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             print_line(&mut std::io::stderr(), &format!("error: {}", with_causes(&error)));
@@ -144,18 +199,22 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     let config = load(path)?;
     let materials = Materials::load(&config)?;
     materials.ensure_fit_last(&config)?;
-    materials.store_location(&config)?;
+    materials::store_location(&config)?;
     if let Some((key, problem)) = config.unfit(materials.own.voting) {
         return Err(config::ConfigError::Value { path: path.to_owned(), key, problem }.into());
     }
     ensure_notifies(path, &config)?;
+    if let Some(Err(problem)) = config.renewal.as_ref().map(|renewal| program::ensure_executable(&renewal.program())) {
+        return Err(config::ConfigError::Value { path: path.to_owned(), key: "renewal.command", problem }.into());
+    }
+    metrics::tls::of_config(&config)?;
     let dns = match (&materials.dns, &config.operator.dns) {
         (Some(DnsMaterials { refused: Some(refused), .. }), Some(files)) => {
             return Err(StartError::DnsCertificate { path: files.certificate.clone(), source: refused.clone() });
         }
         (Some(DnsMaterials { credentials, .. }), _) => {
             let credentials = credentials.load();
-            Some(format!("{}, until {}", credentials.names().join(", "), credentials.not_after()))
+            Some(format!("{}, until {}", credentials.names().join(", "), credentials.valid_until(&materials.trust)))
         }
         _ => None,
     };
@@ -164,7 +223,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
     for (what, value) in [
         ("member", materials.own.member.to_string()),
         ("federation", materials.genesis.federation().to_string()),
-        ("certificate", format!("{}, until {}", credentials.id(), credentials.not_after())),
+        ("certificate", format!("{}, until {}", credentials.id(), credentials.valid_until(&materials.trust))),
         ("peer port", config.peer.listen.clone()),
         ("operator port", config.operator.listen.clone()),
         ("policies", config.policy_dir.display().to_string()),
@@ -224,9 +283,7 @@ const AFTER_FAILURE: std::time::Duration = std::time::Duration::from_secs(1);
 
 fn start(path: &std::path::Path, until_stdin_closes: bool) -> Result<(), StartError> {
     let config = load(path)?;
-    let filter = EnvFilter::try_from_env("COMITY_LOG").unwrap_or_else(|_| EnvFilter::new("info,openraft=off"));
-    // Fails only in tests, which may have set a subscriber already.
-    let _ = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr).with_ansi(false).try_init();
+    let _summaries = logging::start(&config.log).map_err(StartError::Runtime)?;
     if let Some((key, problem)) = config.unfit(true) {
         tracing::warn!("{}: {key}: {problem}", path.display());
     }

@@ -18,20 +18,20 @@ use crate::warnings::with_next_step;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub(crate) struct LocalStatus {
-    version: String,
+    pub(crate) version: String,
     member: String,
     /// `starting`, `waiting`, `serving`, `behind`, `put-back` or `stopping`.
-    standing: String,
+    pub(crate) standing: String,
     /// The reason why the start is delayed.
-    waits_for: String,
+    pub(crate) waits_for: String,
     /// Why the access log cannot be written; empty where it can.
-    access_log_problem: String,
+    pub(crate) access_log_problem: String,
     /// Whose node leads; empty where none is known.
-    leader: String,
+    pub(crate) leader: String,
     /// It receives, and has no part in the list.
     recipient: bool,
     certificate_ends: Option<Timestamp>,
-    warnings: Vec<Notice>,
+    pub(crate) warnings: Vec<Notice>,
     /// Why this node cannot reach others, by member.
     unreachable: Vec<Notice>,
     /// A running node of an earlier version does not send it.
@@ -41,14 +41,14 @@ pub(crate) struct LocalStatus {
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-struct Notice {
+pub(crate) struct Notice {
     /// A stable reason in upper case, or a member.
-    about: String,
-    message: String,
+    pub(crate) about: String,
+    pub(crate) message: String,
 }
 
 impl LocalStatus {
-    fn of(config_member: &str, standing: &str) -> Self {
+    pub(crate) fn of(config_member: &str, standing: &str) -> Self {
         let (member, standing) = (config_member.to_owned(), standing.to_owned());
         Self { version: env!("CARGO_PKG_VERSION").to_owned(), member, standing, ..Self::default() }
     }
@@ -75,7 +75,7 @@ impl LocalStatus {
     }
 
     /// Why a node whose stores are open serves nothing, and what to do.
-    fn why_held(&self) -> Option<&'static str> {
+    pub(crate) fn why_held(&self) -> Option<&'static str> {
         match self.standing.as_str() {
             "waiting" => {
                 Some("too few members have reported how much of the access log they have seen: see comity node status")

@@ -12,8 +12,8 @@ use comity_core::marking::equivalence::Equivalences;
 use comity_core::roster::{KeptRoster, Roster};
 use comity_core::{MemberId, Role};
 use comity_identity::{
-    Credentials, DnsCredentials, MemberAnchors, RefusedCertificate, SharedCredentials, SharedDnsCredentials,
-    SharedTrust, SigningKeyFile, TrustStore,
+    ChainError, Credentials, DnsCredentials, MemberAnchors, Proxy, RefusedCertificate, SharedCredentials,
+    SharedDnsCredentials, SharedTrust, TrustStore,
 };
 use comity_store::StoreLocation;
 use rustls_pki_types::CertificateDer;
@@ -22,16 +22,15 @@ use zeroize::Zeroizing;
 
 use crate::bootstrap::Bootstrap;
 use crate::config::{Config, Tls};
-use crate::kept_roster;
-use crate::signing_keys;
 use crate::start_error::StartError;
+use crate::{certificate_files, kept_roster, signing_key_files, signing_keys};
 
 /// The optional certificate with DNS names.
 #[derive(Debug)]
 pub struct DnsMaterials {
     pub credentials: SharedDnsCredentials,
     /// Why standard clients refuse it. The node starts all the same; `config check` does not pass.
-    pub refused: Option<RefusedCertificate>,
+    pub refused: Option<ChainError>,
 }
 
 /// The checked contents of the files.
@@ -61,8 +60,9 @@ pub struct Materials {
     pub trust: SharedTrust,
     /// The meanings of national markings.
     pub equivalences: Equivalences,
-    decision: SigningKeyFile,
-    node: SigningKeyFile,
+    /// The proxy for connections to partners.
+    pub proxy: Option<Proxy>,
+    keys: Keys,
 }
 
 impl Materials {
@@ -100,14 +100,15 @@ impl Materials {
             rows.push(&own);
         }
         let trust = SharedTrust::new(TrustStore::new(&anchors(&rows)?)?);
-        let credentials = Credentials::load(&config.tls.certificate, &config.tls.key)?;
-        check_certificate(&config.tls.certificate, &credentials, &own)?;
+        let credentials = certificate_files::load(&config.tls)?;
+        check_certificate(config, &credentials, &own)?;
         // Once the node holds a list, the roster in it says which keys count: they may have been rotated since.
         let begins = !config.data_dir.join("consensus.db").exists();
         let dns = config.operator.dns.as_ref().map(|files| dns(files, &trust, own.member, &credentials, begins));
         let dns = dns.transpose()?;
-        let node = SigningKeyFile::load(&config.keys.node)?;
-        let decision = SigningKeyFile::load(&config.keys.decision)?;
+        let keys =
+            signing_key_files::load(config, &own, &|key| newest.is_some_and(|roster| roster.keyring().knows(key)))?;
+        let proxy = proxy(config)?;
         let equivalences = equivalences(config.equivalences.as_deref())?;
         let credentials = SharedCredentials::new(credentials);
         let genesis_file = bytes;
@@ -125,12 +126,12 @@ impl Materials {
             dns,
             trust,
             equivalences,
-            decision,
-            node,
+            proxy,
+            keys,
         };
-        signing_keys::ensure_fit_at_first(config, &read.keys(), &read.own, begins)?;
+        signing_keys::ensure_fit_at_first(config, &read.keys, &read.own, begins)?;
         if begins {
-            read.ensure_authority_fits(config, None)?;
+            read.ensure_chain_fits(config, None)?;
         }
         Ok(read)
     }
@@ -140,49 +141,65 @@ impl Materials {
     /// # Errors
     /// Names the file.
     pub(crate) fn ensure_fit_last(&self, config: &Config) -> Result<(), StartError> {
-        signing_keys::ensure_fit_last(config, &self.keys())?;
-        // The first release kept no roster, so that only the log knows of a newer authority.
-        if self.kept_roster.is_some() { self.ensure_authority_fits(config, None) } else { Ok(()) }
+        signing_keys::ensure_fit_last(config, &self.keys)?;
+        match self.ensure_chain_fits(config, None) {
+            // The first release kept no roster, so that only the log knows of a newer authority.
+            Err(StartError::WrongAuthority { .. }) if self.kept_roster.is_none() => Ok(()),
+            fits => fits,
+        }
     }
 
-    /// Checks that one of the member's authorities issued the node's certificate. `in_log` is its row in the opened log.
+    /// Verifies the node's chain as a partner would. `in_log` is the member's row in the opened log.
     ///
     /// # Errors
-    /// Every other node would refuse the certificate because of its issuer.
-    pub(crate) fn ensure_authority_fits(
-        &self,
-        config: &Config,
-        in_log: Option<RosterMember>,
-    ) -> Result<(), StartError> {
+    /// Every other node would refuse it.
+    pub(crate) fn ensure_chain_fits(&self, config: &Config, in_log: Option<RosterMember>) -> Result<(), StartError> {
         use RefusedCertificate as R;
         let (credentials, member) = (self.credentials.load(), self.own.member);
         let now = comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
-        for row in [Some(self.own.clone()), in_log, signing_keys::awaited(config)].into_iter().flatten() {
+        let mut faults = Vec::new();
+        for row in [Some(self.own.clone()), in_log, signing_key_files::awaited(config)].into_iter().flatten() {
             let trust = SharedTrust::new(TrustStore::new(&anchors(&[&row])?)?);
-            match credentials.check(&trust, member, now) {
-                Err(R::WrongIssuer { .. } | R::BadSignature { .. } | R::UnknownTrustDomain { .. }) => {}
-                // A wrong clock, for example, must not prevent the start.
-                Ok(()) | Err(_) => return Ok(()),
+            match credentials.verify(&trust, member, now) {
+                // A wrong clock must not prevent the start.
+                Ok(()) | Err(ChainError::Refused(R::NotYetValid { .. } | R::RootNotValid { .. })) => return Ok(()),
+                Err(ChainError::IntermediateExpired { .. } | ChainError::Refused(R::Expired { .. }))
+                    if config.renewal.is_some() =>
+                {
+                    return Ok(());
+                }
+                // A node without partners is never a client.
+                Err(ChainError::NotForBothSides { missing: "clientAuth" })
+                    if self.trust.load().members().len() == 1 => {}
+                Err(fault) => faults.push(fault),
             }
         }
-        Err(StartError::WrongAuthority { path: config.tls.certificate.clone(), member })
-    }
-
-    /// Where the national store is: in the data folder, or at the server that the configuration names.
-    ///
-    /// # Errors
-    /// The URL or the password's file is not as it must be.
-    pub fn store_location(&self, config: &Config) -> Result<StoreLocation, StartError> {
-        let Some(url) = &config.store.url else {
-            return Ok(StoreLocation::File(config.data_dir.join("national.db")));
-        };
-        let password = config.store.password_file.as_deref().map(password).transpose()?;
-        Ok(StoreLocation::server(url, password.as_deref().map(String::as_str))?)
+        // A row that has the root says more than one that lacks it.
+        let path = config.tls.certificate.clone();
+        faults.into_iter().min_by_key(ChainError::is_root_missing).map_or(Ok(()), |source| {
+            Err(match source {
+                ChainError::UnknownIssuer { .. } => StartError::WrongAuthority { path, source },
+                source => StartError::Chain { path, source },
+            })
+        })
     }
 
     pub fn keys(&self) -> Keys {
-        Keys { decision: self.decision.signing_key().clone(), node: self.node.signing_key().clone() }
+        self.keys.clone()
     }
+}
+
+/// Where the national store is: in the data folder, or at the server that the configuration names.
+///
+/// # Errors
+/// The URL or the password's file is not as it must be.
+pub(crate) fn store_location(config: &Config) -> Result<StoreLocation, StartError> {
+    let Some(url) = &config.store.url else {
+        return Ok(StoreLocation::File(config.data_dir.join("national.db")));
+    };
+    let password =
+        config.store.password_file.as_deref().map(|path| password("store.password_file", path)).transpose()?;
+    Ok(StoreLocation::server(url, password.as_deref().map(String::as_str))?)
 }
 
 /// The table that the configuration names, or the one that comes with comity.
@@ -198,10 +215,17 @@ fn equivalences(path: Option<&Path>) -> Result<Equivalences, StartError> {
     })
 }
 
+fn proxy(config: &Config) -> Result<Option<Proxy>, StartError> {
+    match (config.peer.proxy_without_password(), &config.peer.proxy_password_file) {
+        (Some(proxy), Some(file)) => Ok(Some(proxy.with_password(&password("peer.proxy_password_file", file)?))),
+        (proxy, _) => Ok(proxy),
+    }
+}
+
 /// The first line of a file that only its owner reads.
-fn password(path: &Path) -> Result<Zeroizing<String>, StartError> {
+fn password(setting: &'static str, path: &Path) -> Result<Zeroizing<String>, StartError> {
     use std::os::unix::fs::PermissionsExt as _;
-    let fail = |problem: String| StartError::Password { path: path.to_owned(), problem };
+    let fail = |problem: String| StartError::Password { setting, path: path.to_owned(), problem };
     let mode = std::fs::metadata(path).map_err(|e| fail(e.to_string()))?.permissions().mode() & 0o777;
     if mode & 0o077 != 0 {
         return Err(fail(format!("mode {mode:o}, others may read it: chmod 600 it")));
@@ -248,8 +272,8 @@ fn anchors(rows: &[&RosterMember]) -> Result<Vec<MemberAnchors>, StartError> {
     Ok(all)
 }
 
-fn check_certificate(path: &Path, credentials: &Credentials, own: &RosterMember) -> Result<(), StartError> {
-    let id = credentials.id();
+fn check_certificate(config: &Config, credentials: &Credentials, own: &RosterMember) -> Result<(), StartError> {
+    let (id, path) = (credentials.id(), config.tls.certificate.as_path());
     if id.trust_domain() != &own.trust_domain || id.role() != Role::Node {
         return Err(StartError::WrongCertificate {
             path: path.to_owned(),
@@ -258,7 +282,8 @@ fn check_certificate(path: &Path, credentials: &Credentials, own: &RosterMember)
         });
     }
     let now = comity_core::Timestamp::from_jiff(jiff::Timestamp::now());
-    if credentials.not_after() < now {
+    // A node that was off for a long time starts, so that it can run the renewal command.
+    if credentials.not_after() < now && config.renewal.is_none() {
         return Err(StartError::CertificateEnded { path: path.to_owned(), ended: credentials.not_after() });
     }
     Ok(())
@@ -271,16 +296,11 @@ fn dns(
     node: &Credentials,
     begins: bool,
 ) -> Result<DnsMaterials, StartError> {
-    use RefusedCertificate as R;
     let credentials = DnsCredentials::load(&files.certificate, &files.key)?;
-    let refused = match credentials.check(trust, member, comity_core::Timestamp::from_jiff(jiff::Timestamp::now())) {
+    let refused = match credentials.verify(trust, member, comity_core::Timestamp::from_jiff(jiff::Timestamp::now())) {
         Ok(()) => None,
         // The node's list may name a newer root than the genesis. Then the root of the node's own certificate is used.
-        Err(R::WrongIssuer { .. } | R::BadSignature { .. } | R::RootNotValid { .. })
-            if !begins && credentials.shares_authority_with(node) =>
-        {
-            None
-        }
+        Err(fault) if fault.is_root_missing() && !begins && credentials.shares_authority_with(node) => None,
         Err(refused) => Some(refused),
     };
     Ok(DnsMaterials { credentials: SharedDnsCredentials::new(credentials), refused })

@@ -1,8 +1,6 @@
 //! Sends people messages that something waits for them. The use cases decide who gets one, and when.
 
 mod message;
-mod program;
-mod restrictions;
 mod settings;
 
 use std::collections::BTreeMap;
@@ -17,7 +15,7 @@ use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use self::message::Message;
-use self::program::NotTaken;
+use crate::program::{self, ProgramError};
 
 pub use self::message::Language;
 pub use self::settings::{Notify, Person};
@@ -103,7 +101,7 @@ impl Notifier {
         self.node.upkeep.note_setting("notify", self.warning());
     }
 
-    async fn note(&mut self, reminder: Reminder, taken: Result<(), NotTaken>) {
+    async fn note(&mut self, reminder: Reminder, taken: Result<(), ProgramError>) {
         let person = reminder.person.clone();
         let (role, name) = (person.role(), person.name());
         let Err(error) = taken else {

@@ -10,9 +10,9 @@ use comity_consensus::{Consensus, ConsensusConfig, Tuning};
 use comity_store::{KeyFile, NationalStore, StoreLocation};
 
 use crate::config::Config;
-use crate::materials::Materials;
+use crate::materials::{Materials, store_location};
 use crate::start_error::StartError;
-use crate::{disk_space, signing_keys, whole_databases};
+use crate::{disk_space, signing_key_files, signing_keys, whole_databases};
 
 /// After the national store's server went away while the store was opened.
 const AGAIN_AFTER: Duration = Duration::from_secs(1);
@@ -70,8 +70,7 @@ async fn load_materials(config: &Config) -> Result<Materials, StartError> {
 async fn open_on(config: &Config, materials: Materials, store: NationalStore) -> Result<Opened, StartError> {
     let data = &config.data_dir;
     let (policies, people) = load_policies(&store).await.map_err(StartError::Policies)?;
-    let keys = materials.keys();
-    let cosigner = Cosigner::open(data, materials.own.clone(), keys.node.clone()).await?;
+    let cosigner = Cosigner::open(data, materials.own.clone(), materials.keys().node).await?;
     let consensus = Consensus::open(ConsensusConfig {
         folder: data.clone(),
         genesis: Arc::clone(&materials.genesis),
@@ -82,6 +81,7 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
         start_state: materials.bootstrap_state.clone(),
         credentials: materials.credentials.clone(),
         trust: materials.trust.clone(),
+        proxy: materials.proxy.clone(),
         timing: config.consensus.timing(),
         tuning: Tuning {
             snapshot_every_entries: config.consensus.snapshot_every_entries,
@@ -105,8 +105,13 @@ async fn open_on(config: &Config, materials: Materials, store: NationalStore) ->
         cosigner.settle(heads.clone(), &voters_at(heads.commands.checkpoint.size)).await?;
     }
     signing_keys::ensure_not_replaced(config, &consensus)?;
+    // The log may name newer keys than the files beside it.
+    let (row, keyring) =
+        (signing_keys::row_of(config, &consensus), consensus.roster(|roster| Arc::clone(roster.keyring())));
+    let keys = signing_key_files::load(config, row.as_ref().unwrap_or(&materials.own), &|key| keyring.knows(key))?;
     signing_keys::ensure_fit(config, &keys, &materials.own, &consensus)?;
-    materials.ensure_authority_fits(config, signing_keys::row_of(config, &consensus))?;
+    cosigner.replace_key(keys.node.clone());
+    materials.ensure_chain_fits(config, row)?;
     let node = Arc::new(Node::new(NodeParts {
         own: materials.own.clone(),
         genesis: Arc::clone(&materials.genesis),
@@ -137,7 +142,7 @@ async fn open_store(
     materials: &Materials,
     waits: impl Fn(String),
 ) -> Result<NationalStore, StartError> {
-    let location = materials.store_location(config)?;
+    let location = store_location(config)?;
     let mut logged = String::new();
     let mut away = |why: &str| {
         if logged != why {

@@ -12,13 +12,13 @@ use comity_consensus::RosterRefused;
 use comity_core::warning::Warning;
 use comity_core::{SpiffeId, Timestamp};
 use comity_identity::{
-    Credentials, CredentialsError, DnsCredentials, RefusedCertificate, SharedCredentials, SharedDnsCredentials,
-    SharedTrust, with_causes,
+    ChainError, CredentialsError, DnsCredentials, SharedCredentials, SharedDnsCredentials, SharedTrust, with_causes,
 };
 use tokio::signal::unix::Signal;
 use tokio_util::sync::CancellationToken;
 
 use crate::bootstrap::Bootstrap;
+use crate::certificate_files;
 use crate::config::Config;
 use crate::start_error::StartError;
 
@@ -62,7 +62,7 @@ enum NotReloaded {
     )]
     OtherNode { path: PathBuf, found: Box<SpiffeId>, expected: Box<SpiffeId> },
     #[error("{}: {source}", path.display())]
-    Certificate { path: PathBuf, source: RefusedCertificate },
+    Certificate { path: PathBuf, source: ChainError },
     #[error(transparent)]
     File(#[from] StartError),
     #[error("{}: {source}", path.display())]
@@ -84,13 +84,22 @@ pub(crate) struct InForce {
     pub(crate) node: Arc<Node>,
 }
 
+/// What is known of the files of one part. Empty at first, because a file may have changed since the start.
+#[derive(Debug, Default)]
+struct Looked {
+    /// Their metadata at the last check, and at the last read.
+    seen: State,
+    read: State,
+    /// Why their chain was refused. It is verified again at each check, because it may begin later, or the roster may get its root.
+    refused: Option<Warning>,
+}
+
 /// Checks the files until shutdown, and reloads all of them on the signal `asked`.
 pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: CancellationToken) {
     in_force.note_ends();
     // The start reads the other files, but not these.
-    in_force.reload(Part::Policies, false).await;
-    // Each file's metadata at the last check and at the last read. Empty at first, because a file may have changed since the start.
-    let mut looked: [(State, State); Part::ALL.len()] = Default::default();
+    in_force.reload(Part::Policies, false, None).await;
+    let mut looked: [Looked; Part::ALL.len()] = Default::default();
     loop {
         in_force.bootstrap.note_if_passed(in_force.node.agreed_list.consensus(), &in_force.config.data_dir).await;
         let at_once = tokio::select! {
@@ -98,28 +107,30 @@ pub(crate) async fn follow(in_force: InForce, mut asked: Signal, shutdown: Cance
             Some(()) = asked.recv() => true,
             () = shutdown.cancelled() => return,
         };
-        for (part, (seen, read)) in Part::ALL.into_iter().zip(&mut looked) {
+        for (part, Looked { seen, read, refused }) in Part::ALL.into_iter().zip(&mut looked) {
             let config = Arc::clone(&in_force.config);
             let Ok(now) = tokio::task::spawn_blocking(move || state_of(part, &config)).await else { return };
-            let is_due = now != *read && now == *seen;
+            let is_due = now == *seen && (now != *read || refused.is_some());
             seen.clone_from(&now);
             if at_once || is_due {
+                let logged = refused.take().filter(|_| !at_once && now == *read);
                 *read = now;
-                in_force.reload(part, at_once).await;
+                *refused = in_force.reload(part, at_once, logged).await;
             }
         }
     }
 }
 
 impl InForce {
-    async fn reload(&self, part: Part, asked: bool) {
+    /// Returns the warning about a chain that was refused. It is not logged if it is the same as `logged`.
+    async fn reload(&self, part: Part, asked: bool, logged: Option<Warning>) -> Option<Warning> {
         let reloaded = match part {
             Part::Certificate => self.reading(Self::certificate).await,
             Part::DnsCertificate => self.reading(Self::dns_certificate).await,
             Part::Roster => self.reading(Self::roster).await,
             Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotReloaded::from),
         };
-        let setting = part.setting();
+        let (setting, mut refused) = (part.setting(), None);
         match reloaded {
             Ok(news) => {
                 self.node.upkeep.note_setting(setting, None);
@@ -132,11 +143,15 @@ impl InForce {
             Err(NotReloaded::Stopping) => {}
             Err(error) => {
                 let warning = Warning::FileRefused { setting: setting.to_owned(), cause: with_causes(&error) };
-                tracing::error!(setting, "{warning}");
+                if logged.as_ref() != Some(&warning) {
+                    tracing::error!(setting, "{warning}");
+                }
+                refused = matches!(error, NotReloaded::Certificate { .. }).then(|| warning.clone());
                 self.node.upkeep.note_setting(setting, Some(warning));
             }
         }
         self.note_ends();
+        refused
     }
 
     /// Reads and verifies files without blocking the node.
@@ -151,8 +166,8 @@ impl InForce {
     /// Puts the certificate in force, and returns what has changed.
     fn certificate(&self) -> Result<Option<String>, NotReloaded> {
         let files = &self.config.tls;
-        let (new, old) = (Credentials::load(&files.certificate, &files.key)?, self.credentials.load());
-        if new.certificate_sha256() == old.certificate_sha256() {
+        let (new, old) = (certificate_files::load(files)?, self.credentials.load());
+        if new.is_same_chain(&old) {
             return Ok(None);
         }
         let path = || files.certificate.clone();
@@ -160,10 +175,10 @@ impl InForce {
             let (found, expected) = (Box::new(new.id().clone()), Box::new(old.id().clone()));
             return Err(NotReloaded::OtherNode { path: path(), found, expected });
         }
-        let checked = new.check(&self.trust, self.node.members.member(), now());
-        unless_known(checked, new.shares_authority_with(&old))
+        let verified = new.verify(&self.trust, self.node.members.member(), now());
+        self.unless_behind(verified, new.shares_authority_with(&old))
             .map_err(|source| NotReloaded::Certificate { path: path(), source })?;
-        let news = format!("the certificate of {}, until {}", new.id(), new.not_after());
+        let news = format!("the certificate of {}, until {}", new.id(), new.valid_until(&self.trust));
         self.credentials.replace(new);
         Ok(Some(news))
     }
@@ -171,13 +186,13 @@ impl InForce {
     fn dns_certificate(&self) -> Result<Option<String>, NotReloaded> {
         let (Some(files), Some(shown)) = (&self.config.operator.dns, &self.dns) else { return Ok(None) };
         let new = DnsCredentials::load(&files.certificate, &files.key)?;
-        if new.certificate_sha256() == shown.load().certificate_sha256() {
+        if new.is_same_chain(&shown.load()) {
             return Ok(None);
         }
-        let checked = new.check(&self.trust, self.node.members.member(), now());
-        unless_known(checked, new.shares_authority_with(&self.credentials.load()))
+        let verified = new.verify(&self.trust, self.node.members.member(), now());
+        self.unless_behind(verified, new.shares_authority_with(&self.credentials.load()))
             .map_err(|source| NotReloaded::Certificate { path: files.certificate.clone(), source })?;
-        let news = format!("the certificate for {}, until {}", new.names().join(", "), new.not_after());
+        let news = format!("the certificate for {}, until {}", new.names().join(", "), new.valid_until(&self.trust));
         shown.replace(new);
         Ok(Some(news))
     }
@@ -196,21 +211,22 @@ impl InForce {
         Ok(is_news.then(|| format!("the roster as of command {commands}")))
     }
 
-    fn note_ends(&self) {
-        self.node.upkeep.note_certificate_begin(self.credentials.load().not_before());
-        self.node.upkeep.note_end(Ends::Certificate, self.credentials.load().not_after());
-        if let Some(dns) = &self.dns {
-            self.node.upkeep.note_end(Ends::DnsCertificate, dns.load().not_after());
+    /// A node that is behind may not know its member's newer root yet. Then the chain in force lacks its root, too, and another certificate
+    /// of the same issuer, with the same intermediates, is no worse.
+    fn unless_behind(&self, verified: Result<(), ChainError>, shares_authority: bool) -> Result<(), ChainError> {
+        let is_behind = || self.credentials.load().verify(&self.trust, self.node.members.member(), now()).is_err();
+        match verified {
+            Err(fault) if fault.is_root_missing() && shares_authority && is_behind() => Ok(()),
+            verified => verified,
         }
     }
-}
 
-/// A node that is behind may not know its member's newer root yet. Then the root of the certificate in force is used.
-fn unless_known(checked: Result<(), RefusedCertificate>, shares_authority: bool) -> Result<(), RefusedCertificate> {
-    use RefusedCertificate as R;
-    match checked {
-        Err(R::WrongIssuer { .. } | R::BadSignature { .. } | R::RootNotValid { .. }) if shares_authority => Ok(()),
-        checked => checked,
+    fn note_ends(&self) {
+        self.node.upkeep.note_certificate_begin(self.credentials.load().not_before());
+        self.node.upkeep.note_end(Ends::Certificate, self.credentials.load().valid_until(&self.trust));
+        if let Some(dns) = &self.dns {
+            self.node.upkeep.note_end(Ends::DnsCertificate, dns.load().valid_until(&self.trust));
+        }
     }
 }
 

@@ -6,13 +6,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_api::{
-    ListenerLimits, ListenerParts, LiveConnections, RefusedHandshakeQuota, confirm_late, confirm_log,
+    ListenerLimits, ListenerParts, LiveConnections, RefusedHandshakeQuota, Revocations, confirm_late, confirm_log,
     cosign_digests_forever, cosign_forever, fetch_rosters_forever, follow_recalls, follow_roster, greet_forever,
     offer_head_with_timeout, receive_from_partners, trust_roster, witness_forever,
 };
 use comity_app::{AppError, InternalError, Node, ServingState};
 use comity_core::warning::Warning;
-use comity_identity::AcceptorLimits;
+use comity_identity::revocation::RevocationStore;
+use comity_identity::{AcceptorLimits, SharedTrust};
 use comity_store::{AccessLogError, LeaseEnd, StoreError};
 use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
@@ -24,11 +25,12 @@ use tonic_health::ServingStatus;
 
 use crate::config::{Config, Listen};
 use crate::local_status::serve::{Phase, serve as serve_local_status};
+use crate::metrics::MetricsPort;
 use crate::open::{Opened, create_private, open_with_progress};
 use crate::reload::{self, InForce};
 use crate::start_error::StartError;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_serving_state};
-use crate::{destroying, disk_usage, health, kept_roster, notify, retention, signing_keys};
+use crate::{backup, destroying, disk_usage, health, kept_roster, notify, renewal, retention, signing_keys};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);
@@ -65,6 +67,12 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         Some(health) => Some(bind("health.listen", &health.listen).await?),
         None => None,
     };
+    let metrics_port = match &config.metrics {
+        Some(metrics) => {
+            Some(MetricsPort::open(bind("metrics.listen", &metrics.listen).await?, Arc::clone(&config)).await?)
+        }
+        None => None,
+    };
     if let Some(refused) = materials.dns.as_ref().and_then(|dns| dns.refused.as_ref()) {
         tracing::warn!(%refused, "standard clients will refuse operator.dns.certificate");
     }
@@ -72,12 +80,15 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         let warning = Warning::TimingUnfit { setting: key.to_string(), cause: problem };
         node.upkeep.note_setting("timing", Some(warning));
     }
+    let revocations = Revocations::new(Arc::clone(&node), stored_revocations(&config, &materials.trust).await?);
     let shutdown = CancellationToken::new();
     let listeners = ListenerParts {
         node: Arc::clone(&node),
         credentials: materials.credentials.clone(),
         dns: materials.dns.as_ref().map(|dns| dns.credentials.clone()),
         trust: materials.trust.clone(),
+        proxy: materials.proxy.clone(),
+        revocations: revocations.clone(),
         shutdown: shutdown.clone(),
         live: LiveConnections::default(),
         strangers: RefusedHandshakeQuota::new(config.access_log.strangers_max_bytes_per_day),
@@ -97,12 +108,18 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     let mut tasks = JoinSet::new();
     // These run before the access log is confirmed, because restoring a log requires writing to it.
     tasks.spawn(health::report(Arc::clone(&node), reporter, shutdown.clone()));
+    if let Some(port) = metrics_port {
+        tasks.spawn(port.serve(Arc::clone(&node), shutdown.clone()));
+    }
     tasks.spawn(health::try_log_again(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(health::write_unwritten(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(disk_usage::follow(Arc::clone(&node), store.space(), Arc::clone(&config), shutdown.clone()));
+    tasks.spawn(backup::warning::follow(Arc::clone(&node), Arc::clone(&config), shutdown.clone()));
     let mut warning_log = WarningLog::default();
     let log_warnings = move |node: &Node| warning_log.update(node.upkeep.warnings());
-    tasks.spawn(greet_forever(Arc::clone(&node), log_warnings, shutdown.clone()));
+    tasks.spawn(greet_forever(Arc::clone(&node), revocations.clone(), log_warnings, shutdown.clone()));
+    let (own, live) = (listeners.credentials.clone(), listeners.live.clone());
+    tasks.spawn(revocations.follow(own, listeners.trust.clone(), live, shutdown.clone()));
     tasks.spawn(follow_serving_state(Arc::clone(&node), shutdown.clone()));
     let in_force = InForce {
         bootstrap: materials.bootstrap_file.clone(),
@@ -113,6 +130,8 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         node: Arc::clone(&node),
     };
     tasks.spawn(reload::follow(in_force, hangups, shutdown.clone()));
+    let to_renew = (listeners.credentials.clone(), listeners.trust.clone());
+    tasks.spawn(renewal::follow(Arc::clone(&node), Arc::clone(&config), to_renew, shutdown.clone()));
     // A recipient may need a newer roster to reach the members that confirm its access log.
     tasks.spawn(fetch_rosters_forever(Arc::clone(&node), shutdown.clone()));
     tasks.spawn(follow_roster(Arc::clone(&node), listeners.trust.clone(), listeners.live.clone(), shutdown.clone()));
@@ -192,6 +211,14 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     }
     tracing::info!("stopped");
     result
+}
+
+/// Puts the revocation lists in the data folder in force.
+async fn stored_revocations(config: &Config, trust: &SharedTrust) -> Result<RevocationStore, StartError> {
+    let (data_dir, trust) = (config.data_dir.clone(), trust.clone());
+    let opened = tokio::task::spawn_blocking(move || RevocationStore::open(&data_dir, trust)).await;
+    let failed = |source| StartError::DataDir { path: config.data_dir.join("revocations"), source };
+    opened.unwrap_or_else(|error| Err(std::io::Error::other(error))).map_err(failed)
 }
 
 /// Logs why the store cannot be used any more, and returns how the run ends.

@@ -12,9 +12,12 @@ use comity_core::dsse::PublicKey;
 use comity_core::genesis::RosterMember;
 use comity_core::warning::Warning;
 use comity_core::{KeyId, MemberId};
+use comity_identity::{SigningKeyError, with_causes};
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 
 use crate::config::Config;
+use crate::signing_key_files::{self, awaited};
 
 /// The member's last known row of the roster, in the data folder. `config check` reads it, because a running node locks the log.
 const ROW_FILE: &str = "roster-row.json";
@@ -23,6 +26,8 @@ const NEWER_LIST: &str = ". If the members have agreed on this key and this node
     first [section]: bootstrap = \"list.json\", which any other member's people write with `comity list export --commands -O list.json`";
 /// After the file could not be written.
 const AGAIN_AFTER: Duration = Duration::from_secs(60);
+/// How often the node looks for a key that the roster names and it does not have.
+const LOOK_EVERY: Duration = Duration::from_secs(2);
 
 /// A key is not the one of the roster.
 #[derive(Debug, thiserror::Error)]
@@ -133,8 +138,9 @@ pub(crate) fn ensure_fit_last(config: &Config, keys: &Keys) -> Result<(), UnfitK
     let row = std::fs::read(&file).ok().and_then(|bytes| canonical::from_slice::<RosterMember>(&bytes).ok());
     let Some(row) = row.filter(|row| row.member == config.member) else { return Ok(()) };
     let knows: &dyn Fn(PublicKey) -> bool = &|_| false;
+    let for_row = signing_key_files::load(config, &row, knows).ok();
     let rows = [row].into_iter().chain(awaited(config)).collect();
-    Known { rows, knows: Some(knows) }.ensure_fit(config, keys).map_err(|unfit| {
+    Known { rows, knows: Some(knows) }.ensure_fit(config, for_row.as_ref().unwrap_or(keys)).map_err(|unfit| {
         let hint =
             format!(". If the members have agreed on this key since the node last ran, remove {}", file.display());
         UnfitKey { hint, ..unfit }
@@ -176,12 +182,6 @@ pub(crate) fn row_of(config: &Config, consensus: &Consensus) -> Option<RosterMem
     })
 }
 
-/// The row of the member's own file, whose keys the members may have agreed on while this node was down.
-pub(crate) fn awaited(config: &Config) -> Option<RosterMember> {
-    let bytes = std::fs::read(config.member_file.as_ref()?).ok()?;
-    canonical::from_slice::<RosterMember>(&bytes).ok().filter(|row| row.member == config.member)
-}
-
 /// Answers whether the file has the row.
 fn keep(data_dir: &Path, row: &RosterMember) -> bool {
     let (file, bytes) = (data_dir.join(ROW_FILE), canonical::to_vec(row));
@@ -196,30 +196,58 @@ fn keep(data_dir: &Path, row: &RosterMember) -> bool {
     written.is_ok()
 }
 
-/// Stores the member's row when it changes, and warns if it names other keys than this node signs with.
+/// Follows the roster: switches to the keys that it names, warns while their files are missing, and stores the member's row.
 pub(crate) async fn follow(node: Arc<Node>, config: Arc<Config>, shutdown: CancellationToken) {
-    const SETTING: &str = "keys";
     let mut news = node.agreed_list.consensus().subscribe();
-    let mut known = None;
+    // The version of the roster that was checked last, and when to check it again.
+    let (mut checked, mut again_at) = (None, None);
     loop {
         news.borrow_and_update();
         let version = node.members.roster(|roster| roster.version());
-        if known != Some(version) {
-            let row = row_of(&config, node.agreed_list.consensus());
-            known = row.as_ref().is_none_or(|row| keep(&config.data_dir, row)).then_some(version);
-            let keys_replaced = row.filter(|row| !node.members.signs_as(row)).map(|row| Warning::KeysReplaced {
-                node_key: KeyId::of(&row.node_key.0),
-                decision_key: KeyId::of(&row.decision_key.0),
-            });
-            let node_replaced = ReplacedNode::of(&config, node.agreed_list.consensus()).map(|replaced| *replaced.0);
-            node.upkeep.note_setting(SETTING, node_replaced.or(keys_replaced));
+        if checked != Some(version) || again_at.is_some_and(|at| at <= Instant::now()) {
+            let (node, config) = (Arc::clone(&node), Arc::clone(&config));
+            let Ok(pause) = tokio::task::spawn_blocking(move || adopt_roster(&node, &config)).await else { return };
+            (checked, again_at) = (Some(version), pause.map(|pause| Instant::now() + pause));
         }
         tokio::select! {
             changed = news.changed() => if changed.is_err() { return },
-            () = tokio::time::sleep(AGAIN_AFTER), if known.is_none() => {}
+            () = tokio::time::sleep_until(again_at.unwrap_or_else(Instant::now)), if again_at.is_some() => {}
             () = shutdown.cancelled() => return,
         }
     }
+}
+
+/// Returns after which pause it must be called again, even if the roster stays the same.
+fn adopt_roster(node: &Node, config: &Config) -> Option<Duration> {
+    let consensus = node.agreed_list.consensus();
+    let row = row_of(config, consensus);
+    let lacking = || row.as_ref().filter(|row| !node.members.signs_as(row));
+    let unreadable = lacking().and_then(|row| switch_keys(node, config, row).err());
+    let keys_replaced = lacking().map(|row| Warning::KeysReplaced {
+        node_key: KeyId::of(&row.node_key.0),
+        decision_key: KeyId::of(&row.decision_key.0),
+    });
+    let look_again = keys_replaced.is_some().then_some(LOOK_EVERY);
+    let node_replaced = ReplacedNode::of(config, consensus).map(|replaced| *replaced.0);
+    node.upkeep.note_setting("keys", node_replaced.or(keys_replaced));
+    let refused =
+        unreadable.map(|error| Warning::FileRefused { setting: "keys".to_owned(), cause: with_causes(&error) });
+    node.upkeep.note_setting("key files", refused);
+    let is_kept = row.is_none_or(|row| keep(&config.data_dir, &row));
+    look_again.or((!is_kept).then_some(AGAIN_AFTER))
+}
+
+fn switch_keys(node: &Node, config: &Config, row: &RosterMember) -> Result<(), SigningKeyError> {
+    let (held, keyring) = (node.members.keys(), node.members.roster(|roster| Arc::clone(roster.keyring())));
+    let mut keys = Keys::clone(&held);
+    let updated = signing_key_files::update(config, row, &|key| keyring.knows(key), &mut keys);
+    let ids = |keys: &Keys| [&keys.node, &keys.decision].map(|key| KeyId::of(&key.verifying_key()));
+    if ids(&keys) != ids(&held) {
+        let [node_key, decision_key] = ids(&keys);
+        node.replace_signing_keys(keys);
+        tracing::info!(setting = "keys", %node_key, %decision_key, "reloaded: the signing keys that the roster names");
+    }
+    updated
 }
 
 #[cfg(test)]

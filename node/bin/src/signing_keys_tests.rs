@@ -56,3 +56,72 @@ fn each_wrong_key_is_named_with_its_file() {
     assert!(before.ensure_fit(&config, &keys(&stranger, &decision)).is_ok());
     assert!(refused(&before, &decision, &node).contains("belongs under keys.decision"));
 }
+
+fn public(keys: &Keys) -> [PublicKey; 2] {
+    [&keys.node, &keys.decision].map(|key| PublicKey(key.verifying_key()))
+}
+
+/// A configuration whose files have these keys.
+fn configured(folder: &Path, node: &SigningKeyFile, decision: &SigningKeyFile) -> Config {
+    std::fs::write(folder.join("node.toml"), GOOD).unwrap();
+    let config = Config::load(&folder.join("node.toml"), std::iter::empty()).unwrap();
+    node.save(&config.keys.node, true).unwrap();
+    decision.save(&config.keys.decision, true).unwrap();
+    config
+}
+
+fn save_beside(folder: &Path, purpose: &str, key: &SigningKeyFile) -> PathBuf {
+    let path = folder.join(format!("signing-{purpose}-{}.key", KeyId::of(&key.verifying_key())));
+    key.save(&path, false).unwrap();
+    path
+}
+
+#[test]
+fn a_node_starts_with_the_keys_of_its_roster_before_and_after_a_rotation() {
+    let (folder, [node, decision, recovery, next, awaited]) =
+        (tempfile::tempdir().unwrap(), std::array::from_fn(|_| key()));
+    let mut config = configured(folder.path(), &node, &decision);
+    save_beside(folder.path(), "node", &next);
+    let (before, after) = (row(&node, &decision, &recovery), row(&next, &decision, &recovery));
+    let loaded = |config: &Config, row: &RosterMember| {
+        let knows = |key: PublicKey| key.0 != awaited.verifying_key();
+        public(&signing_key_files::load(config, row, &knows).unwrap())
+    };
+    assert_eq!(loaded(&config, &before), public(&keys(&node, &decision)));
+    assert_eq!(loaded(&config, &after), public(&keys(&next, &decision)));
+    let for_backups = |wanted| signing_key_files::node_key(&config, wanted).unwrap().verifying_key();
+    assert_eq!([for_backups(None), for_backups(Some(after.node_key))], [node.verifying_key(), next.verifying_key()]);
+
+    // The member's own file counts only while the roster does not know its keys.
+    let member_file = folder.path().join("member.json");
+    config.member_file = Some(member_file.clone());
+    std::fs::write(&member_file, canonical::to_vec(&before)).unwrap();
+    assert_eq!(loaded(&config, &after), public(&keys(&next, &decision)));
+    std::fs::write(&member_file, canonical::to_vec(&row(&awaited, &decision, &recovery))).unwrap();
+    awaited.save(&config.keys.node, true).unwrap();
+    assert_eq!(loaded(&config, &after), public(&keys(&awaited, &decision)));
+}
+
+#[test]
+fn a_running_node_switches_each_key_that_it_finds_and_never_goes_back() {
+    let folder = tempfile::tempdir().unwrap();
+    let [node, decision, recovery, next_node, next_decision] = std::array::from_fn(|_| key());
+    let config = configured(folder.path(), &node, &next_decision);
+    let (before, after) = (row(&node, &decision, &recovery), row(&next_node, &next_decision, &recovery));
+    let mut held = keys(&node, &decision);
+    signing_key_files::update(&config, &before, &|_| true, &mut held).unwrap();
+    assert_eq!(public(&held), public(&keys(&node, &decision)));
+
+    let file = save_beside(folder.path(), "node", &next_node);
+    std::fs::write(&file, "half a key").unwrap();
+    let error = signing_key_files::update(&config, &after, &|_| true, &mut held).unwrap_err();
+    assert!(error.to_string().starts_with(file.to_str().unwrap()), "{error}");
+    assert_eq!(public(&held), public(&keys(&node, &next_decision)));
+    next_node.save(&file, true).unwrap();
+    signing_key_files::update(&config, &after, &|_| true, &mut held).unwrap();
+    assert_eq!(public(&held), public(&keys(&next_node, &next_decision)));
+
+    let knows = |key: PublicKey| key == before.node_key || key == before.decision_key;
+    signing_key_files::update(&config, &before, &knows, &mut held).unwrap();
+    assert_eq!(public(&held), public(&keys(&next_node, &next_decision)));
+}

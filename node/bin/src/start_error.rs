@@ -7,7 +7,7 @@ use comity_consensus::cosign::CosignError;
 use comity_core::export::UnprovenExport;
 use comity_core::{MemberId, Violations};
 use comity_identity::tls::TlsSetupError;
-use comity_identity::{CredentialsError, InvalidTrust, RefusedCertificate, SigningKeyError};
+use comity_identity::{ChainError, CredentialsError, InvalidTrust, SigningKeyError};
 
 use crate::config::ConfigError;
 use crate::local_status::ask::AskError;
@@ -39,18 +39,19 @@ pub enum StartError {
     #[error("tls.certificate {path}: it is {found}; expected {expected}: issue it with `comity pki issue --role node`")]
     WrongCertificate { path: PathBuf, found: String, expected: String },
     #[error(
-        "tls.certificate {path}: no authority that the roster names for {member} has issued it: it is of a former authority, or of another \
-         federation. Issue one with `comity pki issue --role node`. If the members have agreed on its authority and this node cannot know that, name \
-         their list in the configuration, before the first [section]: bootstrap = \"list.json\", which any other member's people write with `comity \
-         list export --commands -O list.json`"
+        "tls.certificate {path}: {source}, for example by `comity pki issue --role node`. If the members have agreed on its authority and this node \
+         cannot know that, name their list in the configuration, before the first [section]: bootstrap = \"list.json\", which any other member's \
+         people write with `comity list export --commands -O list.json`"
     )]
-    WrongAuthority { path: PathBuf, member: MemberId },
+    WrongAuthority { path: PathBuf, source: ChainError },
+    #[error("tls.certificate {path}: partners would refuse it: {source}")]
+    Chain { path: PathBuf, source: ChainError },
     #[error("tls.certificate {path}: it expired at {ended}: issue a new one with `comity pki issue --role node`")]
     CertificateEnded { path: PathBuf, ended: comity_core::Timestamp },
     #[error(
         "operator.dns.certificate {path}: {source}. Such a certificate is made with `comity pki issue --role node --dns NAME`"
     )]
-    DnsCertificate { path: PathBuf, source: RefusedCertificate },
+    DnsCertificate { path: PathBuf, source: ChainError },
     #[error(transparent)]
     SigningKey(#[from] SigningKeyError),
     #[error(transparent)]
@@ -77,10 +78,12 @@ pub enum StartError {
     Listen { setting: &'static str, address: String, source: std::io::Error },
     #[error(transparent)]
     Tls(#[from] TlsSetupError),
+    #[error(transparent)]
+    MetricsTls(#[from] crate::metrics::tls::MetricsTlsError),
     #[error("equivalences {path}: {problem}")]
     Equivalences { path: PathBuf, problem: String },
-    #[error("store.password_file {path}: {problem}")]
-    Password { path: PathBuf, problem: String },
+    #[error("{setting} {path}: {problem}")]
+    Password { setting: &'static str, path: PathBuf, problem: String },
     #[error(transparent)]
     Anew(AppError),
     #[error(transparent)]

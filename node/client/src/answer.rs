@@ -32,6 +32,7 @@ mod reached;
 mod recall;
 mod record;
 mod release;
+mod revocations;
 mod set;
 mod set_item;
 
@@ -77,5 +78,6 @@ pub use self::record::calls::{RecordChange, RecordFilter};
 pub use self::record::drafts::{Draft, DraftWrite, DraftWritten};
 pub use self::record::{Record, RecordState, Released, Share, ViewDocument};
 pub use self::release::{NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};
+pub use self::revocations::{RevocationListInfo, RevocationStatus, SubmittedRevocationList};
 pub use self::set::{LeftOut, RequestedSet};
 pub use self::set_item::{ItemState, SetItem};

@@ -262,6 +262,10 @@ impl Node {
             .max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
+    pub(crate) fn revocations(&self) -> v1::revocation_service_client::RevocationServiceClient<Calls> {
+        v1::revocation_service_client::RevocationServiceClient::new(self.calls.clone())
+    }
+
     /// The state of the node.
     pub fn node(&self) -> v1::node_service_client::NodeServiceClient<Calls> {
         v1::node_service_client::NodeServiceClient::new(self.calls.clone()).max_decoding_message_size(ANSWER_MAX_BYTES)

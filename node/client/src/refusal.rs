@@ -7,7 +7,9 @@ use comity_core::code::{Code as _, RawCode};
 use comity_core::reason::Reason;
 use comity_core::violation;
 use comity_core::{FieldProblem, FieldViolation, Violations};
-use comity_identity::{ConnectError, causes, explain_tls_error, far_certificate_has_expired};
+use comity_identity::{
+    ConnectError, causes, explain_tls_error, far_certificate_has_expired, own_certificate_was_revoked,
+};
 use tonic::{Code, Status};
 use tonic_types::StatusExt as _;
 
@@ -129,6 +131,8 @@ pub enum UnreachableCause {
     CutShort,
     /// The node's certificate has expired.
     NodeCertificateEnded,
+    /// The caller's certificate is revoked.
+    Revoked,
     /// One side does not trust the other's certificate.
     Untrusted,
 }
@@ -141,6 +145,8 @@ impl Unreachable {
                 UnreachableCause::CutShort
             } else if far_certificate_has_expired(error) {
                 UnreachableCause::NodeCertificateEnded
+            } else if own_certificate_was_revoked(error) {
+                UnreachableCause::Revoked
             } else {
                 UnreachableCause::Untrusted
             };

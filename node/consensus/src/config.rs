@@ -6,7 +6,7 @@ use std::sync::Arc;
 use comity_core::MemberId;
 use comity_core::genesis::Genesis;
 use comity_core::list::ListState;
-use comity_identity::{SharedCredentials, SharedTrust};
+use comity_identity::{Proxy, SharedCredentials, SharedTrust};
 
 /// The configuration of consensus.
 #[derive(Debug, Clone)]
@@ -30,6 +30,8 @@ pub struct ConsensusConfig {
     pub credentials: SharedCredentials,
     /// The certificate authority of each member.
     pub trust: SharedTrust,
+    /// The proxy for connections to other nodes.
+    pub proxy: Option<Proxy>,
     /// How fast failures are noticed.
     pub timing: Timing,
     /// How much is kept, and how often undecided commands are submitted again.

@@ -10,10 +10,11 @@ mod signed;
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, AtomicU32, Ordering};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use comity_core::canonical::Hex32;
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
+use comity_core::dsse::PublicKey;
 use comity_core::export::{check_majority, cosigners_of};
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::list::ListState;
@@ -116,7 +117,7 @@ pub enum CosignError {
 #[derive(Debug)]
 pub struct Cosigner {
     own: RosterMember,
-    key: SigningKey,
+    key: Mutex<SigningKey>,
     db: SqlitePool,
     agreed: watch::Sender<Option<Agreed>>,
     by_majority: watch::Sender<Option<SignedCheckpoint>>,
@@ -166,9 +167,25 @@ impl Cosigner {
         let (by_majority, alarm) = (watch::Sender::new(None), AtomicBool::new(evidence > 0));
         let (cosigned, recorded, unsettled) = (Mutex::default(), AtomicU32::new(0), AtomicBool::new(false));
         let newest = NewestRoots::default();
-        let cosigner = Self { own, key, db, agreed, by_majority, cosigned, alarm, recorded, newest, unsettled };
+        let cosigner =
+            Self { own, key: Mutex::new(key), db, agreed, by_majority, cosigned, alarm, recorded, newest, unsettled };
         cosigner.prune().await;
         Ok(cosigner)
+    }
+
+    /// Signs with another node key from now on.
+    pub fn replace_key(&self, key: SigningKey) {
+        *self.key() = key;
+    }
+
+    /// Whether these voters include this node's member with the key that it signs with.
+    pub fn has_key_of(&self, voters: &Voters) -> bool {
+        let key = PublicKey(self.key().verifying_key());
+        voters.get(&self.own.member).is_some_and(|own| own.node_key == Some(key))
+    }
+
+    fn key(&self) -> MutexGuard<'_, SigningKey> {
+        self.key.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
     /// Deletes old signed roots. After a failure, for example on a full disk, they stay until the next time.
@@ -258,7 +275,7 @@ impl Cosigner {
         }
         let name = Genesis::cosigner_name(&self.own.trust_domain);
         for note in notes {
-            note.cosign(&name, &self.key, at);
+            note.cosign(&name, &self.key(), at);
         }
         Ok(())
     }

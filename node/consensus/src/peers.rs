@@ -13,7 +13,7 @@ use comity_core::canonical::Hex32;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::{MemberStatus, Roster};
 use comity_identity::{
-    ConnectError, ConnectorLimits, Expectation, MemberAnchors, MemberConnector, SharedCredentials, SharedTrust,
+    ConnectError, ConnectorLimits, Expectation, MemberAnchors, MemberConnector, Proxy, SharedCredentials, SharedTrust,
     TrustStore, causes, explain_tls_error, root_cause,
 };
 use comity_proto::v1::consensus_service_client::ConsensusServiceClient;
@@ -53,7 +53,7 @@ pub type Dialler = Arc<dyn Fn(MemberId, &Endpoint) -> Channel + Send + Sync>;
 #[derive(Clone)]
 pub(crate) enum Dial {
     /// Over mutual TLS.
-    Tls { credentials: SharedCredentials, trust: SharedTrust },
+    Tls { credentials: SharedCredentials, trust: SharedTrust, proxy: Option<Proxy> },
     /// Over a simulated network.
     #[cfg(feature = "simulation")]
     Simulated(Dialler),
@@ -70,12 +70,13 @@ impl Dial {
         detour: SharedDetour,
     ) -> Result<Channel, String> {
         match self {
-            Self::Tls { credentials, trust } => {
-                let trust = if role == PeerRole::Leaving { last_roots(row)? } else { trust.clone() };
+            Self::Tls { credentials, trust, proxy } => {
+                let trust = if role == PeerRole::Leaving { trust.with_roots(last_roots(row)?) } else { trust.clone() };
                 let limits = ConnectorLimits { connect_timeout_ms: 2_000, handshake_timeout_ms: 3_000 };
                 let expectation = Expectation::node_of(row.member);
-                let connector = MemberConnector::new(credentials, trust, expectation, limits);
-                let route = connector.map(|connector| Route::new(row.member, connector, others, detour));
+                let connector = MemberConnector::new(credentials, trust.clone(), expectation, limits);
+                let route = connector
+                    .map(|connector| Route::new(row.member, connector.through(proxy.clone()), trust, others, detour));
                 route.map(|route| endpoint.connect_with_connector_lazy(route)).map_err(|e| e.to_string())
             }
             #[cfg(feature = "simulation")]
@@ -445,11 +446,11 @@ pub fn ran_out_of_time(status: &Status) -> bool {
 }
 
 /// Trust in one member only, by the roots in its row.
-fn last_roots(row: &RosterMember) -> Result<SharedTrust, String> {
+fn last_roots(row: &RosterMember) -> Result<TrustStore, String> {
     let der = |pem: &String| CertificateDer::from_pem_slice(pem.as_bytes()).map(|der| der.to_vec());
     let roots_der = row.roots_pem.iter().map(der).collect::<Result<_, _>>().map_err(|error| error.to_string())?;
     let anchors = MemberAnchors { member: row.member, trust_domain: row.trust_domain.clone(), roots_der };
-    TrustStore::new(&[anchors]).map(SharedTrust::new).map_err(|error| error.to_string())
+    TrustStore::new(&[anchors]).map_err(|error| error.to_string())
 }
 
 impl CallBackoff {

@@ -10,7 +10,7 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use comity_core::MemberId;
-use comity_identity::{Bounded, ConnectError, MemberConnector, explain_tls_error, root_cause};
+use comity_identity::{Bounded, ConnectError, MemberConnector, SharedTrust, explain_tls_error, root_cause};
 use comity_proto::v1;
 use comity_proto::v1::line_service_client::LineServiceClient;
 use futures::{StreamExt as _, TryStreamExt as _};
@@ -69,6 +69,7 @@ pub(crate) type SharedDetour = Arc<Mutex<Option<Detour>>>;
 pub(crate) struct Route {
     member: MemberId,
     connector: MemberConnector,
+    trust: SharedTrust,
     others: RelayCandidates,
     attempts: Arc<Mutex<Attempts>>,
     detour: SharedDetour,
@@ -85,10 +86,11 @@ impl Route {
     pub(crate) fn new(
         member: MemberId,
         connector: MemberConnector,
+        trust: SharedTrust,
         others: RelayCandidates,
         detour: SharedDetour,
     ) -> Self {
-        Self { member, connector, others, attempts: Arc::default(), detour }
+        Self { member, connector, trust, others, attempts: Arc::default(), detour }
     }
 
     fn note(&self, detour: Option<Detour>) {
@@ -103,7 +105,7 @@ impl Route {
         let unreached = match self.connector.connect(&address).await {
             Ok(stream) => {
                 self.attempts().unreached_since = None;
-                return Ok(Box::new(Bounded::new(stream)?));
+                return Ok(Box::new(Bounded::new(stream, &self.trust)?));
             }
             Err(error) if ConnectError::is_unreached(&error) => error,
             Err(error) => return Err(error),
@@ -180,7 +182,7 @@ impl Route {
             }
             route.note(None);
         });
-        let secured = Bounded::new(self.connector.connect_over(near, address).await?)?;
+        let secured = Bounded::new(self.connector.connect_over(near, address).await?, &self.trust)?;
         tracing::info!(to = %self.member, through = %member, "a node that is not reached directly is reached through another");
         Ok(Box::new(secured))
     }

@@ -15,6 +15,8 @@ texts! { struct Words {
     partner_authority: "{}: its certificate authority {}.", "{} : son autorité de certification {}.";
     expires: "expires on {}", "expire le {}";
     expired: "expired on {}", "a expiré le {}";
+    revoked: "The certificate of your ministry’s node is revoked. Partners refuse the node until it has a new one.", "Le certificat du nœud de votre ministère est révoqué. Les partenaires refusent le nœud tant qu’il n’en a pas un nouveau.";
+    revocations_not_enforced: "The nodes of these partners are too old to refuse revoked certificates: {}.", "Les nœuds de ces partenaires sont trop anciens pour refuser les certificats révoqués : {}.";
     file_refused: "A changed file ({}) was refused. Its previous contents stay in force.", "Un fichier modifié ({}) a été refusé. Son contenu précédent reste en vigueur.";
     clock: "The clock of your ministry’s node is wrong.", "L’horloge du nœud de votre ministère n’est pas à l’heure.";
     either_clock: "{}: the clocks of its node and of your ministry’s node differ. One of them is wrong.", "{} : l’horloge de son nœud diffère de celle du nœud de votre ministère. L’une des deux n’est pas à l’heure.";
@@ -27,6 +29,9 @@ texts! { struct Words {
     not_decided: "Too few nodes are reachable ({} of {}): nothing can be decided.", "Trop peu de nœuds sont joignables ({} sur {}) : rien ne peut être décidé.";
     list_time_ahead: "The states’ common clock is ahead, so ballots may close too soon.", "L’horloge commune des États est en avance : des scrutins peuvent être clos trop tôt.";
     disk_full_soon: "The disk of your ministry’s node will be full soon. The node then answers nobody.", "Le disque du nœud de votre ministère sera bientôt plein. Le nœud ne répondra alors plus à personne.";
+    backup_old: "Your ministry’s node has no recent backup.", "Le nœud de votre ministère n’a pas de sauvegarde récente.";
+    backups_not_deleted: "Backups of your ministry’s node are kept for longer than partners are told.", "Les sauvegardes du nœud de votre ministère sont conservées plus longtemps que ce qui est indiqué aux partenaires.";
+    renewal_failed: "Your ministry’s node could not renew its certificate. It will try again.", "Le nœud de votre ministère n’a pas pu renouveler son certificat. Il réessaiera.";
     retention_failed: "Your ministry’s node cannot archive old entries of its access log. Nothing is lost.", "Le nœud de votre ministère ne peut pas archiver les anciennes entrées de son journal des accès. Rien n’est perdu.";
     list_stopped: "Your ministry’s node does not participate in the list until it is restarted: nothing can be decided here.", "Le nœud de votre ministère ne participe plus à la liste jusqu’à son redémarrage : rien ne peut y être décidé.";
     old_roster: "These partners have not confirmed the access log: {}. Your ministry’s node may know only their old addresses and keys.", "Ces partenaires n’ont pas confirmé le journal des accès : {}. Le nœud de votre ministère ne connaît peut-être que leurs anciennes adresses et clés.";
@@ -43,6 +48,7 @@ texts! { struct Words {
     holdings_unknown: "{}: it has not yet reported what it holds of what your ministry’s node has lost.", "{} : ce partenaire n’a pas encore indiqué ce qu’il détient de ce que le nœud de votre ministère a perdu.";
     position_unknown: "{}: its node does not report what it has received.", "{} : son nœud n’indique pas ce qu’il a reçu.";
     partner_restored: "{}: its node was restored from a backup, or started empty, on {}.", "{} : son nœud a été restauré à partir d’une sauvegarde, ou a redémarré à vide, le {}.";
+    copies_unconfirmed: "Your node was restored from a backup. The records of these partners are hidden until their nodes have confirmed them: {}.", "Votre nœud a été restauré à partir d’une sauvegarde. Les documents de ces partenaires sont masqués tant que leurs nœuds ne les ont pas confirmés : {}.";
     partner_lost: "{}: it has lost records of which your ministry still holds a copy ({}).", "{} : ce partenaire a perdu des documents dont votre ministère détient encore une copie ({}).";
     policy_undecided: "These joined the group {} after its policy was applied, or were suspended then. Any earlier policy stays in force until two people decide: {}.", "Ceux-ci ont rejoint le groupe {} après l’application de sa politique, ou étaient alors suspendus. Toute politique antérieure reste en vigueur tant que deux personnes n’en ont pas décidé autrement : {}.";
 } }
@@ -70,6 +76,10 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::PartnerAuthorityExpires { partner, at, left_s } => {
             (words.partner_authority, vec![name(partner), expiry(at, *left_s)])
         }
+        Warning::CertificateRevoked => (words.revoked, vec![]),
+        Warning::RevocationsNotEnforced { partners } => {
+            (words.revocations_not_enforced, vec![partners.iter().map(name).collect::<Vec<_>>().join(", ")])
+        }
         Warning::FileRefused { setting, .. } => (words.file_refused, vec![setting.clone()]),
         Warning::ClockWrong { evidence: ClockEvidence::OnlyPartner { partner, .. } } => {
             (words.either_clock, vec![name(partner)])
@@ -88,6 +98,9 @@ fn in_words(language: Language, warning: &Warning) -> String {
         }
         Warning::ListTimeAhead { .. } => (words.list_time_ahead, vec![]),
         Warning::DiskFullSoon { .. } => (words.disk_full_soon, vec![]),
+        Warning::BackupOld { .. } => (words.backup_old, vec![]),
+        Warning::BackupsNotDeleted { .. } => (words.backups_not_deleted, vec![]),
+        Warning::RenewalFailed { .. } => (words.renewal_failed, vec![]),
         Warning::RetentionFailed { .. } => (words.retention_failed, vec![]),
         Warning::ListStopped { .. } => (words.list_stopped, vec![]),
         Warning::RosterOfGenesis { members } | Warning::RosterMayBeOld { members } => {
@@ -106,6 +119,9 @@ fn in_words(language: Language, warning: &Warning) -> String {
         Warning::ChangesNotFetched { partner, .. } => (words.not_fetched, vec![name(partner)]),
         Warning::ChangesNotConfirmed { partner, since, .. } => (words.not_confirmed, vec![name(partner), time(since)]),
         Warning::RecordsLost { partner, count } => (words.records_lost, vec![name(partner), count.to_string()]),
+        Warning::CopiesUnconfirmed { partners } => {
+            (words.copies_unconfirmed, vec![partners.iter().map(name).collect::<Vec<_>>().join(", ")])
+        }
         Warning::SharesWithheld { partner, count } => (words.shares_withheld, vec![name(partner), count.to_string()]),
         Warning::StoreRestored { at } => (words.store_restored, vec![time(at)]),
         Warning::HoldingsUnknown { partner, .. } => (words.holdings_unknown, vec![name(partner)]),

@@ -67,6 +67,7 @@ texts! { struct Words {
     node_expired: "The certificate of your ministry’s node has expired.", "Le certificat du nœud de votre ministère a expiré.";
     not_connected: "The console cannot connect to your ministry’s node.", "La console ne peut pas se connecter au nœud de votre ministère.";
     unreachable_next: "Try again in a minute. If it stays like this, tell your administrator. Sending the same form again does nothing twice.", "Réessayez dans une minute. Si cela persiste, prévenez votre administrateur. Envoyer de nouveau le même formulaire ne fait rien deux fois.";
+    revoked: "Your certificate was revoked.", "Votre certificat a été révoqué.";
     untrusted: "This machine and your ministry’s node do not trust each other’s certificate.", "Cette machine et le nœud de votre ministère ne se font pas mutuellement confiance.";
     untrusted_next: "Tell your administrator. A new certificate may be needed.", "Prévenez votre administrateur. Un nouveau certificat est peut-être nécessaire.";
     ended: "Your own certificate has expired, so your ministry’s node does not let you in.", "Votre propre certificat a expiré : le nœud de votre ministère ne vous laisse pas entrer.";
@@ -109,6 +110,7 @@ impl Problem {
                         (words.unreachable, words.unreachable_next)
                     }
                     UnreachableCause::NodeCertificateEnded => (words.node_expired, words.untrusted_next),
+                    UnreachableCause::Revoked => (words.revoked, words.untrusted_next),
                     UnreachableCause::Untrusted => (words.untrusted, words.untrusted_next),
                 };
                 detailed(what, &error.to_string(), next)

@@ -49,7 +49,7 @@ impl RosterMember {
     pub const MAX_ROOTS: usize = 8;
     const MAX_IMPLEMENTS: usize = 8;
     /// The longest certificate, in PEM.
-    const ROOT_MAX_BYTES: usize = 8 * 1024;
+    pub const ROOT_MAX_BYTES: usize = 8 * 1024;
 
     /// The three keys, each with the name of its field.
     pub fn keys(&self) -> [(&'static str, PublicKey); 3] {

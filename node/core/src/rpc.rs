@@ -113,6 +113,10 @@ pub const RPCS: &[Rpc] = &[
     Rpc::for_people("MemberService/ChangeKeys", ADMINS, ["requested a change of keys", "demande de changement de clés"]).needs_list().repeatable(),
     Rpc::for_people("MemberService/SubmitSigned", ADMINS, ["submitted a signed command", "soumission d’une commande signée"]).needs_list().repeatable(),
 
+    Rpc::for_people("RevocationService/SubmitRevocationList", EVERYBODY, ["submitted a list of revoked certificates", "soumission d’une liste de certificats révoqués"]).before_serving().repeatable(),
+    Rpc::for_people("RevocationService/GetRevocationList", EVERYBODY, ["fetched a list of revoked certificates", "récupération d’une liste de certificats révoqués"]).before_serving(),
+    Rpc::for_people("RevocationService/GetRevocationStatus", EVERYBODY, ["viewed the lists of revoked certificates", "consultation des listes de certificats révoqués"]).before_serving(),
+
     Rpc::for_people("PolicyService/CheckPolicy", OFFICERS, ["checked a policy", "vérification d’une politique de partage"]),
     Rpc::for_people("PolicyService/TestPolicy", OFFICERS, ["tested a policy", "test d’une politique de partage"]),
     Rpc::for_people("PolicyService/ExplainRelease", EXPLAINERS, ["asked why a partner sees it or not", "question sur l’accès d’un partenaire"]),
@@ -152,6 +156,7 @@ pub const RPCS: &[Rpc] = &[
 
     Rpc::for_nodes("LineService/Greet", ["asked whether our node can be reached", "vérification que notre nœud est joignable"]).counted().before_serving(),
     Rpc::for_nodes("LineService/Relay", ["reached another state through our node", "connexion à un autre État par notre nœud"]).counted().stream(),
+    Rpc::for_nodes("LineService/FetchRevocationLists", ["fetched lists of revoked certificates", "récupération de listes de certificats révoqués"]).counted().before_serving(),
 
     Rpc::for_nodes("CheckpointService/CosignDigest", ["asked us to cosign the state of the agreed list or the roster", "demande de cosignature de l’état de la liste commune ou de la liste des membres"]).counted().needs_list(),
     Rpc::for_nodes("CheckpointService/GetRoster", ["asked for a newer roster", "demande d’une liste des membres plus récente"]).counted().needs_list().stream(),

@@ -23,6 +23,12 @@ crate::code::codes! {
         AuthorityExpires = "AUTHORITY_ENDS" { at: Timestamp, left_s: i64 },
         PartnerCertificateExpires = "PARTNER_CERTIFICATE_ENDS" { partner: MemberId, at: Timestamp, left_s: i64 },
         PartnerAuthorityExpires = "PARTNER_AUTHORITY_ENDS" { partner: MemberId, at: Timestamp, left_s: i64 },
+        /// This node's own certificate.
+        CertificateRevoked = "CERTIFICATE_REVOKED",
+        /// Certificates are revoked, and these partners' nodes are too old to refuse them.
+        RevocationsNotEnforced = "REVOCATIONS_NOT_ENFORCED" { partners: Vec<MemberId> },
+        /// The renewal command gave no usable certificate.
+        RenewalFailed = "RENEWAL_FAILED" { cause: String },
         /// A changed file was not reloaded.
         FileRefused = "FILE_REFUSED" { setting: String, cause: String },
         ClockWrong = "CLOCK_WRONG" { evidence: ClockEvidence },
@@ -57,6 +63,10 @@ crate::code::codes! {
         DiskFullSoon = "DISK_FULL_SOON" { path: String, free_bytes: u64, days: u64 },
         /// Old leaves or checkpoints of the access log could not be removed from the store.
         RetentionFailed = "RETENTION_FAILED" { cause: String },
+        /// `last` is when the newest backup was made, if there is one.
+        BackupOld = "BACKUP_OLD" { last: Option<Timestamp> },
+        /// A backup is kept for longer than the `days` that answers to recalls report.
+        BackupsNotDeleted = "BACKUPS_NOT_DELETED" { oldest: Timestamp, days: u32 },
         /// The members did not answer, and this node knows them only from the genesis.
         RosterOfGenesis = "ROSTER_OF_GENESIS" { members: Vec<MemberId> },
         /// The members did not answer, and this node knows them only from its own files.
@@ -74,6 +84,8 @@ crate::code::codes! {
         RecordsLost = "RECORDS_LOST" { partner: MemberId, count: u64 },
         SharesWithheld = "SHARES_WITHHELD" { partner: MemberId, count: u64 },
         StoreRestored = "STORE_RESTORED" { at: Timestamp },
+        /// The store was restored, and these originators have not confirmed its copies of their records since.
+        CopiesUnconfirmed = "COPIES_UNCONFIRMED" { partners: Vec<MemberId> },
         HoldingsUnknown = "HOLDINGS_UNKNOWN" { partner: MemberId, cause: UnreportedCause },
         PartnerPositionUnknown = "PARTNER_PLACE_UNKNOWN" { partner: MemberId },
         PartnerRestored = "PARTNER_RESTORED" { partner: MemberId, at: Timestamp },

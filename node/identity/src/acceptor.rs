@@ -30,6 +30,7 @@ use crate::anchors::SharedTrust;
 use crate::explain::refused_certificate;
 use crate::handshake::{self, HandshakeTimedOut};
 use crate::peer::Peer;
+use crate::verifier::client_of;
 use slots::{Slots, Source};
 
 /// The limits of a listener. The process needs `max_connections + max_handshakes` file descriptors, and some more.
@@ -276,8 +277,7 @@ impl Shared {
         };
         let stream = handshake::run(accepting, timeout).await.map_err(|error| reason(&error))?;
         let (_, session) = stream.get_ref();
-        let leaf = session.peer_certificates().and_then(|chain| chain.first()).ok_or("no_certificate")?;
-        let peer = Peer::from_certificate(leaf, &self.trust.load()).map_err(|refusal| refusal.reason())?;
+        let peer = client_of(session, &self.trust).map_err(|refusal| refusal.reason())?;
         let permit = ConnectionPermit::acquire(self, &peer.id)?;
         Ok(Connection { stream, peer, remote, permit })
     }

@@ -8,6 +8,8 @@ use comity_core::{MemberId, Timestamp, TrustDomain, sha256};
 use rustls_pki_types::{CertificateDer, TrustAnchor};
 
 use crate::certificate;
+use crate::revocation::ids::IssuerId;
+use crate::revocation::in_force::InForce;
 
 /// The roots of one member, as in the roster.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -39,10 +41,11 @@ pub enum InvalidTrust {
     SharedRoot { first: MemberId, second: MemberId },
 }
 
-/// The roots of every member, each for its own trust domain. A store never changes: a new roster needs a new store.
+/// The roots of every member, each for its own trust domain. They never change: a new roster needs a new store.
 #[derive(Debug, Default)]
 pub struct TrustStore {
     domains: BTreeMap<TrustDomain, DomainTrust>,
+    revocations: InForce,
 }
 
 #[derive(Debug)]
@@ -53,6 +56,8 @@ struct DomainTrust {
 
 #[derive(Debug)]
 struct Root {
+    der: Vec<u8>,
+    id: IssuerId,
     anchor: TrustAnchor<'static>,
     not_before: Timestamp,
     not_after: Timestamp,
@@ -97,7 +102,7 @@ impl TrustStore {
             }
             domains.insert(trust_domain.clone(), DomainTrust { member, roots });
         }
-        Ok(Self { domains })
+        Ok(Self { domains, revocations: InForce::default() })
     }
 
     /// Makes a store from the roster in force, even if members have written mistakes into their own rows. An invalid root is left out,
@@ -120,7 +125,7 @@ impl TrustStore {
                 domains.entry(trust_domain.clone()).or_insert(DomainTrust { member: *member, roots });
             }
         }
-        (Self { domains }, left_out)
+        (Self { domains, revocations: InForce::default() }, left_out)
     }
 
     /// The member of a trust domain. `None` if it is not in the roster.
@@ -141,6 +146,23 @@ impl TrustStore {
     pub fn ends(&self) -> BTreeMap<MemberId, Timestamp> {
         let last = |trust: &DomainTrust| trust.roots.iter().map(|root| root.not_after).max();
         self.domains.values().filter_map(|trust| Some((trust.member, last(trust)?))).collect()
+    }
+
+    pub(crate) fn revocations(&self) -> &InForce {
+        &self.revocations
+    }
+
+    /// A member's roots in DER, whether they are valid now or not.
+    pub(crate) fn root_certificates(&self, member: MemberId) -> Vec<Vec<u8>> {
+        self.roots_of(member).map(|root| root.der.clone()).collect()
+    }
+
+    pub(crate) fn has_root(&self, member: MemberId, id: IssuerId) -> bool {
+        self.roots_of(member).any(|root| root.id == id)
+    }
+
+    fn roots_of(&self, member: MemberId) -> impl Iterator<Item = &Root> {
+        self.domains.values().filter(move |trust| trust.member == member).flat_map(|trust| &trust.roots)
     }
 
     /// The roots of a trust domain that are valid at a time. webpki does not check the dates of roots, so without this an expired
@@ -164,7 +186,7 @@ impl Root {
         let key = sha256(certificate.public_key().raw);
         let der = CertificateDer::from(der);
         let anchor = webpki::anchor_from_trusted_cert(&der).map_err(|_| unreadable())?.to_owned();
-        Ok((Self { anchor, not_before, not_after }, key))
+        Ok((Self { der: der.to_vec(), id: IssuerId::of_anchor(&anchor), anchor, not_before, not_after }, key))
     }
 
     fn is_valid_at(&self, now_seconds: i64) -> bool {
@@ -181,8 +203,18 @@ impl SharedTrust {
         Self(Arc::new(ArcSwap::from_pointee(store)))
     }
 
+    /// Replaces the roots. The revocation lists stay.
     pub fn replace(&self, store: TrustStore) {
-        self.0.store(Arc::new(store));
+        self.0.store(Arc::new(self.with_own_revocations(store)));
+    }
+
+    /// Trust in other roots, which follows the same revocation lists as this one.
+    pub fn with_roots(&self, store: TrustStore) -> Self {
+        Self::new(self.with_own_revocations(store))
+    }
+
+    fn with_own_revocations(&self, store: TrustStore) -> TrustStore {
+        TrustStore { revocations: self.load().revocations.clone(), ..store }
     }
 
     /// The store in use.

@@ -1,6 +1,5 @@
-//! Ends a connection when the certificate that the node at its far end showed ends.
+//! Ends a connection when the certificate of the node at its other end expires or is revoked.
 
-use std::future::Future as _;
 use std::io;
 use std::pin::Pin;
 use std::task::{Context, Poll};
@@ -8,38 +7,53 @@ use std::time::Duration;
 
 use comity_core::Timestamp;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
-use tokio::time::Sleep;
 use tokio_rustls::client::TlsStream;
 
-use crate::certificate::Leaf;
+use crate::anchors::SharedTrust;
 use crate::refusal::RefusedCertificate;
+use crate::verifier::server_of;
 
-/// A connection that its caller drops at the end of the remote side's certificate. The remote side alone would decide otherwise how long it may
-/// go on with one that has ended.
-#[derive(Debug)]
+/// A connection that fails as soon as the remote side's certificate is no longer valid. Otherwise only the remote side would decide how
+/// long it lasts.
 pub struct Bounded<S> {
     stream: TlsStream<S>,
-    not_after: Timestamp,
-    end: Pin<Box<Sleep>>,
+    end: Pin<Box<dyn Future<Output = RefusedCertificate> + Send>>,
+    ended: Option<RefusedCertificate>,
 }
 
 impl<S> Bounded<S> {
+    /// `trust` is that of the handshake.
+    ///
     /// # Errors
-    /// The remote side showed no certificate that can be read. The handshake of a [`MemberConnector`](crate::MemberConnector) refuses those.
-    pub fn new(stream: TlsStream<S>) -> io::Result<Self> {
-        let (_, session) = stream.get_ref();
-        let leaf = session.peer_certificates().and_then(<[_]>::first).ok_or(RefusedCertificate::Malformed);
-        let not_after = leaf.and_then(|leaf| Leaf::from_der(leaf)).map_err(io::Error::other)?.not_after;
+    /// The certificate has become invalid since the handshake.
+    pub fn new(stream: TlsStream<S>, trust: &SharedTrust) -> io::Result<Self> {
+        let peer = server_of(stream.get_ref().1, trust).map_err(io::Error::other)?;
+        let (not_after, revoked) = (peer.not_after, peer.until_revoked(&trust.load()));
         let now = Timestamp::from_jiff(jiff::Timestamp::now());
         let left = u64::try_from(not_after.as_micros().saturating_sub(now.as_micros())).unwrap_or_default();
-        Ok(Self { stream, not_after, end: Box::pin(tokio::time::sleep(Duration::from_micros(left))) })
+        let expired = tokio::time::sleep(Duration::from_micros(left));
+        let end = Box::pin(async move {
+            tokio::select! {
+                () = expired => RefusedCertificate::Expired { not_after },
+                () = revoked => RefusedCertificate::Revoked,
+            }
+        });
+        Ok(Self { stream, end, ended: None })
     }
 
     fn ensure_valid(&mut self, cx: &mut Context<'_>) -> io::Result<()> {
-        if self.end.is_elapsed() || self.end.as_mut().poll(cx).is_ready() {
-            return Err(io::Error::other(RefusedCertificate::Expired { not_after: self.not_after }));
+        if self.ended.is_none()
+            && let Poll::Ready(refusal) = self.end.as_mut().poll(cx)
+        {
+            self.ended = Some(refusal);
         }
-        Ok(())
+        self.ended.clone().map_or(Ok(()), |refusal| Err(io::Error::other(refusal)))
+    }
+}
+
+impl<S> std::fmt::Debug for Bounded<S> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("Bounded").field("ended", &self.ended).finish_non_exhaustive()
     }
 }
 

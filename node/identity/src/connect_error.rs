@@ -3,6 +3,7 @@
 use std::io;
 
 use crate::handshake::HandshakeTimedOut;
+use crate::proxy::ProxyProblem;
 use crate::refusal::RefusedCertificate;
 
 /// Why there is no connection. It is inside the [`io::Error`] that [`MemberConnector::connect`](crate::MemberConnector::connect) returns.
@@ -17,6 +18,9 @@ pub enum ConnectError {
         "{address}: no answer within {timeout_ms} ms; check the address, and that the node runs and can be reached"
     )]
     TimedOut { address: String, timeout_ms: u64 },
+    /// It has no source, so that the innermost cause names the proxy.
+    #[error("{address}: the proxy {proxy} {problem}")]
+    Proxy { address: String, proxy: String, problem: ProxyProblem },
     /// The TLS handshake failed. [`crate::explain_tls_error`] explains why.
     #[error("{address}: TLS handshake failed: {source}")]
     Tls {
@@ -31,7 +35,7 @@ impl ConnectError {
     /// other. `error` must come from an attempt to connect.
     pub fn is_unreached(error: &io::Error) -> bool {
         match error.get_ref().and_then(|inner| inner.downcast_ref::<Self>()) {
-            Some(Self::Tcp { .. } | Self::TimedOut { .. }) => true,
+            Some(Self::Tcp { .. } | Self::TimedOut { .. } | Self::Proxy { .. }) => true,
             // A node that refuses a certificate sends an alert. If the connection ends without an alert, it was interrupted.
             Some(Self::Tls { source, .. }) => {
                 let timed_out = source.get_ref().is_some_and(|inner| inner.is::<HandshakeTimedOut>());
@@ -47,7 +51,8 @@ impl ConnectError {
         match error.get_ref().and_then(|inner| inner.downcast_ref::<Self>()) {
             Some(Self::Tcp { source, .. }) => source.kind() == io::ErrorKind::ConnectionRefused,
             Some(Self::Tls { source, .. }) => is_cut(source),
-            Some(Self::Address { .. } | Self::TimedOut { .. }) => false,
+            // This node's own proxy may fail while the other node runs.
+            Some(Self::Address { .. } | Self::TimedOut { .. } | Self::Proxy { .. }) => false,
             // This is how the simulated network refuses a connection.
             None => error.kind() == io::ErrorKind::ConnectionRefused,
         }
@@ -60,7 +65,7 @@ fn is_cut(error: &io::Error) -> bool {
 }
 
 /// Whether what answered does not speak TLS or has no SPIFFE id, as a proxy that answers in place of a node.
-fn is_no_node(error: &io::Error) -> bool {
+pub(crate) fn is_no_node(error: &io::Error) -> bool {
     error.get_ref().is_some_and(|inner| {
         matches!(inner.downcast_ref(), Some(rustls::Error::InvalidMessage(_)))
             || matches!(inner.downcast_ref(), Some(RefusedCertificate::NoUri))
@@ -72,6 +77,7 @@ impl From<ConnectError> for io::Error {
         let kind = match &error {
             ConnectError::Address { .. } => io::ErrorKind::InvalidInput,
             ConnectError::TimedOut { .. } => io::ErrorKind::TimedOut,
+            ConnectError::Proxy { .. } => io::ErrorKind::HostUnreachable,
             ConnectError::Tcp { source, .. } | ConnectError::Tls { source, .. } => source.kind(),
         };
         Self::new(kind, error)

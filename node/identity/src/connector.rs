@@ -17,8 +17,10 @@ use tokio_rustls::client::TlsStream;
 pub use crate::connect_error::ConnectError;
 
 use crate::anchors::SharedTrust;
+use crate::connect_error::is_no_node;
 use crate::first_failure::{FirstFailure, Watched};
 use crate::handshake;
+use crate::proxy::{Proxy, ProxyProblem, host_of};
 use crate::shared::SharedCredentials;
 use crate::tls::{TlsSetupError, client_config};
 use crate::verifier::Expectation;
@@ -46,6 +48,7 @@ pub struct MemberConnector {
     tls: Arc<ClientConfig>,
     limits: ConnectorLimits,
     first_failure: FirstFailure,
+    proxy: Option<Proxy>,
 }
 
 impl MemberConnector {
@@ -60,7 +63,13 @@ impl MemberConnector {
         limits: ConnectorLimits,
     ) -> Result<Self, TlsSetupError> {
         let tls = client_config(credentials, trust, expectation)?;
-        Ok(Self { tls, limits, first_failure: FirstFailure::default() })
+        Ok(Self { tls, limits, first_failure: FirstFailure::default(), proxy: None })
+    }
+
+    /// Connects through a proxy, except to the hosts that it exempts.
+    #[must_use]
+    pub fn through(self, proxy: Option<Proxy>) -> Self {
+        Self { proxy, ..self }
     }
 
     /// The TLS error that ended the last connection that was made as a `tower::Service`.
@@ -90,20 +99,45 @@ impl MemberConnector {
         Ok(self.secure(stream, address).await?)
     }
 
-    async fn dial(&self, address: &str) -> Result<TlsStream<TcpStream>, ConnectError> {
+    /// Opens a connection to `host:port` without TLS, for another node's TLS to run over it.
+    ///
+    /// # Errors
+    /// Nothing accepts it.
+    pub async fn open(&self, address: &str) -> Result<TcpStream, ConnectError> {
         let owned = || address.to_owned();
-        let has_port =
-            address.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok());
-        if !has_port {
+        let proxy = self.proxy_for(address);
+        let is_address = match proxy {
+            Some(_) => host_of(address).is_some(),
+            None => {
+                address.rsplit_once(':').is_some_and(|(host, port)| !host.is_empty() && port.parse::<u16>().is_ok())
+            }
+        };
+        if !is_address {
             return Err(ConnectError::Address { address: address.chars().take(300).collect() });
         }
         let timeout_ms = self.limits.connect_timeout_ms;
-        let socket = tokio::time::timeout(Duration::from_millis(timeout_ms), TcpStream::connect(address))
+        if let Some(proxy) = proxy {
+            return proxy.open(address, timeout_ms).await.map_err(|problem| proxy_error(proxy, address, problem));
+        }
+        tokio::time::timeout(Duration::from_millis(timeout_ms), TcpStream::connect(address))
             .await
             .map_err(|_| ConnectError::TimedOut { address: owned(), timeout_ms })?
             .and_then(|socket| socket.set_nodelay(true).map(|()| socket))
-            .map_err(|source| ConnectError::Tcp { address: owned(), source })?;
-        self.secure(socket, address).await
+            .map_err(|source| ConnectError::Tcp { address: owned(), source })
+    }
+
+    fn proxy_for(&self, address: &str) -> Option<&Proxy> {
+        self.proxy.as_ref().filter(|proxy| proxy.is_used_for(address))
+    }
+
+    async fn dial(&self, address: &str) -> Result<TlsStream<TcpStream>, ConnectError> {
+        let socket = self.open(address).await?;
+        self.secure(socket, address).await.map_err(|error| match (&error, self.proxy_for(address)) {
+            (ConnectError::Tls { source, .. }, Some(proxy)) if is_no_node(source) => {
+                proxy_error(proxy, address, ProxyProblem::NoNode)
+            }
+            _ => error,
+        })
     }
 
     async fn secure<S>(&self, stream: S, address: &str) -> Result<TlsStream<S>, ConnectError>
@@ -117,6 +151,10 @@ impl MemberConnector {
             .await
             .map_err(|source| ConnectError::Tls { address: address.to_owned(), source })
     }
+}
+
+fn proxy_error(proxy: &Proxy, address: &str, problem: ProxyProblem) -> ConnectError {
+    ConnectError::Proxy { address: address.to_owned(), proxy: proxy.address().to_owned(), problem }
 }
 
 impl std::fmt::Debug for MemberConnector {

@@ -9,14 +9,13 @@ use rustls::InconsistentKeys;
 use rustls::sign::CertifiedKey;
 use rustls_pki_types::pem::PemObject as _;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer};
-use webpki::KeyUsage;
 
 use crate::anchors::SharedTrust;
-use crate::certificate::{self, Leaf};
+use crate::certificate::Leaf;
+use crate::chain::{Chain, ChainError};
 use crate::key_file::{self, KeyFileError};
 use crate::provider::crypto_provider;
 use crate::refusal::RefusedCertificate;
-use crate::verifier::{Expectation, MemberVerifier, unix_time};
 
 /// Why a certificate and its key cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -83,50 +82,36 @@ impl Credentials {
         self.leaf.sha256
     }
 
-    /// Checks that others who trust the member's roots accept this as the certificate of its node, for both sides of a connection, at a
-    /// time.
-    ///
-    /// # Errors
-    /// It is not valid at that time, or its issuer, its purpose or its member is wrong.
-    pub fn check(&self, trust: &SharedTrust, member: MemberId, now: Timestamp) -> Result<(), RefusedCertificate> {
-        [KeyUsage::server_auth(), KeyUsage::client_auth()]
-            .into_iter()
-            .try_for_each(|usage| check_as_node(&self.key, &self.leaf, usage, (trust, member), now))
+    /// When the certificate expires, or an intermediate that it needs if that is earlier.
+    pub fn valid_until(&self, trust: &SharedTrust) -> Timestamp {
+        self.chain().valid_until(trust)
     }
 
-    /// Whether the same key of the same authority issued both certificates.
+    /// Checks that others who trust the member's roots accept this chain as that of its node, for both sides of a connection, at a time.
+    ///
+    /// # Errors
+    /// What its administrator must change. If it is not valid yet, nothing else is wrong.
+    pub fn verify(&self, trust: &SharedTrust, member: MemberId, now: Timestamp) -> Result<(), ChainError> {
+        self.chain().verify(trust, member, now)
+    }
+
+    /// Whether both certificates name the same key of the same authority, and come with the same intermediates.
     pub fn shares_authority_with(&self, other: &Self) -> bool {
-        share_authority(&self.key, &other.key)
+        self.chain().shares_authority_with(&other.key)
+    }
+
+    /// Whether the certificate and all intermediates are the same.
+    pub fn is_same_chain(&self, other: &Self) -> bool {
+        self.key.cert == other.key.cert
+    }
+
+    fn chain(&self) -> Chain<'_> {
+        Chain { key: &self.key, leaf: &self.leaf, is_for_clients: true }
     }
 
     pub(crate) fn certified_key(&self) -> Arc<CertifiedKey> {
         Arc::clone(&self.key)
     }
-}
-
-/// Checks that others who trust the member's roots accept a certificate as that of its node, for one side of a connection, at a time.
-pub(crate) fn check_as_node(
-    key: &CertifiedKey,
-    leaf: &Leaf,
-    usage: KeyUsage,
-    (trust, member): (&SharedTrust, MemberId),
-    now: Timestamp,
-) -> Result<(), RefusedCertificate> {
-    if now > leaf.not_after {
-        return Err(RefusedCertificate::Expired { not_after: leaf.not_after });
-    }
-    if now < leaf.not_before {
-        return Err(RefusedCertificate::NotYetValid { not_before: leaf.not_before });
-    }
-    let verifier = MemberVerifier::new(trust.clone(), Expectation::node_of(member), &crypto_provider());
-    let Some((first, intermediates)) = key.cert.split_first() else { return Err(RefusedCertificate::Malformed) };
-    verifier.check_leaf(leaf.clone(), first, intermediates, unix_time(now), usage).map(drop)
-}
-
-/// Whether the same key of the same authority issued both certificates.
-pub(crate) fn share_authority(one: &CertifiedKey, other: &CertifiedKey) -> bool {
-    let issuer = |key: &CertifiedKey| certificate::issuer_key(key.cert.first()?);
-    issuer(one).is_some_and(|own| issuer(other) == Some(own))
 }
 
 /// Reads a chain and its key from PEM files. `read_leaf` checks the first certificate.
@@ -236,16 +221,17 @@ mod tests {
             Credentials::from_pem(issued.chain_pem.as_bytes(), issued.key_pem.as_bytes()).unwrap()
         };
         let of = |authority: &Authority, role| read(authority.issue(role, "paris-1", now(), days(7)).unwrap());
-        let check = |credentials: &Credentials| credentials.check(&trust, fr.member(), now());
+        let verify = |credentials: &Credentials| credentials.verify(&trust, fr.member(), now());
         let own = of(&fr, Role::Node);
-        assert_eq!(check(&own), Ok(()));
-        assert!(matches!(check(&of(&de, Role::Node)), Err(RefusedCertificate::WrongMember { .. })));
-        assert!(matches!(check(&of(&fr, Role::Operator)), Err(RefusedCertificate::WrongRole { .. })));
+        assert_eq!(verify(&own), Ok(()));
+        let (of_partner, of_person) = (verify(&of(&de, Role::Node)), verify(&of(&fr, Role::Operator)));
+        assert!(matches!(of_partner, Err(ChainError::Refused(RefusedCertificate::WrongMember { .. }))));
+        assert!(matches!(of_person, Err(ChainError::Refused(RefusedCertificate::WrongRole { .. }))));
         let double = of(&authority("FR", "fr.comity.example"), Role::Node);
-        assert!(matches!(check(&double), Err(RefusedCertificate::BadSignature { .. })));
+        assert!(matches!(verify(&double), Err(ChainError::UnknownIssuer { .. })));
         assert!(own.shares_authority_with(&of(&fr, Role::Node)) && !own.shares_authority_with(&double));
         let later = Timestamp::from_micros(now().as_micros() + 8 * 86_400_000_000).unwrap();
-        let ended = RefusedCertificate::Expired { not_after: own.not_after() };
-        assert_eq!(own.check(&trust, fr.member(), later), Err(ended));
+        let expired = RefusedCertificate::Expired { not_after: own.not_after() };
+        assert_eq!(own.verify(&trust, fr.member(), later), Err(ChainError::Refused(expired)));
     }
 }

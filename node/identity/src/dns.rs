@@ -11,12 +11,11 @@ use std::sync::Arc;
 
 use comity_core::{MemberId, SpiffeId, Timestamp};
 use rustls::sign::CertifiedKey;
-use webpki::KeyUsage;
 
 use crate::anchors::SharedTrust;
 use crate::certificate::Leaf;
-use crate::credentials::{Credentials, CredentialsError, check_as_node, load_pair, share_authority};
-use crate::refusal::RefusedCertificate;
+use crate::chain::{Chain, ChainError};
+use crate::credentials::{Credentials, CredentialsError, load_pair};
 
 /// A DNS name in lower case (RFC 1123, section 2.1).
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -78,7 +77,7 @@ pub struct DnsCredentials {
 }
 
 impl DnsCredentials {
-    /// Reads a chain, leaf first, and its key from PEM files. [`Self::check`] says whether standard clients accept it.
+    /// Reads a chain, leaf first, and its key from PEM files. [`Self::verify`] says whether standard clients accept it.
     ///
     /// # Errors
     /// The file, what is wrong, and what to do.
@@ -101,21 +100,31 @@ impl DnsCredentials {
         self.leaf.not_after
     }
 
-    pub fn certificate_sha256(&self) -> [u8; 32] {
-        self.leaf.sha256
+    /// When the certificate expires, or an intermediate that it needs if that is earlier.
+    pub fn valid_until(&self, trust: &SharedTrust) -> Timestamp {
+        self.chain().valid_until(trust)
     }
 
-    /// Checks that a client that trusts the member's roots accepts this as a server's certificate at a time.
+    /// Checks that a client that trusts the member's roots accepts this as a server's chain at a time.
     ///
     /// # Errors
-    /// It is not valid at that time, or its issuer, its purpose or its member is wrong.
-    pub fn check(&self, trust: &SharedTrust, member: MemberId, now: Timestamp) -> Result<(), RefusedCertificate> {
-        check_as_node(&self.key, &self.leaf, KeyUsage::server_auth(), (trust, member), now)
+    /// As [`Credentials::verify`].
+    pub fn verify(&self, trust: &SharedTrust, member: MemberId, now: Timestamp) -> Result<(), ChainError> {
+        self.chain().verify(trust, member, now)
     }
 
-    /// Whether the same key of the same authority issued both certificates.
+    /// Whether both certificates name the same key of the same authority, and come with the same intermediates.
     pub fn shares_authority_with(&self, node: &Credentials) -> bool {
-        share_authority(&self.key, &node.certified_key())
+        self.chain().shares_authority_with(&node.certified_key())
+    }
+
+    /// Whether the certificate and all intermediates are the same.
+    pub fn is_same_chain(&self, other: &Self) -> bool {
+        self.key.cert == other.key.cert
+    }
+
+    fn chain(&self) -> Chain<'_> {
+        Chain { key: &self.key, leaf: &self.leaf, is_for_clients: false }
     }
 
     pub(crate) fn certified_key(&self) -> Arc<CertifiedKey> {

@@ -4,6 +4,7 @@ use super::*;
 use crate::anchors::TrustStore;
 use crate::fixtures::{authority, now};
 use crate::pki::{Authority, PkiError, days};
+use crate::refusal::RefusedCertificate;
 
 fn at(days: i64) -> Timestamp {
     Timestamp::from_micros(now().as_micros() + days * 86_400_000_000).unwrap()
@@ -63,9 +64,15 @@ fn a_server_certificate_has_its_names_and_cannot_dial() {
     assert_eq!(read.names(), ["node.fr.example", "localhost"]);
     assert_eq!(read.id().to_string(), "spiffe://fr.comity.example/node/paris-1");
     let trust = SharedTrust::new(TrustStore::new(&[fr.anchors()]).unwrap());
-    assert_eq!(read.check(&trust, fr.member(), now()), Ok(()));
-    assert_eq!(read.check(&trust, fr.member(), at(8)), Err(RefusedCertificate::Expired { not_after: at(7) }));
-    assert!(matches!(read.check(&trust, fr.member(), at(-1)), Err(RefusedCertificate::NotYetValid { .. })));
+    assert_eq!(read.verify(&trust, fr.member(), now()), Ok(()));
+    assert_eq!(
+        read.verify(&trust, fr.member(), at(8)),
+        Err(ChainError::Refused(RefusedCertificate::Expired { not_after: at(7) }))
+    );
+    assert!(matches!(
+        read.verify(&trust, fr.member(), at(-1)),
+        Err(ChainError::Refused(RefusedCertificate::NotYetValid { .. }))
+    ));
     assert!(matches!(fr.issue_with_dns_names("a", &[], now(), days(1)), Err(PkiError::DnsNames)));
 }
 
@@ -73,10 +80,13 @@ fn a_server_certificate_has_its_names_and_cannot_dial() {
 fn certificates_that_standard_clients_would_refuse_are_found() {
     let (fr, de) = (authority("FR", "fr.comity.example"), authority("DE", "de.comity.example"));
     let trust = SharedTrust::new(TrustStore::new(&[fr.anchors(), de.anchors()]).unwrap());
-    let check = |issued: &crate::pki::Issued| load(issued).unwrap().check(&trust, fr.member(), now());
-    assert!(matches!(check(&dns(&de, &["a.example"])), Err(RefusedCertificate::WrongMember { .. })));
+    let check = |issued: &crate::pki::Issued| load(issued).unwrap().verify(&trust, fr.member(), now());
+    assert!(matches!(
+        check(&dns(&de, &["a.example"])),
+        Err(ChainError::Refused(RefusedCertificate::WrongMember { .. }))
+    ));
     let double = authority("FR", "fr.comity.example");
-    assert!(matches!(check(&dns(&double, &["a.example"])), Err(RefusedCertificate::BadSignature { .. })));
+    assert!(matches!(check(&dns(&double, &["a.example"])), Err(ChainError::UnknownIssuer { .. })));
 
     let plain = fr.issue(Role::Node, "paris-1", now(), days(7)).unwrap();
     let refused = load(&plain).unwrap_err();

@@ -33,6 +33,11 @@ pub fn own_certificate_was_out_of_date(error: &(dyn StdError + 'static)) -> bool
     explain_tls_error(error).is_some_and(|text| text == explain_alert(AlertDescription::CertificateExpired))
 }
 
+/// Whether the other side refused our certificate as revoked.
+pub fn own_certificate_was_revoked(error: &(dyn StdError + 'static)) -> bool {
+    explain_tls_error(error).is_some_and(|text| text == explain_alert(AlertDescription::CertificateRevoked))
+}
+
 /// Explains an error if TLS was involved: this side refused a certificate, the other side refused ours with an alert, or the other side
 /// does not speak TLS.
 pub fn explain_tls_error(error: &(dyn StdError + 'static)) -> Option<String> {
@@ -189,6 +194,7 @@ mod tests {
     fn alerts_are_explained() {
         for (alert, part) in [
             (AlertDescription::CertificateExpired, "expired"),
+            (AlertDescription::CertificateRevoked, "revoked"),
             (AlertDescription::UnknownCA, "roster"),
             (AlertDescription::CertificateRequired, "got none"),
             (AlertDescription::BadCertificate, "one URI"),
@@ -203,6 +209,7 @@ mod tests {
             let error = Transport(io::Error::other(rustls::Error::AlertReceived(alert).to_string()));
             assert_eq!(explain_tls_error(&error).unwrap(), text);
             assert_eq!(own_certificate_was_out_of_date(&error), alert == AlertDescription::CertificateExpired);
+            assert_eq!(own_certificate_was_revoked(&error), alert == AlertDescription::CertificateRevoked);
         }
     }
 

@@ -1,33 +1,25 @@
 //! Files with private keys. Their mode is 0600, they are replaced completely or not at all, and they are refused if others can read them.
 
-use std::fs::{self, DirBuilder, File, OpenOptions};
-use std::io::{self, Read as _, Write as _};
-use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _, PermissionsExt as _};
-use std::path::{Path, PathBuf};
+mod error;
+mod existing;
+#[cfg(not(unix))]
+mod portable;
+#[cfg(unix)]
+mod unix;
+
+use std::fs::{self, File, Metadata};
+use std::io::{self, Read as _};
+use std::path::Path;
 
 use zeroize::Zeroizing;
 
-/// The largest PEM file that is read. A key or a short chain is much smaller.
-pub const FILE_MAX_BYTES: u64 = 64 * 1024;
-
-#[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum KeyFileError {
-    #[error("{}: no such file; create it, or correct the path in the configuration", path.display())]
-    Missing { path: PathBuf },
-    #[error("{}: cannot be read: {source}; check its owner and mode", path.display())]
-    Read { path: PathBuf, source: io::Error },
-    #[error("{0}: mode {mode:03o} gives other users access to this private key; run `chmod 600 {0}`, and replace the key if it was exposed", path.display())]
-    Exposed { path: PathBuf, mode: u32 },
-    #[error("{}: not a regular file; expected a PEM file", path.display())]
-    NotAFile { path: PathBuf },
-    #[error("{}: larger than {FILE_MAX_BYTES} bytes; expected a PEM file", path.display())]
-    TooLarge { path: PathBuf },
-    #[error("{}: already exists and was not changed; remove it, or choose another path", path.display())]
-    Exists { path: PathBuf },
-    #[error("{}: cannot be written: {source}; check the folder's owner, mode and free space", path.display())]
-    Write { path: PathBuf, source: io::Error },
-}
+pub use self::error::{FILE_MAX_BYTES, KeyFileError};
+pub use self::existing::ExistingFile;
+use self::existing::{PRIVATE_MODE, PUBLIC_MODE, fill, folder_of, temporary_name};
+#[cfg(not(unix))]
+use self::portable as system;
+#[cfg(unix)]
+use self::unix as system;
 
 /// Reads a private file. Checks the mode of the opened file, so that the file cannot be replaced between the check and the read.
 ///
@@ -50,17 +42,13 @@ pub fn read_public(path: &Path) -> Result<Vec<u8>, KeyFileError> {
 }
 
 fn read_into(path: &Path, is_private: bool, bytes: &mut Vec<u8>) -> Result<(), KeyFileError> {
-    let failed = |source: io::Error| match source.kind() {
-        io::ErrorKind::NotFound => KeyFileError::Missing { path: path.to_owned() },
-        _ => KeyFileError::Read { path: path.to_owned(), source },
-    };
+    let failed = |source| KeyFileError::reading(path, source);
     let file = File::open(path).map_err(failed)?;
     let metadata = file.metadata().map_err(failed)?;
     if !metadata.is_file() {
         return Err(KeyFileError::NotAFile { path: path.to_owned() });
     }
-    let mode = metadata.permissions().mode() & 0o777;
-    if is_private && mode & 0o077 != 0 {
+    if is_private && let Some(mode) = system::exposing_mode(&metadata) {
         return Err(KeyFileError::Exposed { path: path.to_owned(), mode });
     }
     // Reserves the memory at once. A vector that grows would leave copies of the key in memory.
@@ -73,12 +61,12 @@ fn read_into(path: &Path, is_private: bool, bytes: &mut Vec<u8>) -> Result<(), K
 }
 
 /// Writes a private file with mode 0600 and syncs it to disk. A missing folder is created with mode 0700. An existing file is replaced
-/// only with `force`, and then completely.
+/// only with `force`, and then completely. It keeps its owner, and its mode as far as that keeps it private.
 ///
 /// # Errors
 /// The file exists, or cannot be written.
 pub fn write_private(path: &Path, bytes: &[u8], force: bool) -> Result<(), KeyFileError> {
-    write(path, bytes, 0o600, force)
+    write(path, bytes, PRIVATE_MODE, force)
 }
 
 /// Writes a public file, such as a certificate, in the same way.
@@ -86,7 +74,7 @@ pub fn write_private(path: &Path, bytes: &[u8], force: bool) -> Result<(), KeyFi
 /// # Errors
 /// The file exists, or cannot be written.
 pub fn write_public(path: &Path, bytes: &[u8], force: bool) -> Result<(), KeyFileError> {
-    write(path, bytes, 0o644, force)
+    write(path, bytes, PUBLIC_MODE, force)
 }
 
 fn write(path: &Path, bytes: &[u8], mode: u32, force: bool) -> Result<(), KeyFileError> {
@@ -94,36 +82,34 @@ fn write(path: &Path, bytes: &[u8], mode: u32, force: bool) -> Result<(), KeyFil
         io::ErrorKind::AlreadyExists => KeyFileError::Exists { path: path.to_owned() },
         _ => KeyFileError::Write { path: path.to_owned(), source },
     };
-    let folder = match path.parent() {
-        Some(folder) if !folder.as_os_str().is_empty() => folder,
-        _ => Path::new("."),
-    };
-    DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(failed)?;
+    let folder = folder_of(path);
+    system::create_folder(folder).map_err(failed)?;
     if force {
-        let mut name = path.file_name().unwrap_or_default().to_owned();
-        name.push(".new");
-        let fresh = path.with_file_name(name);
+        let former = fs::symlink_metadata(path).ok().filter(Metadata::is_file);
+        let fresh = path.with_file_name(temporary_name(path));
         // It was left by a run that was interrupted.
         let _ = fs::remove_file(&fresh);
-        create(&fresh, bytes, mode).and_then(|()| fs::rename(&fresh, path)).map_err(failed)?;
+        create(&fresh, bytes, mode, former.as_ref()).and_then(|()| fs::rename(&fresh, path)).map_err(failed)?;
     } else {
-        create(path, bytes, mode).map_err(failed)?;
+        create(path, bytes, mode, None).map_err(failed)?;
     }
-    File::open(folder).and_then(|folder| folder.sync_all()).map_err(failed)
+    system::sync_folder(folder).map_err(failed)
 }
 
 /// Creates a new file (`O_EXCL`), and deletes it if it cannot be written.
-fn create(path: &Path, bytes: &[u8], mode: u32) -> io::Result<()> {
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(mode).open(path)?;
-    let filled = file.write_all(bytes).and_then(|()| file.sync_all());
+fn create(path: &Path, bytes: &[u8], mode: u32, former: Option<&Metadata>) -> io::Result<()> {
+    let file = system::create(path, if former.is_some() { PRIVATE_MODE } else { mode })?;
+    let filled = fill(file, bytes, mode, former);
     if filled.is_err() {
         let _ = fs::remove_file(path);
     }
     filled
 }
 
-#[cfg(test)]
+#[cfg(all(test, unix))]
 mod tests {
+    use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown, lchown, symlink};
+
     use super::*;
 
     #[test]
@@ -153,6 +139,70 @@ mod tests {
         write_private(&path, b"second", true).unwrap();
         assert_eq!(read_private(&path).unwrap().as_slice(), b"second");
         assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 1);
+    }
+
+    /// Another user than the one who runs the test, if that is root.
+    fn other_user() -> Option<u32> {
+        rustix::process::geteuid().is_root().then_some(4242)
+    }
+
+    #[test]
+    fn a_replaced_file_keeps_its_owner_and_mode_but_a_key_is_never_exposed() {
+        let dir = tempfile::tempdir().unwrap();
+        let (key, certificate) = (dir.path().join("node.key"), dir.path().join("node.pem"));
+        let by_force = || {
+            write_private(&key, b"new key", true).unwrap();
+            write_public(&certificate, b"new certificate", true).unwrap();
+        };
+        let together = || {
+            let files = [ExistingFile::open_private(&key).unwrap(), ExistingFile::open(&certificate).unwrap()];
+            ExistingFile::replace_together(&[(&files[0], b"new key"), (&files[1], b"new certificate")]).unwrap();
+        };
+        for replace in [&by_force as &dyn Fn(), &together] {
+            for path in [&key, &certificate] {
+                fs::write(path, "old").unwrap();
+                fs::set_permissions(path, fs::Permissions::from_mode(0o640)).unwrap();
+                chown(path, other_user(), other_user()).unwrap();
+            }
+            let before = fs::metadata(&key).unwrap();
+            replace();
+            for (path, mode, text) in [(&key, 0o600, "new key"), (&certificate, 0o640, "new certificate")] {
+                let after = fs::metadata(path).unwrap();
+                assert_eq!((after.uid(), after.gid(), after.mode() & 0o777), (before.uid(), before.gid(), mode));
+                assert_eq!(fs::read_to_string(path).unwrap(), text);
+            }
+            assert_eq!(fs::read_dir(dir.path()).unwrap().count(), 2);
+        }
+    }
+
+    #[test]
+    fn if_one_file_cannot_be_written_none_is_replaced() {
+        let dir = tempfile::tempdir().unwrap();
+        let paths = ["node.key", "node.pem"].map(|name| dir.path().join(name));
+        for path in &paths {
+            write_private(path, b"old", false).unwrap();
+        }
+        fs::create_dir(dir.path().join("node.pem.new")).unwrap();
+        let files = paths.each_ref().map(|path| ExistingFile::open(path).unwrap());
+        let refused = ExistingFile::replace_together(&[(&files[0], b"new"), (&files[1], b"new")]);
+        assert!(matches!(refused, Err(KeyFileError::Write { .. })));
+        assert_eq!(paths.map(|path| fs::read_to_string(path).unwrap()), ["old", "old"]);
+        assert!(!dir.path().join("node.key.new").exists());
+    }
+
+    #[test]
+    fn links_of_other_users_are_not_followed() {
+        let dir = tempfile::tempdir().unwrap();
+        let at = |name: &str| dir.path().join(name);
+        write_private(&at("real/node.key"), b"key", false).unwrap();
+        symlink("real/node.key", at("node.key")).unwrap();
+        symlink("real", at("keys")).unwrap();
+        assert!(matches!(ExistingFile::open(&at("node.key")), Err(KeyFileError::Link { .. })));
+        assert_eq!(ExistingFile::open(&at("keys/node.key")).unwrap().read().unwrap(), b"key");
+        if other_user().is_some() {
+            lchown(at("keys"), other_user(), None).unwrap();
+            assert!(matches!(ExistingFile::open(&at("keys/node.key")), Err(KeyFileError::Link { .. })));
+        }
     }
 
     #[test]

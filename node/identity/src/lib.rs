@@ -14,6 +14,7 @@ pub mod anchors;
 mod bounded;
 mod causes;
 pub mod certificate;
+mod chain;
 mod connect_error;
 pub mod connector;
 pub mod credentials;
@@ -22,10 +23,13 @@ mod explain;
 mod first_failure;
 mod handshake;
 pub mod key_file;
+pub mod passphrase;
 pub mod peer;
 pub mod pki;
 mod provider;
+mod proxy;
 mod refusal;
+pub mod revocation;
 pub mod shared;
 pub mod signing_key;
 pub mod tls;
@@ -38,15 +42,19 @@ pub use acceptor::{Acceptor, AcceptorLimits, Connection, ConnectionPermit, Refus
 pub use anchors::{InvalidTrust, MemberAnchors, SharedTrust, TrustStore};
 pub use bounded::Bounded;
 pub use causes::{causes, root_cause, with_causes};
+pub use chain::ChainError;
 pub use connector::{ConnectError, ConnectorLimits, MemberConnector};
 pub use credentials::{Credentials, CredentialsError};
 pub use dns::{DnsCredentials, DnsName};
 pub use explain::{
-    explain_tls_error, far_certificate_has_expired, own_certificate_was_out_of_date, refused_certificate,
+    explain_tls_error, far_certificate_has_expired, own_certificate_was_out_of_date, own_certificate_was_revoked,
+    refused_certificate,
 };
 pub use first_failure::FirstFailure;
+pub use passphrase::Passphrase;
 pub use peer::Peer;
 pub use pki::{Authority, Issued, PkiError};
+pub use proxy::{InvalidProxy, Proxy, ProxyProblem};
 pub use refusal::RefusedCertificate;
 pub use shared::{SharedCredentials, SharedDnsCredentials};
 pub use signing_key::{SigningKeyError, SigningKeyFile};

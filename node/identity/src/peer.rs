@@ -1,10 +1,13 @@
 //! The identity of the other side of a connection.
 
+use std::sync::Arc;
+
 use comity_core::{MemberId, Role, SpiffeId, Timestamp};
 
 use crate::anchors::TrustStore;
 use crate::certificate::Leaf;
 use crate::refusal::RefusedCertificate;
+use crate::revocation::ids::CertificateId;
 
 /// An authenticated peer.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -15,23 +18,31 @@ pub struct Peer {
     /// The end of the certificate's validity. The connection must end by then.
     pub not_after: Timestamp,
     pub certificate_sha256: [u8; 32],
+    /// Its certificate and the intermediates. The connection must end if one of them is revoked.
+    pub chain: Arc<[CertificateId]>,
 }
 
 impl Peer {
-    /// Reads the identity from a certificate that was verified in the handshake. This verifies nothing: [`crate::MemberVerifier`] does.
-    ///
-    /// # Errors
-    /// It is not a valid leaf, or its trust domain has left the roster in the meantime.
-    pub fn from_certificate(der: &[u8], trust: &TrustStore) -> Result<Self, RefusedCertificate> {
-        Self::from_leaf(Leaf::from_der(der)?, trust)
-    }
-
-    pub(crate) fn from_leaf(leaf: Leaf, trust: &TrustStore) -> Result<Self, RefusedCertificate> {
+    /// The identity in a verified chain, unless it is revoked.
+    pub(crate) fn from_leaf(
+        leaf: Leaf,
+        chain: Vec<CertificateId>,
+        trust: &TrustStore,
+    ) -> Result<Self, RefusedCertificate> {
         let trust_domain = leaf.id.trust_domain();
         let member = trust
             .member_of(trust_domain)
             .ok_or_else(|| RefusedCertificate::UnknownTrustDomain { trust_domain: trust_domain.clone() })?;
-        Ok(Self { member, id: leaf.id, not_after: leaf.not_after, certificate_sha256: leaf.sha256 })
+        if trust.revocations().revokes(member, &chain) {
+            return Err(RefusedCertificate::Revoked);
+        }
+        Ok(Self {
+            member,
+            id: leaf.id,
+            not_after: leaf.not_after,
+            certificate_sha256: leaf.sha256,
+            chain: chain.into(),
+        })
     }
 
     /// Checks on each request whether the peer would still be accepted, because a connection can last longer than the certificate and the
@@ -39,7 +50,7 @@ impl Peer {
     /// are refused then.
     ///
     /// # Errors
-    /// The certificate has expired, or its trust domain has left the roster or belongs to another member now.
+    /// The certificate has expired or is revoked, or its trust domain has left the roster or belongs to another member now.
     pub fn check_again(&self, trust: &TrustStore, now: Timestamp) -> Result<(), RefusedCertificate> {
         if self.not_after < now {
             return Err(RefusedCertificate::Expired { not_after: self.not_after });
@@ -47,7 +58,15 @@ impl Peer {
         if trust.member_of(self.id.trust_domain()) != Some(self.member) {
             return Err(RefusedCertificate::UnknownTrustDomain { trust_domain: self.id.trust_domain().clone() });
         }
+        if trust.revocations().revokes(self.member, &self.chain) {
+            return Err(RefusedCertificate::Revoked);
+        }
         Ok(())
+    }
+
+    /// Resolves as soon as its certificate is revoked.
+    pub fn until_revoked(&self, trust: &TrustStore) -> impl Future<Output = ()> + Send + use<> {
+        trust.revocations().clone().until_revoked(self.member, Arc::clone(&self.chain))
     }
 
     pub fn role(&self) -> Role {

@@ -4,13 +4,19 @@
 //! a SPIFFE URI without a path (X509-SVID, section 4.2) and its member as the organisation. So a folder with `ca.pem` and `ca.key` says
 //! whose it is.
 
-use std::path::{Path, PathBuf};
+mod error;
+mod info;
+mod issued;
+mod profile;
+mod request;
+
+use std::path::Path;
 use std::time::Duration;
 
 use comity_core::{MemberId, Role, SpiffeId, Timestamp, TrustDomain};
 use rcgen::{
-    BasicConstraints, CertificateParams, DistinguishedName, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair,
-    KeyUsagePurpose, PKCS_ECDSA_P256_SHA256, PublicKeyData as _, SanType, SerialNumber,
+    BasicConstraints, CertificateParams, DistinguishedName, DnType, IsCa, Issuer, KeyPair, KeyUsagePurpose,
+    PKCS_ECDSA_P256_SHA256, PublicKeyData as _, SanType, SerialNumber, SubjectPublicKeyInfo,
 };
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
@@ -21,7 +27,13 @@ use crate::anchors::MemberAnchors;
 use crate::certificate;
 use crate::dns::DnsName;
 use crate::key_file::{self, KeyFileError};
+use crate::passphrase::{self, Passphrase};
 
+pub use self::error::{MAX_DNS_NAMES, PkiError};
+pub use self::info::CertificateInfo;
+pub use self::issued::{Issued, IssuedPaths};
+pub use self::profile::file_stem;
+pub use self::request::{ReceivedRequest, Request};
 pub use crate::key_file::{write_private, write_public};
 
 /// The default validity of an authority. Two of them overlap while one replaces the other.
@@ -33,16 +45,10 @@ pub const PERSON_VALID_DAYS: u32 = 7;
 /// A certificate is valid from this long before it was made, because clocks differ.
 pub const BACKDATE_SECONDS: u64 = 300;
 
-/// The most DNS names of one certificate.
-pub const MAX_DNS_NAMES: usize = 16;
-
 /// The authority's certificate in its folder.
 pub const AUTHORITY_CERTIFICATE_FILE: &str = "ca.pem";
 /// The authority's private key in its folder.
 pub const AUTHORITY_KEY_FILE: &str = "ca.key";
-
-/// The names of files for a certificate with DNS names begin with this. No role has this name.
-const SERVER_FILES: &str = "server";
 
 pub const fn days(days: u32) -> Duration {
     Duration::from_secs(days as u64 * 86_400)
@@ -56,32 +62,6 @@ pub const fn default_validity(role: Role) -> Duration {
     }
 }
 
-/// Why a certificate was not made, or an authority not read.
-#[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum PkiError {
-    #[error(transparent)]
-    File(#[from] KeyFileError),
-    #[error("{0}; choose another name")]
-    Name(#[from] comity_core::spiffe::InvalidSpiffeId),
-    #[error("expected 1 to {max} DNS names", max = MAX_DNS_NAMES)]
-    DnsNames,
-    #[error("validity: expected at least one second, ending before the year 9999")]
-    Validity,
-    #[error(
-        "the certificate would outlive its authority, which expires at {authority_ends}: choose fewer days, or create a new authority"
-    )]
-    OutlivesAuthority { authority_ends: Timestamp },
-    #[error("{}: not a member's authority: expected a CA certificate that names its member and trust domain", path.display())]
-    NotAnAuthority { path: PathBuf },
-    #[error("{}: not the private key of the ca.pem beside it; restore the two files together", path.display())]
-    Key { path: PathBuf },
-    #[error("the system gave no random bytes: {0}; check the kernel's random source")]
-    Random(#[from] getrandom::Error),
-    #[error("the certificate could not be made: {0}; this is a bug, please report it")]
-    Generate(#[from] rcgen::Error),
-}
-
 /// A member's certificate authority with its private key.
 pub struct Authority {
     member: MemberId,
@@ -90,6 +70,7 @@ pub struct Authority {
     certificate_der: CertificateDer<'static>,
     not_after: Timestamp,
     issuer: Issuer<'static, KeyPair>,
+    passphrase: Option<Passphrase>,
 }
 
 impl Authority {
@@ -121,6 +102,7 @@ impl Authority {
             certificate_der: certificate.der().clone(),
             not_after: after(now, days(valid_days))?,
             issuer: Issuer::new(params, key),
+            passphrase: None,
         })
     }
 
@@ -129,7 +111,23 @@ impl Authority {
     /// # Errors
     /// A file is missing or open to others, the certificate is not an authority's, or the key does not belong to it.
     pub fn load(folder: &Path) -> Result<Self, PkiError> {
-        let path = folder.join(AUTHORITY_CERTIFICATE_FILE);
+        Self::load_with(folder, None)
+    }
+
+    /// Reads an authority whose key may be encrypted. [`Self::save`] uses the passphrase again.
+    ///
+    /// # Errors
+    /// As [`Self::load`]. Or the passphrase is wrong.
+    pub fn load_with(folder: &Path, passphrase: Option<&Passphrase>) -> Result<Self, PkiError> {
+        Self::load_files(&folder.join(AUTHORITY_CERTIFICATE_FILE), passphrase)
+    }
+
+    /// The same for a certificate of any name, such as a former authority's. Its key is beside it, and ends in `.key`.
+    ///
+    /// # Errors
+    /// As [`Self::load_with`].
+    pub fn load_files(certificate: &Path, passphrase: Option<&Passphrase>) -> Result<Self, PkiError> {
+        let path = certificate.to_owned();
         let not_an_authority = || PkiError::NotAnAuthority { path: path.clone() };
         let pem = String::from_utf8(key_file::read_public(&path)?).map_err(|_| not_an_authority())?;
         let der = CertificateDer::from_pem_slice(pem.as_bytes()).map_err(|_| not_an_authority())?;
@@ -144,9 +142,9 @@ impl Authority {
         let trust_domain = trust_domain.filter(|_| certificate.is_ca()).ok_or_else(not_an_authority)?;
         let (_, not_after) = certificate::validity(&certificate).map_err(|_| not_an_authority())?;
 
-        let key_path = folder.join(AUTHORITY_KEY_FILE);
+        let key_path = path.with_extension("key");
         let wrong_key = || PkiError::Key { path: key_path.clone() };
-        let key_pem = key_file::read_private(&key_path)?;
+        let key_pem = passphrase::read_key(&key_path, passphrase)?;
         let key_pem = std::str::from_utf8(&key_pem).map_err(|_| wrong_key())?;
         let key = KeyPair::from_pem(key_pem).map_err(|_| wrong_key())?;
         if key.subject_public_key_info() != certificate.public_key().raw {
@@ -154,7 +152,15 @@ impl Authority {
         }
         let issuer = Issuer::from_ca_cert_der(&der, key)?;
         let certificate_der = der.clone();
-        Ok(Self { member, trust_domain, certificate_pem: pem, certificate_der, not_after, issuer })
+        Ok(Self {
+            member,
+            trust_domain,
+            certificate_pem: pem,
+            certificate_der,
+            not_after,
+            issuer,
+            passphrase: passphrase.cloned(),
+        })
     }
 
     /// Writes `ca.pem` (public) and `ca.key` (mode 0600). The key is written first, so that a certificate always has its key.
@@ -166,7 +172,9 @@ impl Authority {
         if !force && certificate.exists() {
             return Err(KeyFileError::Exists { path: certificate }.into());
         }
-        write_private(&folder.join(AUTHORITY_KEY_FILE), self.key_pem().as_bytes(), force)?;
+        let key = folder.join(AUTHORITY_KEY_FILE);
+        let contents = passphrase::file_contents(&key, self.key_pem().as_bytes(), self.passphrase.as_ref())?;
+        write_private(&key, &contents, force)?;
         write_public(&certificate, self.certificate_pem.as_bytes(), force)?;
         Ok(())
     }
@@ -176,10 +184,8 @@ impl Authority {
     /// # Errors
     /// The name is invalid, the certificate would be valid for longer than its authority, or there are no random bytes.
     pub fn issue(&self, role: Role, name: &str, now: Timestamp, valid: Duration) -> Result<Issued, PkiError> {
-        // According to SPIFFE's X509-SVID, 4.4, a leaf that has usages must have both. Its id says what it is for.
-        let usages = vec![ExtendedKeyUsagePurpose::ClientAuth, ExtendedKeyUsagePurpose::ServerAuth];
         let id = SpiffeId::new(self.trust_domain.clone(), role, name)?;
-        self.sign(id, &[], role.as_str(), usages, now, valid)
+        self.with_new_key(id, &[], now, valid)
     }
 
     /// Issues a certificate with DNS names beside the SPIFFE id, only for the server's side. A node shows it to standard gRPC clients.
@@ -194,45 +200,51 @@ impl Authority {
         now: Timestamp,
         valid: Duration,
     ) -> Result<Issued, PkiError> {
-        if !(1..=MAX_DNS_NAMES).contains(&dns.len()) {
+        if dns.is_empty() {
             return Err(PkiError::DnsNames);
         }
         let id = SpiffeId::new(self.trust_domain.clone(), Role::Node, name)?;
-        self.sign(id, dns, SERVER_FILES, vec![ExtendedKeyUsagePurpose::ServerAuth], now, valid)
+        self.with_new_key(id, dns, now, valid)
     }
 
-    fn sign(
+    fn with_new_key(&self, id: SpiffeId, dns: &[DnsName], now: Timestamp, valid: Duration) -> Result<Issued, PkiError> {
+        let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
+        let chain_pem = self.certify(&id, dns, &key.subject_public_key_info(), now, valid)?;
+        let (file_stem, key_pem) = (file_stem(&id, dns), Zeroizing::new(key.serialize_pem()));
+        Ok(Issued { id, not_after: after(now, valid)?, chain_pem, key_pem, file_stem })
+    }
+
+    /// Makes a certificate in PEM for a key that its holder made. `public_key` is a SubjectPublicKeyInfo in DER.
+    ///
+    /// # Errors
+    /// As [`Self::issue`]. Or TLS cannot use the key, or the DNS names are too many or not for a node.
+    pub fn certify(
         &self,
-        id: SpiffeId,
+        id: &SpiffeId,
         dns: &[DnsName],
-        kind: &'static str,
-        usages: Vec<ExtendedKeyUsagePurpose>,
+        public_key: &[u8],
         now: Timestamp,
         valid: Duration,
-    ) -> Result<Issued, PkiError> {
-        let not_after = after(now, valid)?;
-        if not_after.as_seconds() > self.not_after.as_seconds() {
+    ) -> Result<String, PkiError> {
+        if after(now, valid)?.as_seconds() > self.not_after.as_seconds() {
             return Err(PkiError::OutlivesAuthority { authority_ends: self.not_after });
         }
-        let mut params = CertificateParams::default();
-        params.distinguished_name = DistinguishedName::new();
-        params.distinguished_name.push(DnType::OrganizationName, self.member.as_str());
-        params.distinguished_name.push(DnType::CommonName, format!("{kind} {}", id.name()));
-        params.subject_alt_names = vec![SanType::URI(id.to_string().try_into()?)];
-        for name in dns {
-            params.subject_alt_names.push(SanType::DnsName(name.as_str().try_into()?));
-        }
-        params.is_ca = IsCa::ExplicitNoCa;
-        params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
-        params.extended_key_usages = usages;
+        let key = SubjectPublicKeyInfo::from_der(public_key).map_err(|_| PkiError::UnusableKey)?;
+        let mut params = profile::parameters(self.member, id, dns)?;
         params.use_authority_key_identifier_extension = true;
         params.serial_number = Some(serial_number()?);
         set_validity(&mut params, now, valid)?;
-        let key = KeyPair::generate_for(&PKCS_ECDSA_P256_SHA256)?;
-        let certificate = params.signed_by(&key, &self.issuer)?;
-        let file_stem = format!("{kind}-{}", id.name());
-        let key_pem = Zeroizing::new(key.serialize_pem());
-        Ok(Issued { id, not_after, chain_pem: certificate.pem(), key_pem, file_stem })
+        Ok(params.signed_by(&key, self.issuer())?.pem())
+    }
+
+    /// Sets the passphrase with which [`Self::save`] encrypts the key.
+    #[must_use]
+    pub fn with_passphrase(self, passphrase: Option<Passphrase>) -> Self {
+        Self { passphrase, ..self }
+    }
+
+    pub(crate) fn issuer(&self) -> &Issuer<'static, KeyPair> {
+        &self.issuer
     }
 
     pub fn member(&self) -> MemberId {
@@ -275,56 +287,6 @@ impl std::fmt::Debug for Authority {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let mut debug = f.debug_struct("Authority");
         debug.field("member", &self.member).field("trust_domain", &self.trust_domain).finish_non_exhaustive()
-    }
-}
-
-/// A new certificate with its private key.
-pub struct Issued {
-    pub id: SpiffeId,
-    /// The end of its validity.
-    pub not_after: Timestamp,
-    /// The certificate in PEM, without the root.
-    pub chain_pem: String,
-    /// The private key in PKCS#8 PEM. It is overwritten in memory when it is dropped.
-    pub key_pem: Zeroizing<String>,
-    /// The name of its files: `ROLE-NAME`, or `server-NAME` if it has DNS names, so that neither replaces the other.
-    pub file_stem: String,
-}
-
-/// The files that [`Issued::save`] wrote.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct IssuedPaths {
-    /// Such as `ROLE-NAME.pem`.
-    pub chain: PathBuf,
-    /// Such as `ROLE-NAME.key`.
-    pub key: PathBuf,
-}
-
-impl Issued {
-    /// Writes the certificate (`.pem`) and the key (`.key`, mode 0600) into a folder. Their names begin with [`Self::file_stem`].
-    ///
-    /// # Errors
-    /// One of the files exists and `force` is false, or the folder cannot be written.
-    pub fn save(&self, folder: &Path, force: bool) -> Result<IssuedPaths, KeyFileError> {
-        let stem = &self.file_stem;
-        let paths = IssuedPaths { chain: folder.join(format!("{stem}.pem")), key: folder.join(format!("{stem}.key")) };
-        if !force && paths.chain.exists() {
-            return Err(KeyFileError::Exists { path: paths.chain });
-        }
-        write_private(&paths.key, self.key_pem.as_bytes(), force)?;
-        write_public(&paths.chain, self.chain_pem.as_bytes(), force)?;
-        Ok(paths)
-    }
-
-    /// The leaf certificate in DER.
-    pub fn leaf_der(&self) -> Option<Vec<u8>> {
-        CertificateDer::from_pem_slice(self.chain_pem.as_bytes()).ok().map(|der| der.to_vec())
-    }
-}
-
-impl std::fmt::Debug for Issued {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Issued").field("id", &self.id).field("not_after", &self.not_after).finish_non_exhaustive()
     }
 }
 

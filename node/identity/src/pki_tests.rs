@@ -79,3 +79,57 @@ fn a_recipient_can_have_an_authority() {
     authority("OPCW", "opcw.comity.example").save(dir.path(), false).unwrap();
     assert_eq!(Authority::load(dir.path()).unwrap().member().as_str(), "OPCW");
 }
+
+#[test]
+fn an_encrypted_authority_stays_encrypted_when_it_is_saved_again() {
+    let dir = tempfile::tempdir().unwrap();
+    let (first, second) = (dir.path().join("first"), dir.path().join("second"));
+    let passphrase = Passphrase::new("correct horse").danger_with_little_work();
+    authority("FR", "fr.comity.example").with_passphrase(Some(passphrase.clone())).save(&first, false).unwrap();
+    Authority::load_with(&first, Some(&passphrase)).unwrap().save(&second, false).unwrap();
+    assert!(matches!(Authority::load(&second), Err(PkiError::File(KeyFileError::Encrypted { .. }))));
+}
+
+#[test]
+fn nothing_but_the_key_is_taken_from_a_request() {
+    let fr = authority("FR", "fr.comity.example");
+    let id: SpiffeId = "spiffe://fr.comity.example/operator/desk-1".parse().unwrap();
+    for algorithm in [&PKCS_ECDSA_P256_SHA256, &rcgen::PKCS_ECDSA_P384_SHA384, &rcgen::PKCS_ED25519] {
+        let key = KeyPair::generate_for(algorithm).unwrap();
+        let mut asked = CertificateParams::new(["node.fr.example".to_owned()]).unwrap();
+        asked.subject_alt_names.push(SanType::URI("spiffe://fr.comity.example/approver/desk-2".try_into().unwrap()));
+        asked.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+        let pem = asked.serialize_request(&key).unwrap().pem().unwrap();
+        let request = ReceivedRequest::from_pem(pem.as_bytes()).unwrap();
+        assert_eq!(request.asks_for.unwrap().role(), Role::Approver);
+        let signed = fr.certify(&id, &[], &request.public_key, now(), days(7)).unwrap();
+        let credentials = crate::Credentials::from_pem(signed.as_bytes(), key.serialize_pem().as_bytes()).unwrap();
+        assert_eq!(credentials.id(), &id);
+        let info = CertificateInfo::from_pem(signed.as_bytes()).unwrap();
+        assert!(info.is_issued_by(fr.certificate_pem()));
+        assert!(!info.is_issued_by(authority("FR", "fr.comity.example").certificate_pem()));
+    }
+}
+
+#[test]
+fn a_request_must_be_signed_by_its_own_key() {
+    /// Names one key, and signs with another.
+    struct Mixed(KeyPair, KeyPair);
+    impl rcgen::PublicKeyData for Mixed {
+        fn der_bytes(&self) -> &[u8] {
+            self.0.public_key_raw()
+        }
+        fn algorithm(&self) -> &'static rcgen::SignatureAlgorithm {
+            &PKCS_ECDSA_P256_SHA256
+        }
+    }
+    impl rcgen::SigningKey for Mixed {
+        fn sign(&self, message: &[u8]) -> Result<Vec<u8>, rcgen::Error> {
+            rcgen::SigningKey::sign(&self.1, message)
+        }
+    }
+    let key = Mixed(KeyPair::generate().unwrap(), KeyPair::generate().unwrap());
+    let pem = CertificateParams::default().serialize_request(&key).unwrap().pem().unwrap();
+    assert!(matches!(ReceivedRequest::from_pem(pem.as_bytes()), Err(PkiError::RequestSignature)));
+    assert!(matches!(ReceivedRequest::from_pem(&pem.as_bytes()[..100]), Err(PkiError::NotARequest)));
+}

@@ -49,6 +49,10 @@ pub enum RefusedCertificate {
     Chain(#[source] webpki::Error),
     #[error("the certificate expired at {not_after}: issue a new one, or check this clock")]
     Expired { not_after: Timestamp },
+    #[error(
+        "the certificate, or the intermediate that issued it, was revoked: its holder needs a new one, with a new key"
+    )]
+    Revoked,
     #[error("the certificate is not valid before {not_before}: check the clocks on both sides")]
     NotYetValid { not_before: Timestamp },
     #[error("{id} belongs to {actual}, and only {expected} is admitted here: check the address and the certificate")]
@@ -76,6 +80,7 @@ impl RefusedCertificate {
             Self::RootNotValid { .. } => "certificate_root_not_valid",
             Self::Chain(_) => "certificate_chain",
             Self::Expired { .. } => "certificate_expired",
+            Self::Revoked => "certificate_revoked",
             Self::NotYetValid { .. } => "certificate_not_yet_valid",
             Self::WrongMember { .. } => "certificate_wrong_member",
             Self::WrongRole { .. } => "certificate_wrong_role",

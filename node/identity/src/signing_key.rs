@@ -9,6 +9,7 @@ use ed25519_dalek::{SigningKey, VerifyingKey};
 use zeroize::Zeroizing;
 
 use crate::key_file::{self, KeyFileError};
+use crate::passphrase::{self, Passphrase};
 
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
@@ -42,7 +43,15 @@ impl SigningKeyFile {
     /// # Errors
     /// The file is missing, open to others, or has no Ed25519 key.
     pub fn load(path: &Path) -> Result<Self, SigningKeyError> {
-        let pem = key_file::read_private(path)?;
+        Self::load_with(path, None)
+    }
+
+    /// Reads a key that may be encrypted, as a recovery key can be.
+    ///
+    /// # Errors
+    /// As [`Self::load`]. Or the passphrase is wrong.
+    pub fn load_with(path: &Path, passphrase: Option<&Passphrase>) -> Result<Self, SigningKeyError> {
+        let pem = passphrase::read_key(path, passphrase)?;
         let key = std::str::from_utf8(&pem).ok().and_then(|pem| SigningKey::from_pkcs8_pem(pem).ok());
         key.map(|key| Self { key }).ok_or_else(|| SigningKeyError::NotAKey { path: path.to_owned() })
     }
@@ -52,8 +61,16 @@ impl SigningKeyFile {
     /// # Errors
     /// The file exists and `force` is false, or it cannot be written.
     pub fn save(&self, path: &Path, force: bool) -> Result<(), SigningKeyError> {
+        self.save_with(path, None, force)
+    }
+
+    /// The same, encrypted if there is a passphrase.
+    ///
+    /// # Errors
+    /// As [`Self::save`].
+    pub fn save_with(&self, path: &Path, passphrase: Option<&Passphrase>, force: bool) -> Result<(), SigningKeyError> {
         let pem = self.key.to_pkcs8_pem(LineEnding::LF).map_err(|_| SigningKeyError::Encode)?;
-        key_file::write_private(path, pem.as_bytes(), force)?;
+        key_file::write_private(path, &passphrase::file_contents(path, pem.as_bytes(), passphrase)?, force)?;
         Ok(())
     }
 

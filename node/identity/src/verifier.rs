@@ -8,7 +8,8 @@ use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, Server
 use rustls::crypto::{CryptoProvider, WebPkiSupportedAlgorithms, verify_tls13_signature};
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{
-    CertificateError, DigitallySignedStruct, DistinguishedName, OtherError, PeerIncompatible, SignatureScheme,
+    CertificateError, CommonState, DigitallySignedStruct, DistinguishedName, OtherError, PeerIncompatible,
+    SignatureScheme,
 };
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
 use webpki::{EndEntityCert, KeyUsage};
@@ -17,7 +18,9 @@ use crate::anchors::SharedTrust;
 use crate::certificate::Leaf;
 use crate::handshake;
 use crate::peer::Peer;
+use crate::provider::crypto_provider;
 use crate::refusal::RefusedCertificate;
+use crate::revocation::ids::CertificateId;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ExpectedMembers {
@@ -120,10 +123,11 @@ impl MemberVerifier {
             Some(anchors) => anchors,
         };
         let end_entity = EndEntityCert::try_from(leaf_der).map_err(|_| RefusedCertificate::Malformed)?;
-        end_entity
+        let path = end_entity
             .verify_for_usage(self.algorithms.all, &anchors, intermediates, now, usage, None, None)
             .map_err(|error| explain_chain(error, &leaf))?;
-        let peer = Peer::from_leaf(leaf, &trust)?;
+        let chain = CertificateId::of_path(&path).ok_or(RefusedCertificate::Malformed)?;
+        let peer = Peer::from_leaf(leaf, chain, &trust)?;
         self.expectation.admits(&peer)?;
         Ok(peer)
     }
@@ -149,6 +153,26 @@ impl MemberVerifier {
     ) -> Result<HandshakeSignatureValid, rustls::Error> {
         verify_tls13_signature(message, certificate, signature, &self.algorithms)
     }
+}
+
+/// The client of a finished handshake. rustls keeps only the certificates that were sent, so the chain is built again.
+pub(crate) fn client_of(session: &CommonState, trust: &SharedTrust) -> Result<Peer, RefusedCertificate> {
+    peer_of(session, trust, KeyUsage::client_auth())
+}
+
+/// The server of a finished handshake.
+///
+/// # Errors
+/// It has been revoked, has expired or has left the roster since the handshake.
+pub fn server_of(session: &CommonState, trust: &SharedTrust) -> Result<Peer, RefusedCertificate> {
+    peer_of(session, trust, KeyUsage::server_auth())
+}
+
+fn peer_of(session: &CommonState, trust: &SharedTrust, usage: KeyUsage) -> Result<Peer, RefusedCertificate> {
+    let (leaf, intermediates) =
+        session.peer_certificates().and_then(<[_]>::split_first).ok_or(RefusedCertificate::Malformed)?;
+    let anybody = Expectation { members: ExpectedMembers::Any, roles: &Role::ALL };
+    MemberVerifier::new(trust.clone(), anybody, &crypto_provider()).check(leaf, intermediates, UnixTime::now(), usage)
 }
 
 fn explain_chain(error: webpki::Error, leaf: &Leaf) -> RefusedCertificate {
@@ -191,6 +215,8 @@ fn with_alert(refusal: RefusedCertificate, now: UnixTime) -> CertificateError {
         }
         // access_denied: "a valid certificate was received, but the sender decided not to proceed" (RFC 8446, 6.2)
         R::WrongMember { .. } | R::WrongRole { .. } => CertificateError::ApplicationVerificationFailure,
+        // certificate_revoked
+        R::Revoked => CertificateError::Revoked,
         // unsupported_certificate
         R::WrongPurpose => CertificateError::InvalidPurpose,
         // bad_certificate

@@ -7,7 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_core::{Role, Timestamp, sha256};
-use comity_identity::pki::{AUTHORITY_VALID_DAYS, Authority, days};
+use comity_identity::pki::{AUTHORITY_VALID_DAYS, Authority, CertificateInfo, days};
+use comity_identity::revocation::{Removals, RevocationStore, Serial};
 use comity_identity::tls::{crypto_provider, operator_config, server_config};
 use comity_identity::{
     Acceptor, AcceptorLimits, Bounded, Connection, ConnectorLimits, Credentials, DnsCredentials, Expectation, Issued,
@@ -235,7 +236,7 @@ async fn a_connection_ends_with_the_certificate_of_the_node_that_was_dialled() {
     let shown = Credentials::from_pem(issued.chain_pem.as_bytes(), issued.key_pem.as_bytes()).unwrap();
     let mut listener = federation.listen_as(&shown, Expectation::peers(), AcceptorLimits::default()).await;
     let (client, connection) = tokio::join!(dial(&federation, listener.address), listener.next());
-    let mut client = Bounded::new(client).unwrap();
+    let mut client = Bounded::new(client, &federation.trust).unwrap();
 
     // FR's side keeps the connection open, and says nothing.
     let ended = tokio::time::timeout(PATIENCE, client.read_u8()).await.unwrap().unwrap_err();
@@ -243,6 +244,34 @@ async fn a_connection_ends_with_the_certificate_of_the_node_that_was_dialled() {
     assert_eq!(refused_certificate(&ended), Some(&refusal));
     assert!(now() >= issued.not_after);
     drop(connection);
+}
+
+#[tokio::test]
+async fn a_revocation_ends_a_connection_to_that_node_and_refuses_new_ones_in_both_directions() {
+    let federation = Federation::new();
+    let issued = federation.fr.issue(Role::Node, "paris-1", now(), Duration::from_secs(3_600)).unwrap();
+    let shown = Credentials::from_pem(issued.chain_pem.as_bytes(), issued.key_pem.as_bytes()).unwrap();
+    let mut listener = federation.listen_as(&shown, Expectation::peers(), AcceptorLimits::default()).await;
+    let (client, connection) = tokio::join!(dial(&federation, listener.address), listener.next());
+    let mut client = Bounded::new(client, &federation.trust).unwrap();
+    let reading = tokio::spawn(async move { client.read_u8().await });
+
+    let data = tempfile::tempdir().unwrap();
+    let store = RevocationStore::open(data.path(), federation.trust.clone()).unwrap();
+    let serial = Serial::new(&CertificateInfo::from_pem(issued.chain_pem.as_bytes()).unwrap().serial);
+    let list = federation.fr.sign_revocation_list(&[serial].into(), None, now()).unwrap();
+    tokio::task::yield_now().await;
+    store.add(&list, None, Removals::Refused, now()).unwrap();
+    let ended = tokio::time::timeout(PATIENCE, reading).await.unwrap().unwrap().unwrap_err();
+    assert_eq!(refused_certificate(&ended), Some(&RefusedCertificate::Revoked));
+    drop(connection);
+    let refused = federation.de_node().connect(&listener.address.to_string()).await.unwrap_err();
+    assert_eq!(refused_certificate(&refused), Some(&RefusedCertificate::Revoked));
+
+    let mut other = federation.listen(AcceptorLimits::default()).await;
+    let error = client_error(federation.connector(&shown).connect(&other.address.to_string()).await).await;
+    assert_eq!(other.next_refusal().await, "certificate_revoked");
+    assert!(explain_tls_error(&error).unwrap().contains("revoked"));
 }
 
 #[tokio::test]

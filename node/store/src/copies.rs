@@ -1,6 +1,7 @@
 //! Copies of partners' records: for each record, the last version that its originator released to this member, with the proof of that.
 
 mod apply;
+pub(crate) mod unconfirmed;
 
 use std::collections::BTreeMap;
 
@@ -72,12 +73,26 @@ impl Copies {
         progress(&mut self.database.read().await?, from).await
     }
 
+    /// Notes that an originator has nothing more to send. Returns whether its copies were hidden until now, after a restore.
+    #[boxed]
+    pub async fn confirm(&self, origin: MemberId) -> Result<bool, StoreError> {
+        unconfirmed::confirm(&self.database, origin).await
+    }
+
+    /// The originators whose copies are hidden until [`Self::confirm`] is called.
+    #[boxed]
+    pub async fn unconfirmed_origins(&self) -> Result<Vec<MemberId>, StoreError> {
+        unconfirmed::origins(&mut self.database.read().await?).await
+    }
+
+    /// INVARIANT: this, [`Self::list`] and [`Self::counts`] leave out copies that are retained or unconfirmed.
     #[boxed]
     pub async fn get(&self, record: RecordId) -> Result<Option<StoredCopy>, StoreError> {
         self.one(record, false).await
     }
 
-    /// The copy of a record. Also returns a copy that the originator took back but that must be retained. Nobody may read the latter.
+    /// The copy of a record. Also returns one that is unconfirmed, or that the originator took back but that must be retained. Nobody
+    /// may read those.
     #[boxed]
     pub async fn get_or_retained(&self, record: RecordId) -> Result<Option<StoredCopy>, StoreError> {
         self.one(record, true).await
@@ -87,7 +102,7 @@ impl Copies {
         let row = query(
             "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope, p.received_at
              FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
-             WHERE c.record = $1 AND ($2 = 1 OR c.retained = 0)",
+             WHERE c.record = $1 AND ($2 = 1 OR (c.retained = 0 AND c.origin NOT IN (SELECT origin FROM copy_unconfirmed)))",
         )
         .bind(record.to_string())
         .bind(i64::from(and_retained))
@@ -108,7 +123,9 @@ impl Copies {
         let rows = query(
             "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope, p.received_at
              FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
-             WHERE c.position < $1 AND c.retained = 0 AND ($3 = '' OR c.kind = $3) ORDER BY c.position DESC LIMIT $2",
+             WHERE c.position < $1 AND c.retained = 0 AND ($3 = '' OR c.kind = $3)
+               AND c.origin NOT IN (SELECT origin FROM copy_unconfirmed)
+             ORDER BY c.position DESC LIMIT $2",
         )
         .bind(before(below))
         .bind(sql_limit(limit.min(LIST_MAX_ROWS)))
@@ -147,9 +164,12 @@ impl Copies {
     /// The number of copies of each originator's records.
     #[boxed]
     pub async fn counts(&self) -> Result<BTreeMap<MemberId, u64>, StoreError> {
-        let rows = query("SELECT origin, COUNT(*) AS n FROM copy WHERE retained = 0 GROUP BY origin")
-            .fetch_all(&mut self.database.read().await?)
-            .await?;
+        let rows = query(
+            "SELECT origin, COUNT(*) AS n FROM copy
+             WHERE retained = 0 AND origin NOT IN (SELECT origin FROM copy_unconfirmed) GROUP BY origin",
+        )
+        .fetch_all(&mut self.database.read().await?)
+        .await?;
         rows.iter().map(|row| Ok((columns::parsed(row, "origin")?, columns::count(row, "n")?))).collect()
     }
 }

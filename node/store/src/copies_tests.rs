@@ -126,3 +126,30 @@ async fn a_retraction_deletes_the_copy_and_a_page_without_copies() {
     let rest = test.store.copies().list(None, Some(listed[0].position), 10).await.unwrap();
     assert_eq!(rest.len(), 1);
 }
+
+#[tokio::test]
+async fn a_restored_store_has_a_loss_to_declare_and_hides_copies_until_their_originator_confirms() {
+    let (test, de) = (TestStore::new().await, member("DE"));
+    test.store.copies().apply_page(page_of(&[(1, 1, "One"), (2, 2, "Two")])).await.unwrap();
+    assert!(!test.store.copies().confirm(de).await.unwrap());
+    let file = test.erasures().with_file_name(crate::RESTORED_FILE);
+    std::fs::write(&file, "").unwrap();
+    // A second start changes nothing.
+    let test = test.reopen().await.reopen().await;
+    assert!(!file.exists());
+    assert_eq!(test.store.access_log().undeclared_losses().len(), 1);
+
+    let copies = test.store.copies();
+    assert_eq!(copies.get(record("DE", 1)).await.unwrap(), None);
+    assert_eq!(copies.list(None, None, 10).await.unwrap(), []);
+    assert!(copies.counts().await.unwrap().is_empty());
+    assert!(copies.get_or_retained(record("DE", 1)).await.unwrap().is_some(), "a recall needs its marking");
+    copies.apply_page(retractions(&[(3, 2)])).await.unwrap();
+    assert!(!copies.confirm(member("CA")).await.unwrap());
+    assert_eq!(copies.unconfirmed_origins().await.unwrap(), [de]);
+
+    assert!(copies.confirm(de).await.unwrap());
+    let shown: Vec<RecordId> = copies.list(None, None, 10).await.unwrap().iter().map(|copy| copy.record).collect();
+    assert_eq!(shown, [record("DE", 1)]);
+    assert!(copies.unconfirmed_origins().await.unwrap().is_empty());
+}

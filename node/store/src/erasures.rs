@@ -70,12 +70,8 @@ impl Erasures {
         let text = self.text()?;
         // A shorter file is not the same file, so nothing in it counts as new.
         let since = usize::try_from(known).ok().and_then(|known| text.get(known..)).unwrap_or_default();
-        let parse = |line: &str| -> Option<TakenBack> {
-            let (record, version) = line.split_once(' ')?;
-            Some((record.parse().ok()?, version.parse().ok()?))
-        };
-        *self.known() = text.lines().filter_map(parse).collect();
-        Ok((since.lines().filter_map(parse).collect(), text.len() as u64))
+        *self.known() = text.lines().filter_map(parse_taken_back).collect();
+        Ok((since.lines().filter_map(parse_taken_back).collect(), text.len() as u64))
     }
 
     fn text(&self) -> Result<String, OpenError> {
@@ -85,6 +81,16 @@ impl Erasures {
             Err(source) => Err(OpenError::File { path: self.path.clone(), source }),
         }
     }
+}
+
+fn parse_taken_back(line: &str) -> Option<TakenBack> {
+    let (record, version) = line.split_once(' ')?;
+    Some((record.parse().ok()?, version.parse().ok()?))
+}
+
+/// The record that a line of the file names. `None` for an incomplete line.
+pub(crate) fn record_in(line: &str) -> Option<RecordId> {
+    line.parse().ok().or_else(|| Some(parse_taken_back(line)?.0))
 }
 
 fn append(path: &Path, line: &str) -> io::Result<u64> {

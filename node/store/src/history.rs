@@ -97,6 +97,13 @@ impl History {
         Ok(())
     }
 
+    /// Notes that the store comes from a backup, which lacks whatever was written later. Call this after [`Self::open`].
+    pub(crate) fn note_restored(&self) {
+        if let Some(state) = self.state().as_mut().filter(|state| state.undeclared.is_empty()) {
+            state.undeclared.push(LostWrites { reached: state.seen.log, kept: state.seen.log.size });
+        }
+    }
+
     /// INVARIANT: the losses are in the first transaction that gets a number. So a store with a high enough number knows what it lacks.
     pub(crate) async fn store_undeclared(&self, connection: &mut Connection) -> Result<(), StoreError> {
         let undeclared = self.undeclared();

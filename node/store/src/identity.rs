@@ -12,7 +12,7 @@ use crate::seal::{KeyFile, KeyFileError, Sealer, StoreKey};
 use crate::sql::query;
 
 /// The owner of the key that is used only to check the store's key.
-const KEY_CHECK: &str = "store";
+pub(crate) const KEY_CHECK: &str = "store";
 
 /// Refuses a store that belongs to another member or federation. A new store is accepted.
 pub(crate) async fn check(connection: &mut Connection, member: MemberId, federation: Hex32) -> Result<(), OpenError> {

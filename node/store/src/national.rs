@@ -12,7 +12,7 @@ use crate::access_log::AccessLog;
 use crate::answered::AnsweredCalls;
 use crate::approvals::Approvals;
 use crate::boxed::boxed;
-use crate::copies::Copies;
+use crate::copies::{Copies, unconfirmed};
 use crate::database::Database;
 use crate::erasures::Erasures;
 use crate::error::StoreError;
@@ -29,6 +29,7 @@ use crate::party_groups::PartyGroups;
 use crate::policies::Policies;
 use crate::recalls::{Recalls, ReceivedRecalls, received};
 use crate::records::Records;
+use crate::restored::RestoredFile;
 use crate::seal::{KeyFile, Sealer};
 use crate::space::Space;
 use crate::witness::Witness;
@@ -281,7 +282,12 @@ async fn prepare(
     let sealer = identity::keys(&mut database.writer().await?, key_file).await?;
     let access_log = AccessLog::open(database.clone()).await?;
     let lease = Arc::clone(database.lease());
+    let restored = RestoredFile::beside(&last_write)?;
     lease.history().open(&mut database.writer().await?, last_write, access_log.position()).await?;
+    let is_restored = restored.is_some();
+    if is_restored {
+        lease.history().note_restored();
+    }
     let (claiming, destroyed) = (sealer.clone(), erasures.read()?);
     let known = taken_back::known(&mut database.writer().await?).await?;
     let (taken_back, length) = erasures.taken_back_since(known)?;
@@ -289,6 +295,9 @@ async fn prepare(
         .write(move |connection| {
             Box::pin(async move {
                 lease.history().store_undeclared(connection).await?;
+                if is_restored {
+                    unconfirmed::hide_all(connection).await?;
+                }
                 identity::claim(connection, member, federation, &claiming).await?;
                 // INVARIANT: destroyed records are deleted before anybody reads, whichever backup the database comes from.
                 for record in destroyed {
@@ -301,6 +310,9 @@ async fn prepare(
             })
         })
         .await?;
+    if let Some(file) = restored {
+        file.remove().await?;
+    }
     if again > 0 {
         tracing::warn!(
             records = again,

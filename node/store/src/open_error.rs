@@ -56,6 +56,33 @@ pub enum OpenError {
     NewerSchema { found: i64, known: i64 },
     #[error("the store's schema could not be brought up to date")]
     Schema(#[source] sqlx::migrate::MigrateError),
+    #[error(
+        "national store {path} must be copied before its migration, which needs {needed_mb} MB on its disk, and {free_mb} MB are free: make \
+         room and start the node again"
+    )]
+    NoRoomToMigrate { path: PathBuf, needed_mb: u64, free_mb: u64 },
+    #[error(
+        "the national store could not be copied to {path} before its migration, and is unchanged: see whether its disk is full or broken, \
+         and start the node again"
+    )]
+    MigrationCopy { path: PathBuf, source: std::io::Error },
+    #[error(
+        "the migration of the national store has stopped: remove the cause, such as a full disk, and start the node again, which continues \
+         it. {copy} is the store as it was before"
+    )]
+    MigrationFailed { copy: PathBuf, source: Box<OpenError> },
+    #[error(
+        "the national store is not sound after its migration: {problem}. {copy} is the store as it was before: delete the store's -wal and \
+         -shm files, move the copy into the store's place, and start the node again. If you have replaced the store on purpose, delete the copy"
+    )]
+    MigrationUnsound { copy: PathBuf, problem: String },
+    #[error("national store {path} was never used: start the node first")]
+    Unused { path: PathBuf },
+    #[error(
+        "national store {path} stays busy, because another program has a transaction open or the node is being upgraded: end that program or \
+         wait, and try again"
+    )]
+    Busy { path: PathBuf },
     #[error(transparent)]
     AccessLog(#[from] AccessLogError),
     #[error(transparent)]

@@ -3,10 +3,18 @@
 use sqlx::migrate::{MigrateError, Migration, MigrationType, Migrator};
 use sqlx::{AssertSqlSafe, SqlSafeStr as _};
 
+use crate::boxed::boxed;
+use crate::columns;
 use crate::database::{Connection, Dialect};
 use crate::error::StoreError;
+use crate::migration_copy::MigrationCopy;
 use crate::open_error::OpenError;
-use crate::sql::Raw;
+use crate::sql::{Raw, query};
+
+/// The number of the last migration.
+pub const SCHEMA_VERSION: i64 = 12;
+
+const VERSION: &str = "SELECT CAST(COALESCE(MAX(version), 0) AS TEXT) AS version FROM _sqlx_migrations";
 
 fn migrations(dialect: Dialect) -> Vec<Migration> {
     let step = |version, name: &'static str, sql: &'static str| {
@@ -25,6 +33,7 @@ fn migrations(dialect: Dialect) -> Vec<Migration> {
         step(9, "document versions", include_str!("../migrations/0009_document_versions.sql")),
         step(10, "approval items", include_str!("../migrations/0010_approval_items.sql")),
         step(11, "party groups", include_str!("../migrations/0011_party_groups.sql")),
+        step(12, "unconfirmed copies", include_str!("../migrations/0012_unconfirmed_copies.sql")),
     ]
 }
 
@@ -37,13 +46,73 @@ fn in_dialect(sql: &str, dialect: Dialect) -> String {
     sql.replace(" BYTES", bytes).replace(" ROWID PRIMARY KEY", row_number).replace(") CLUSTERED;", clustered)
 }
 
-/// Brings the schema up to date, each migration in a transaction of its own.
+/// The number of the last migration that the store has had. 0 for a new store.
+pub(crate) async fn version(connection: &mut Connection) -> Result<i64, StoreError> {
+    let table = match connection.dialect() {
+        Dialect::Sqlite => "SELECT 1 FROM sqlite_master WHERE name = '_sqlx_migrations'",
+        Dialect::Postgres => "SELECT 1 WHERE to_regclass('_sqlx_migrations') IS NOT NULL",
+    };
+    if query(table).fetch_all(connection).await?.is_empty() {
+        return Ok(0);
+    }
+    columns::parsed(&query(VERSION).fetch_one(connection).await?, "version")
+}
+
+/// Brings the schema up to date, each migration in a transaction of its own. A SQLite file is copied first, and the copy is deleted when
+/// the result is checked. After a crash, this continues.
 ///
 /// # Errors
-/// The store was written by a newer comity or by a preview, or a migration failed.
+/// The store was written by a newer comity or by a preview, the disk has no room for the copy, or a migration failed.
+#[boxed]
 pub(crate) async fn migrate(connection: &mut Connection) -> Result<(), OpenError> {
-    let migrator = Migrator::with_migrations(migrations(connection.dialect()));
-    let known = migrator.iter().map(|step| step.version).max().unwrap_or(0);
+    let found = version(connection).await?;
+    let is_older = (1..SCHEMA_VERSION).contains(&found);
+    if connection.dialect() == Dialect::Postgres {
+        if is_older {
+            tracing::info!(
+                "migrating the national store: the node makes no copy of a PostgreSQL database, so only the server's backup leads back"
+            );
+        }
+        return apply(connection, SCHEMA_VERSION).await;
+    }
+    let copy = MigrationCopy::of(connection).await?;
+    // INVARIANT: the copy is not deleted if it is all that is left. systemd may start the node after somebody has moved the store away.
+    if found == 0 && copy.exists() {
+        return Err(OpenError::MigrationUnsound { copy: copy.path(), problem: "it is empty".to_owned() });
+    }
+    // A copy of an older version is from an interrupted migration. One of this version is out of date if the older program ran again.
+    let is_resumed =
+        copy.exists() && copy.text(VERSION, "version").await.is_ok_and(|it| it.parse().is_ok_and(|it: i64| it < found));
+    if is_older && !is_resumed {
+        copy.make(connection).await?;
+    }
+    let has_copy = is_older || is_resumed;
+    if let Err(error) = apply(connection, SCHEMA_VERSION).await {
+        if is_resumed || (is_older && version(connection).await.ok() != Some(found)) {
+            return Err(match error {
+                OpenError::NewerSchema { .. } => error,
+                _ => OpenError::MigrationFailed { copy: copy.path(), source: Box::new(error) },
+            });
+        }
+        if has_copy {
+            // The store is as it was.
+            copy.remove().await?;
+        }
+        return Err(error);
+    }
+    if has_copy {
+        if let Some(problem) = copy.problem_of(connection).await? {
+            return Err(OpenError::MigrationUnsound { copy: copy.path(), problem });
+        }
+        tracing::info!(schema = SCHEMA_VERSION, "the national store is migrated and checked: deleting its copy");
+    }
+    copy.remove().await
+}
+
+/// Applies the migrations up to `known`.
+async fn apply(connection: &mut Connection, known: i64) -> Result<(), OpenError> {
+    let steps = migrations(connection.dialect()).into_iter().filter(|step| step.version <= known);
+    let migrator = Migrator::with_migrations(steps.collect());
     let migrated = match connection.raw() {
         Raw::Sqlite(connection) => migrator.run_direct(None, connection, false).await,
         Raw::Postgres(session) => {
@@ -57,3 +126,7 @@ pub(crate) async fn migrate(connection: &mut Connection) -> Result<(), OpenError
         other => OpenError::Schema(other),
     })
 }
+
+#[cfg(test)]
+#[path = "schema_tests.rs"]
+mod tests;

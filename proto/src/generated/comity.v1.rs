@@ -7594,11 +7594,572 @@ pub mod import_service_server {
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct SubmitRevocationListRequest {
+    /// A CRL of at most 1 MiB in DER. Or in PEM, together with the certificates of any intermediates between it and the member's root.
+    #[prost(bytes = "vec", tag = "1")]
+    pub list: ::prost::alloc::vec::Vec<u8>,
+    /// Accept it even if it leaves out certificates that are revoked now.
+    #[prost(bool, tag = "2")]
+    pub allow_removals: bool,
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SubmitRevocationListResponse {
+    /// More than one only if several members have the same root.
+    #[prost(message, repeated, tag = "1")]
+    pub lists: ::prost::alloc::vec::Vec<RevocationListInfo>,
+    /// False if it was in force before.
+    #[prost(bool, tag = "2")]
+    pub is_new: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRevocationListRequest {
+    #[prost(string, tag = "1")]
+    pub member: ::prost::alloc::string::String,
+    /// See RevocationListVersion.
+    #[prost(bytes = "vec", tag = "2")]
+    pub issuer: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRevocationListResponse {
+    /// The list, and the certificates from its signer to the root. Empty if this node has none.
+    #[prost(string, tag = "1")]
+    pub pem: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRevocationStatusRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RevocationStatus {
+    /// At most 24 for each member.
+    #[prost(message, repeated, tag = "1")]
+    pub lists: ::prost::alloc::vec::Vec<RevocationListInfo>,
+    /// The partners whose nodes have reported that they have all of these lists.
+    #[prost(string, repeated, tag = "2")]
+    pub confirmed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The partners whose nodes have not reported that yet.
+    #[prost(string, repeated, tag = "3")]
+    pub unconfirmed: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The partners whose nodes are too old to enforce revocations.
+    #[prost(string, repeated, tag = "4")]
+    pub cannot_enforce: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevocationListInfo {
+    #[prost(message, optional, tag = "1")]
+    pub version: ::core::option::Option<RevocationListVersion>,
+    /// How many certificates it revokes.
+    #[prost(uint64, tag = "2")]
+    pub revoked: u64,
+    #[prost(message, optional, tag = "3")]
+    pub make_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The list's nextUpdate. It stays in force after that time.
+    #[prost(message, optional, tag = "4")]
+    pub next_due_time: ::core::option::Option<::prost_types::Timestamp>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevocationListVersion {
+    #[prost(string, tag = "1")]
+    pub member: ::prost::alloc::string::String,
+    /// The authority that signed it: SHA-256 of the SHA-256 of its subject and that of its SubjectPublicKeyInfo, each without its DER header.
+    #[prost(bytes = "vec", tag = "2")]
+    pub issuer: ::prost::alloc::vec::Vec<u8>,
+    /// The root that the signer leads to, in the same form.
+    #[prost(bytes = "vec", tag = "3")]
+    pub root: ::prost::alloc::vec::Vec<u8>,
+    /// The CRL number, in decimal.
+    #[prost(string, tag = "4")]
+    pub number: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod revocation_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Certificate revocation lists (X.509 CRLs) of all members. Operator port.
+    #[derive(Debug, Clone)]
+    pub struct RevocationServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl RevocationServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> RevocationServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> RevocationServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            RevocationServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Puts a list of any member in force at this node. Other nodes fetch it from here. Its signature is its authority, so it needs no approval.
+        pub async fn submit_revocation_list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SubmitRevocationListRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SubmitRevocationListResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RevocationService/SubmitRevocationList",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new(
+                        "comity.v1.RevocationService",
+                        "SubmitRevocationList",
+                    ),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The list of one authority that is in force at this node.
+        pub async fn get_revocation_list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetRevocationListRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetRevocationListResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RevocationService/GetRevocationList",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.RevocationService", "GetRevocationList"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The lists in force at this node, and which partners have them.
+        pub async fn get_revocation_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetRevocationStatusRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RevocationStatus>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RevocationService/GetRevocationStatus",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.RevocationService", "GetRevocationStatus"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod revocation_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with RevocationServiceServer.
+    #[async_trait]
+    pub trait RevocationService: std::marker::Send + std::marker::Sync + 'static {
+        /// Puts a list of any member in force at this node. Other nodes fetch it from here. Its signature is its authority, so it needs no approval.
+        async fn submit_revocation_list(
+            &self,
+            request: tonic::Request<super::SubmitRevocationListRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SubmitRevocationListResponse>,
+            tonic::Status,
+        >;
+        /// The list of one authority that is in force at this node.
+        async fn get_revocation_list(
+            &self,
+            request: tonic::Request<super::GetRevocationListRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetRevocationListResponse>,
+            tonic::Status,
+        >;
+        /// The lists in force at this node, and which partners have them.
+        async fn get_revocation_status(
+            &self,
+            request: tonic::Request<super::GetRevocationStatusRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::RevocationStatus>,
+            tonic::Status,
+        >;
+    }
+    /// Certificate revocation lists (X.509 CRLs) of all members. Operator port.
+    #[derive(Debug)]
+    pub struct RevocationServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> RevocationServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for RevocationServiceServer<T>
+    where
+        T: RevocationService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/comity.v1.RevocationService/SubmitRevocationList" => {
+                    #[allow(non_camel_case_types)]
+                    struct SubmitRevocationListSvc<T: RevocationService>(pub Arc<T>);
+                    impl<
+                        T: RevocationService,
+                    > tonic::server::UnaryService<super::SubmitRevocationListRequest>
+                    for SubmitRevocationListSvc<T> {
+                        type Response = super::SubmitRevocationListResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SubmitRevocationListRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RevocationService>::submit_revocation_list(
+                                        &inner,
+                                        request,
+                                    )
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SubmitRevocationListSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RevocationService/GetRevocationList" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetRevocationListSvc<T: RevocationService>(pub Arc<T>);
+                    impl<
+                        T: RevocationService,
+                    > tonic::server::UnaryService<super::GetRevocationListRequest>
+                    for GetRevocationListSvc<T> {
+                        type Response = super::GetRevocationListResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetRevocationListRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RevocationService>::get_revocation_list(
+                                        &inner,
+                                        request,
+                                    )
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetRevocationListSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RevocationService/GetRevocationStatus" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetRevocationStatusSvc<T: RevocationService>(pub Arc<T>);
+                    impl<
+                        T: RevocationService,
+                    > tonic::server::UnaryService<super::GetRevocationStatusRequest>
+                    for GetRevocationStatusSvc<T> {
+                        type Response = super::RevocationStatus;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetRevocationStatusRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RevocationService>::get_revocation_status(
+                                        &inner,
+                                        request,
+                                    )
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetRevocationStatusSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for RevocationServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "comity.v1.RevocationService";
+    impl<T> tonic::server::NamedService for RevocationServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GreetRequest {
     #[prost(bytes = "vec", tag = "1")]
     pub federation: ::prost::alloc::vec::Vec<u8>,
+    /// The digest of the caller's revocation lists. Empty if it does not want to hear of others.
+    #[prost(bytes = "vec", tag = "2")]
+    pub revocations_digest: ::prost::alloc::vec::Vec<u8>,
 }
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct GreetResponse {
     /// The time at the answering node.
     #[prost(message, optional, tag = "1")]
@@ -7609,6 +8170,40 @@ pub struct GreetResponse {
     /// When the node's present certificate ends.
     #[prost(message, optional, tag = "3")]
     pub certificate_ends: ::core::option::Option<::prost_types::Timestamp>,
+    /// Unset if the node's version does not enforce revocations.
+    #[prost(message, optional, tag = "4")]
+    pub revocations: ::core::option::Option<RevocationSummary>,
+}
+/// The revocation lists that a node passes on.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RevocationSummary {
+    #[prost(bytes = "vec", tag = "1")]
+    pub digest: ::prost::alloc::vec::Vec<u8>,
+    /// Only if the request has another digest.
+    #[prost(message, repeated, tag = "2")]
+    pub lists: ::prost::alloc::vec::Vec<RevocationListVersion>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FetchRevocationListsRequest {
+    #[prost(bytes = "vec", tag = "1")]
+    pub federation: ::prost::alloc::vec::Vec<u8>,
+    /// Only member and issuer are read.
+    #[prost(message, repeated, tag = "2")]
+    pub lists: ::prost::alloc::vec::Vec<RevocationListVersion>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct FetchRevocationListsResponse {
+    /// As many as fit into 3 MiB.
+    #[prost(message, repeated, tag = "1")]
+    pub lists: ::prost::alloc::vec::Vec<RevocationListFile>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RevocationListFile {
+    #[prost(string, tag = "1")]
+    pub member: ::prost::alloc::string::String,
+    /// The list, and the certificates from its signer to the root.
+    #[prost(string, tag = "2")]
+    pub pem: ::prost::alloc::string::String,
 }
 /// The settings of the node, in milliseconds.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
@@ -7775,6 +8370,33 @@ pub mod line_service_client {
                 .insert(GrpcMethod::new("comity.v1.LineService", "Relay"));
             self.inner.streaming(req, path, codec).await
         }
+        /// Revocation lists that the answer to a greeting has named, and that the caller lacks.
+        pub async fn fetch_revocation_lists(
+            &mut self,
+            request: impl tonic::IntoRequest<super::FetchRevocationListsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FetchRevocationListsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.LineService/FetchRevocationLists",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(
+                    GrpcMethod::new("comity.v1.LineService", "FetchRevocationLists"),
+                );
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -7807,6 +8429,14 @@ pub mod line_service_server {
             &self,
             request: tonic::Request<tonic::Streaming<super::RelayRequest>>,
         ) -> std::result::Result<tonic::Response<Self::RelayStream>, tonic::Status>;
+        /// Revocation lists that the answer to a greeting has named, and that the caller lacks.
+        async fn fetch_revocation_lists(
+            &self,
+            request: tonic::Request<super::FetchRevocationListsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::FetchRevocationListsResponse>,
+            tonic::Status,
+        >;
     }
     /// The connections between members' nodes. Peer port, role node.
     #[derive(Debug)]
@@ -7972,6 +8602,52 @@ pub mod line_service_server {
                                 max_encoding_message_size,
                             );
                         let res = grpc.streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.LineService/FetchRevocationLists" => {
+                    #[allow(non_camel_case_types)]
+                    struct FetchRevocationListsSvc<T: LineService>(pub Arc<T>);
+                    impl<
+                        T: LineService,
+                    > tonic::server::UnaryService<super::FetchRevocationListsRequest>
+                    for FetchRevocationListsSvc<T> {
+                        type Response = super::FetchRevocationListsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::FetchRevocationListsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as LineService>::fetch_revocation_lists(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = FetchRevocationListsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
                         Ok(res)
                     };
                     Box::pin(fut)

@@ -142,6 +142,8 @@ fn how_to_install(program: &str) -> String {
         }
         "c++" => "g++",
         "etcd" => "etcd-server",
+        "nft" => "nftables",
+        "promtool" => "prometheus",
         "setpriv" => "util-linux",
         "xmllint" => "libxml2-utils",
         "xz" => "xz-utils",

@@ -177,7 +177,7 @@ impl Network {
 fn peer(member: MemberId) -> io::Result<Peer> {
     let id = format!("spiffe://{}/node/one", host(member)).parse().map_err(io::Error::other)?;
     let not_after = Timestamp::from_micros(4_102_444_800_000_000).ok_or(io::ErrorKind::InvalidData)?;
-    Ok(Peer { member, id, not_after, certificate_sha256: [0; 32] })
+    Ok(Peer { member, id, not_after, certificate_sha256: [0; 32], chain: Default::default() })
 }
 
 /// The name of a member's machine in the simulated network.

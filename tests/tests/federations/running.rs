@@ -25,7 +25,7 @@ const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 const BRISK: &str = "\n[exchange]\nbackoff_max_ms = 500\nreceipt_timeout_ms = 1000\n";
 const DAY: Duration = Duration::from_secs(86_400);
 
-fn folder(setup: &Setup, member: &str) -> PathBuf {
+pub(crate) fn folder(setup: &Setup, member: &str) -> PathBuf {
     setup.federation.host(member).unwrap().folder.clone()
 }
 
@@ -37,7 +37,7 @@ fn issue(setup: &Setup, member: &str, into: &Path, ends_after: Duration) {
     authority.issue(Role::Node, "node-1", Timestamp::from_jiff(begin), valid).unwrap().save(into, true).unwrap();
 }
 
-fn hash_of(folder: &Path) -> [u8; 32] {
+pub(crate) fn hash_of(folder: &Path) -> [u8; 32] {
     let [chain, key] = ["pem", "key"].map(|ending| folder.join(format!("node-node-1.{ending}")));
     Credentials::load(&chain, &key).unwrap().certificate_sha256()
 }
@@ -54,14 +54,14 @@ async fn shown(setup: &Setup, member: &str) -> [u8; 32] {
     sha256(&stream.get_ref().1.peer_certificates().unwrap()[0])
 }
 
-async fn until_shown(setup: &Setup, member: &str, wanted: [u8; 32]) {
+pub(crate) async fn until_shown(setup: &Setup, member: &str, wanted: [u8; 32]) {
     wait_until(&format!("the wanted certificate of {member}"), async || {
         if shown(setup, member).await == wanted { Ok(()) } else { Err(log(setup, member)) }
     })
     .await;
 }
 
-async fn until_logged(setup: &Setup, member: &str, words: &str) {
+pub(crate) async fn until_logged(setup: &Setup, member: &str, words: &str) {
     wait_until(&format!("`{words}` in the log of {member}"), async || {
         let log = log(setup, member);
         if log.contains(words) { Ok(()) } else { Err(log) }
@@ -74,7 +74,7 @@ fn log(setup: &Setup, member: &str) -> String {
 }
 
 /// Waits until a member's administrators are warned of this, in these words.
-async fn warned(setup: &Setup, member: &str, reason: &'static str, words: &[&str]) {
+pub(crate) async fn warned(setup: &Setup, member: &str, reason: &'static str, words: &[&str]) {
     let said = |status: &Value| {
         let warnings = status["warnings"].as_array().cloned().unwrap_or_default();
         let of_it = |it: &Value| {

@@ -73,9 +73,9 @@ async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
     fs::write(&config, &right).unwrap();
     setup.federation.start(PATIENCE).await.unwrap();
 
-    // The members agree on other keys. The node says that its own are not valid any more, and does not start with them
+    // The members agree on a key that is not on the node. The node says that its own is not valid any more, and does not start with it
     // again.
-    let dir = setup.federation.hosts[FR].folder.display().to_string();
+    let dir = elsewhere.display().to_string();
     setup.approved("FR", Admin, &["member", "rotate-keys", "--decision", "--dir", &dir]).await;
     let replaced = |status: &serde_json::Value| status["warnings"].to_string().contains("KEYS_REPLACED");
     let admin = setup.context("FR", Admin);
@@ -84,7 +84,7 @@ async fn wrong_keys_are_reported_by_the_check_and_at_the_start() {
     refused(&mut setup, "a former key", &["keys.decision", "fr/signing-decision.key"]).await;
     let files = fs::read_dir(&dir).unwrap().map(|file| file.unwrap().file_name().into_string().unwrap());
     let fresh = files.into_iter().find(|name| name.starts_with("signing-decision-")).unwrap();
-    fs::write(&config, right.replace("signing-decision.key", &fresh)).unwrap();
+    fs::rename(elsewhere.join(&fresh), config.with_file_name(&fresh)).unwrap();
     assert_eq!(checked(&config), None);
     setup.federation.start(PATIENCE).await.unwrap();
     setup.listed("FR", &["FR", "DE"], "ROE, Rita").await;

@@ -1,7 +1,7 @@
 //! A member that is already in the roster must join with the keys that the roster has. Other keys would need another
 //! ballot.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use comity_client::invitation::Invitation;
 use comity_client::read_row;
@@ -9,13 +9,14 @@ use comity_core::MemberId;
 use comity_core::genesis::RosterMember;
 use comity_core::roster::{MemberStatus, Standing};
 
-use super::files::CONFIG_FILE;
+use super::files::{CONFIG_FILE, Folders};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::pki::MEMBER_FILE;
 
 /// Refuses, before any file is made, if the roster has keys for this member and the folder has none.
-pub(super) fn ensure_here(invitation: &Invitation, member: MemberId, folder: &Path) -> Result<(), Failure> {
+pub(super) fn ensure_here(invitation: &Invitation, member: MemberId, folders: &Folders) -> Result<(), Failure> {
+    let folder = &folders.keys;
     let known = invitation.list.state.roster().get(member).filter(|standing| standing.status != MemberStatus::Expelled);
     let Some(known) = known.filter(|_| !folder.join(MEMBER_FILE).exists()) else { return Ok(()) };
     let message = format!(
@@ -24,6 +25,11 @@ pub(super) fn ensure_here(invitation: &Invitation, member: MemberId, folder: &Pa
         folder.display()
     );
     let failure = Failure::new(Exit::Conflict, message);
+    if folders.are_apart() {
+        return Err(failure.next(
+            "name the folder with its keys as --keys; if its node is lost:  comity-node setup --replace INVITE",
+        ));
+    }
     let Standing { row, .. } = known;
     Err(match find(row) {
         // A recipient may keep its keys in another folder than its node.

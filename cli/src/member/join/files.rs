@@ -1,4 +1,13 @@
-//! The names of the files in a new member's folder.
+//! The files of a new member, and its two folders.
+
+use std::path::{Path, PathBuf};
+
+use comity_client::invitation::Invitation;
+use comity_client::write_whole;
+
+use super::options::JoinOptions;
+use crate::failure::Failure;
+use crate::member::keys_folder;
 
 pub(super) const GENESIS_FILE: &str = "genesis.json";
 
@@ -7,3 +16,51 @@ pub(super) const LIST_FILE: &str = "list.json";
 pub(super) const CONFIG_FILE: &str = "node.toml";
 
 pub(super) const CONTEXTS_FILE: &str = "contexts.toml";
+
+pub(super) struct Folders {
+    pub(super) node: PathBuf,
+    /// The member's folder of keys. Without `--keys` it is the node's.
+    pub(super) keys: PathBuf,
+}
+
+impl Folders {
+    pub(super) fn of(options: &JoinOptions) -> Result<Self, Failure> {
+        let node = options.dir.clone().unwrap_or_else(|| PathBuf::from(options.member.to_lowercase()));
+        let Some(keys) = &options.keys else { return Ok(Self { keys: node.clone(), node }) };
+        let keys = keys_folder::of(keys, options.member);
+        if resolved(&keys).starts_with(resolved(&node)) {
+            let message = format!("--keys: {} must not be in the node's folder, {}", keys.display(), node.display());
+            return Err(Failure::usage(message).next("repeat this with another --keys or --dir"));
+        }
+        Ok(Self { node, keys })
+    }
+
+    pub(super) fn are_apart(&self) -> bool {
+        self.node != self.keys
+    }
+
+    /// The folder with a person's key and contexts file.
+    pub(super) fn of_person(&self, name: &str) -> PathBuf {
+        if self.are_apart() { crate::pki::person_folder(&self.keys, name) } else { self.node.clone() }
+    }
+}
+
+/// The absolute path, without links in the part that exists.
+fn resolved(path: &Path) -> PathBuf {
+    let path = std::path::absolute(path).unwrap_or_else(|_| path.to_owned());
+    let found =
+        path.ancestors().find_map(|above| Some(above.canonicalize().ok()?.join(path.strip_prefix(above).ok()?)));
+    found.unwrap_or(path)
+}
+
+pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
+    write_whole(path, bytes).map_err(|error| not_written(path, &error))
+}
+
+pub(super) fn write_list(invitation: &Invitation, path: &Path) -> Result<(), Failure> {
+    invitation.write_export(path).map_err(|error| not_written(path, &error))
+}
+
+pub(super) fn not_written(path: &Path, error: &std::io::Error) -> Failure {
+    Failure::error(format!("{}: cannot be written: {error}", path.display()))
+}

@@ -1,36 +1,53 @@
 //! The surviving authority and keys of a lost node that are still valid in the roster.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use comity_client::signing;
 use comity_core::KeyId;
 use comity_core::dsse::PublicKey;
 use comity_core::roster::Standing;
-use comity_identity::{Authority, SigningKeyFile, pki as authority};
+use comity_identity::{SigningKeyFile, key_file, pki as authority};
 
+use super::options::ReplaceNodeOptions;
 use crate::failure::Failure;
-use crate::pki::DECISION_KEY_FILE;
+use crate::member::keys_folder;
+use crate::pki::{self, DECISION_KEY_FILE};
+use crate::session::Session;
 
 #[derive(Default)]
 pub(super) struct LeftOver {
-    pub(super) authority: Option<Authority>,
+    /// The folder with the authority's files.
+    pub(super) authority: Option<PathBuf>,
     pub(super) decision: Option<SigningKeyFile>,
 }
 
 impl LeftOver {
     /// An unreadable file is an error. A key that is not valid in the roster is ignored.
-    pub(super) fn find(folder: Option<&Path>, standing: &Standing) -> Result<Self, Failure> {
-        let Some(folder) = folder else { return Ok(Self::default()) };
-        if !folder.is_dir() {
-            return Err(Failure::usage(format!("--keys {}: no such folder", folder.display()))
+    pub(super) fn find(
+        session: &mut Session<'_>,
+        options: &ReplaceNodeOptions,
+        standing: &Standing,
+    ) -> Result<Self, Failure> {
+        let Some(keys) = &options.keys else { return Ok(Self::default()) };
+        if !keys.is_dir() {
+            return Err(Failure::usage(format!("--keys {}: no such folder", keys.display()))
                 .next("omit --keys if all keys are lost"));
         }
-        let has_authority = folder.join(authority::AUTHORITY_KEY_FILE).exists()
-            && folder.join(authority::AUTHORITY_CERTIFICATE_FILE).exists();
-        let authority = if has_authority { Some(Authority::load(folder).map_err(Failure::error)?) } else { None };
-        let authority = authority
-            .filter(|found| standing.row.roots_pem.iter().any(|root| root.trim() == found.certificate_pem().trim()));
-        Ok(Self { authority, decision: decision_key(folder, standing)? })
+        let folder = keys_folder::of(keys, options.member);
+        let certificate = folder.join(authority::AUTHORITY_CERTIFICATE_FILE);
+        let is_in_roster = |pem: &str| standing.row.roots_pem.iter().any(|root| pem.contains(root.trim()));
+        let keeps_authority = if pki::has_own_pki(&folder) {
+            if options.new_keys {
+                session.output.note("warning: your PKI's root stays: have the old node's certificate revoked");
+            }
+            is_in_roster(&String::from_utf8_lossy(&key_file::read_public(&certificate).map_err(Failure::error)?))
+        } else {
+            let is_usable =
+                !options.new_keys && certificate.exists() && folder.join(authority::AUTHORITY_KEY_FILE).exists();
+            is_usable && is_in_roster(pki::open_authority(session, &folder, &options.passphrase)?.certificate_pem())
+        };
+        let decision = if options.new_keys { None } else { decision_key(&folder, standing)? };
+        Ok(Self { authority: keeps_authority.then_some(folder), decision })
     }
 }
 

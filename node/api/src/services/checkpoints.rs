@@ -79,6 +79,10 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
                 ));
             }
         }
+        // The member had another key at that position, or its new one is not loaded yet.
+        if !cosigner.has_key_of(&voters) {
+            return Ok(Response::new(behind()));
+        }
         let now = Timestamp::from_jiff(jiff::Timestamp::now());
         match cosigner.sign(heads, now).await {
             Ok(heads) => Ok(Response::new(v1::CosignResponse {

@@ -188,7 +188,7 @@ impl AccessLog {
     #[boxed]
     pub async fn access_checkpoint(&self) -> Result<SignedCheckpoint, AppError> {
         let origin = self.access_log_origin();
-        Ok(self.stored.checkpoint_now(&origin, &self.members.keys.node).await.map_err(InternalError::from)?)
+        Ok(self.stored.checkpoint_now(&origin, &self.members.keys().node).await.map_err(InternalError::from)?)
     }
 
     /// The checkpoint for an export: the newest that enough members cosigned. If there is none, or it does not include

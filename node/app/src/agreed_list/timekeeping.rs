@@ -48,7 +48,7 @@ impl AgreedList {
             time,
             supports: ListState::SUPPORTED_RULES,
         });
-        let envelope = command.sign(&self.members.keys.node).to_bytes();
+        let envelope = command.sign(&self.members.keys().node).to_bytes();
         match self.consensus.submit(Submission { envelope, public_text: None }).await.map_err(AppError::from) {
             Ok(_) | Err(AppError::Refused(Refusal::TooSoon { .. })) => Ok(()),
             Err(error) => Err(error),

@@ -136,7 +136,7 @@ impl Ballots {
     /// Refuses a command that is malformed or unknown to the rules version in force, before a second person is asked.
     pub(crate) fn ensure_form(&self, prepared: &Prepared) -> Result<(), AppError> {
         self.consensus.read(|list| list.ensure_rules_know(&prepared.command))?;
-        let envelope = prepared.envelope(&self.members.keys.decision, Vec::new()).to_bytes();
+        let envelope = prepared.envelope(&self.members.keys().decision, Vec::new()).to_bytes();
         let submission = Submission { envelope, public_text: prepared.text.clone() };
         match check_submission(self.members.genesis.federation(), &submission) {
             Ok(_) => Ok(()),
@@ -157,7 +157,7 @@ impl Ballots {
         }
         self.ensure_decision_key()?;
         self.agreed_list.make_time_current(&prepared.command).await?;
-        let envelope = prepared.envelope(&self.members.keys.decision, people).to_bytes();
+        let envelope = prepared.envelope(&self.members.keys().decision, people).to_bytes();
         let submission = Submission { envelope, public_text: prepared.text };
         match self.consensus.submit(submission).await.map_err(AppError::from) {
             Ok(Accepted { leaf, .. }) => Ok(leaf),
@@ -182,7 +182,7 @@ impl Ballots {
 
     /// After a rotation the node needs the new key before it can decide anything.
     pub(crate) fn ensure_decision_key(&self) -> Result<(), AppError> {
-        let held = KeyId::of(&self.members.keys.decision.verifying_key());
+        let held = KeyId::of(&self.members.keys().decision.verifying_key());
         let expected = self
             .members
             .roster(|roster| roster.get(self.members.member()).map(|own| KeyId::of(&own.row.decision_key.0)));
@@ -190,8 +190,8 @@ impl Ballots {
             Some(expected) if expected != held => Err(AppError::Precondition {
                 reason: Reason::KeyNotHere,
                 problem: format!(
-                    "this node holds decision key {held}, the roster names {expected}: an administrator puts that key in \
-                     place (keys.decision) and restarts the node"
+                    "this node holds decision key {held}, the roster names {expected}: an administrator puts its file beside \
+                     that of keys.decision, and the node loads it"
                 ),
             }),
             _ => Ok(()),

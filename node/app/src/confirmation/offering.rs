@@ -62,7 +62,7 @@ impl Confirmation {
         }
         let mut note = note.clone();
         if openings.is_empty() {
-            note.retain_log(&self.members.keys.node.verifying_key());
+            note.retain_log(&self.members.keys().node.verifying_key());
         }
         Ok(Offer { note, old_size, consistency, openings })
     }

@@ -30,11 +30,13 @@ impl Confirmation {
     #[boxed]
     pub async fn ask_declare_loss(&self, author: &SpiffeId, reason: String) -> Result<Asked, AppError> {
         check_reason(&reason)?;
+        if matches!(self.serving_state(), ServingState::Behind { .. }) {
+            self.ensure_enough_heard()?;
+            // A node that is behind by its own account may not have compared the last answers yet.
+            self.decide_serving_state().await?;
+        }
         let (lost, known_by) = match self.serving_state() {
-            ServingState::Behind { lost, known_by } => {
-                self.ensure_enough_heard()?;
-                (lost, known_by)
-            }
+            ServingState::Behind { lost, known_by } => (lost, known_by),
             // INVARIANT: declaring a loss never lets the node run with a restored `consensus.db`.
             ServingState::ConsensusRolledBack { .. } => return Err(consensus_restored()),
             ServingState::Waiting { .. } | ServingState::Serving => return Err(nothing_lost()),
@@ -140,7 +142,7 @@ impl Confirmation {
             reason,
             signature: String::new(),
         };
-        loss.sign(&self.members.keys.node);
+        loss.sign(&self.members.keys().node);
         let record = AccessRecord {
             who: Some(author.clone()),
             member: Some(self.members.member()),

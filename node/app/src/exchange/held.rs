@@ -59,7 +59,7 @@ impl Exchange {
             return Err(Violations::one("held", FieldProblem::NotAllowed.explained("was not asked for")).into());
         }
         let mut keys = self.members.node_keys_ever(self.members.member());
-        keys.push(self.members.keys.node.verifying_key());
+        keys.push(self.members.keys().node.verifying_key());
         let records = self.proven(partner, &held, &keys);
         if !records.is_empty() {
             let touched = records.keys().map(|record| Touched {

@@ -33,6 +33,9 @@ impl Exchange {
         {
             warnings.push(Warning::StoreRestored { at: restored.at });
         }
+        if self.policies.may_count_records(person) {
+            warnings.extend(self.unconfirmed_copies().await?);
+        }
         let restored = self.restored().await?;
         for row in self.members.partners() {
             let partner = row.member;
@@ -60,6 +63,16 @@ impl Exchange {
         }
         warnings.extend(self.holdings_of_inactive_parties().await?);
         Ok(warnings)
+    }
+
+    /// A warning if copies are hidden after a restore. Suspended and expelled parties cannot confirm theirs, so they are named only
+    /// while the loss is recent.
+    async fn unconfirmed_copies(&self) -> Result<Option<Warning>, AppError> {
+        let mut partners = self.store.copies().unconfirmed_origins().await.map_err(InternalError::Store)?;
+        if !partners.is_empty() && self.restored_lately().await?.is_none() {
+            partners.retain(|partner| self.members.exchanges_with(*partner));
+        }
+        Ok((!partners.is_empty()).then_some(Warning::CopiesUnconfirmed { partners }))
     }
 
     /// A warning if changes wait for a partner that has confirmed nothing for longer than a receipt may take.

@@ -37,6 +37,17 @@ impl Exchange {
         Ok(self.store.copies().progress(partner).await.map_err(InternalError::Store)?)
     }
 
+    /// Notes that a partner has nothing more to send, and so confirms the copies that a restored store has of it. A failure is only
+    /// logged, because the partner says so again within seconds.
+    #[boxed]
+    pub async fn confirm_copies(&self, partner: MemberId) {
+        match self.store.copies().confirm(partner).await {
+            Ok(true) => tracing::info!(%partner, "the partner has confirmed the restored copies of its records"),
+            Ok(false) => {}
+            Err(error) => tracing::debug!(%partner, %error, "the partner's confirmation of copies was not stored"),
+        }
+    }
+
     /// The copies of a partner's records after `after` and up to number `up_to`, with proofs of their release. Also
     /// returns the next position if there are more. Only for that partner, after it lost its store.
     ///
@@ -142,7 +153,7 @@ impl Exchange {
             last_number,
             received_at: fresh::now(),
         };
-        Ok(sign_receipt(&receipt, &self.members.keys.node).to_bytes())
+        Ok(sign_receipt(&receipt, &self.members.keys().node).to_bytes())
     }
 
     /// Refuses what this node must not hold, whoever sends it.

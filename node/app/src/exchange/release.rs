@@ -240,7 +240,7 @@ impl Exchange {
             root: merkle::root_of(items.iter().map(SealedItem::leaf)),
             released_at: fresh::now(),
         };
-        let envelope = sign_page(&statement, &self.members.keys.node).to_bytes();
+        let envelope = sign_page(&statement, &self.members.keys().node).to_bytes();
         let given = self.store.outbox().released_at(partner, last_number).await.map_err(InternalError::Store)?;
         let next_cursor = self.cursors.seal(partner, last_number, given);
         let sent = SentPage { last_number, root: statement.root };

@@ -116,7 +116,7 @@ impl Recalls {
             backup_days: self.backup_days,
             answered_at: fresh::now(),
         };
-        Ok(sign_answer(&statement, &self.members.keys.node).to_bytes())
+        Ok(sign_answer(&statement, &self.members.keys().node).to_bytes())
     }
 
     async fn record_step(

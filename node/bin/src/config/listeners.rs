@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use comity_consensus::FARTHEST_ROUND_TRIP_MS;
+use comity_identity::{InvalidProxy, Proxy};
 use serde::Deserialize;
 
 use super::error::Problem;
@@ -41,6 +42,15 @@ pub struct Listen {
     /// The operator port alone: a certificate with DNS names, for standard gRPC clients.
     #[serde(default)]
     pub dns: Option<Tls>,
+    /// Only `[peer]`: the HTTP proxy for connections to partners, `http://[USER@]HOST:PORT`.
+    #[serde(default)]
+    pub proxy: Option<String>,
+    /// The password of that user: the first line of a file with mode 0600.
+    #[serde(default)]
+    pub proxy_password_file: Option<PathBuf>,
+    /// Hosts that are reached directly, and domains with a dot before them.
+    #[serde(default)]
+    pub proxy_exceptions: Vec<String>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -69,6 +79,32 @@ impl Listen {
                     .into(),
             )),
         }
+    }
+
+    /// The proxy of a configuration that was checked.
+    pub fn proxy_without_password(&self) -> Option<Proxy> {
+        Proxy::parse(self.proxy.as_ref()?, &self.proxy_exceptions).ok()
+    }
+
+    pub(super) fn has_proxy_settings(&self) -> bool {
+        self.proxy.is_some() || self.proxy_password_file.is_some() || !self.proxy_exceptions.is_empty()
+    }
+
+    pub(super) fn check_proxy(&self) -> Result<(), Problem> {
+        let Some(url) = &self.proxy else {
+            let problem = "is missing, and proxy_password_file or proxy_exceptions is set: add it, or leave them out";
+            return if self.has_proxy_settings() { Err(("peer.proxy", problem.into())) } else { Ok(()) };
+        };
+        let proxy = Proxy::parse(url, &self.proxy_exceptions).map_err(|error| match error {
+            InvalidProxy::Url => ("peer.proxy", error.to_string()),
+            InvalidProxy::Password => ("peer.proxy", format!("{error}, which proxy_password_file names")),
+            InvalidProxy::Exception(_) => ("peer.proxy_exceptions", error.to_string()),
+        })?;
+        if proxy.has_user() != self.proxy_password_file.is_some() {
+            let problem = "expected both a user (http://USER@HOST:PORT) and proxy_password_file, or neither";
+            return Err(("peer.proxy", problem.into()));
+        }
+        Ok(())
     }
 
     /// Why members on other continents cannot connect, if they cannot.

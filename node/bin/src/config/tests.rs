@@ -139,3 +139,24 @@ fn the_sample_configuration_is_valid() {
     let sample = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/node.toml");
     Config::load(Path::new(sample), std::iter::empty()).unwrap();
 }
+
+#[test]
+fn wrong_settings_of_the_proxy_and_the_renewal_are_named_without_a_password() {
+    let with = |before: &str, lines: &str| load(&GOOD.replace(before, &format!("{lines}\n{before}")), &[]);
+    let good = with("[operator]", "proxy = \"http://fr@proxy.example:3128\"\nproxy_password_file = \"p\"").unwrap();
+    assert_eq!(good.peer.proxy_without_password().unwrap().address(), "proxy.example:3128");
+    assert!(good.peer.proxy_password_file.unwrap().is_absolute());
+    for (before, lines, key) in [
+        ("[operator]", "proxy = \"http://fr:secret@proxy.example:3128\"", "proxy_password_file"),
+        ("[operator]", "proxy = \"http://fr@proxy.example:3128\"", "proxy_password_file"),
+        ("[operator]", "proxy = \"proxy.example\"", "peer.proxy"),
+        ("[operator]", "proxy_exceptions = [\"a.example\"]", "peer.proxy"),
+        ("[operator]", "proxy = \"http://a:1\"\nproxy_exceptions = [\"*\"]", "peer.proxy_exceptions"),
+        ("listen = \"127.0.0.1:7102\"", "proxy = \"http://a:1\"", "operator.proxy"),
+        ("[keys]", "[renewal]\ncommand = []", "renewal.command"),
+        ("[keys]", "[renewal]\ncommand = [\"a\"]\ntime_limit_s = 0", "renewal.time_limit_s"),
+    ] {
+        let error = with(before, lines).unwrap_err().to_string();
+        assert!(error.contains(key) && !error.contains("secret"), "{error}");
+    }
+}

@@ -58,7 +58,8 @@ pub(crate) async fn serve(config: Arc<Config>, phase: watch::Receiver<Phase>) {
             }
             Phase::Node(node, credentials, asked) => {
                 asked.count(user);
-                LocalStatus::of_node(node, credentials.load().not_after())
+                let chain_expires = node.upkeep.expiries().get(&comity_app::Ends::Certificate).copied();
+                LocalStatus::of_node(node, chain_expires.unwrap_or_else(|| credentials.load().not_after()))
             }
             Phase::Stopping => LocalStatus::of(config.member.as_str(), "stopping"),
         };

@@ -1,7 +1,6 @@
 //! `[notify]` of the configuration: the people to notify, and the method.
 
 use std::collections::BTreeSet;
-use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
 
 use comity_app::Reminders;
@@ -9,8 +8,7 @@ use comity_core::{Role, SpiffeId};
 use serde::Deserialize;
 
 use super::message::{Language, Message};
-use super::program::Call;
-use super::restrictions;
+use crate::program::{Call, ensure_executable};
 
 /// The maximum number of people to notify.
 const PEOPLE_MAX: usize = 200;
@@ -122,11 +120,7 @@ impl Notify {
             (None, Some(command)) => ("notify.command", PathBuf::from(command)),
             (None, None) => return Ok(()),
         };
-        match std::fs::metadata(&program) {
-            Ok(found) if found.is_file() && found.permissions().mode() & 0o111 != 0 => Ok(()),
-            Ok(_) => Err((key, format!("{}: is not an executable program", program.display()))),
-            Err(error) => Err((key, format!("{}: {error}{}", program.display(), restrictions::hint(&program)))),
-        }
+        ensure_executable(&program).map_err(|problem| (key, problem))
     }
 
     /// The program call that delivers a message to a person.
@@ -181,6 +175,8 @@ fn check_address(address: &str) -> Result<(), String> {
 
 #[cfg(test)]
 mod tests {
+    use std::os::unix::fs::PermissionsExt as _;
+
     use super::*;
 
     const GOOD: &str = r#"

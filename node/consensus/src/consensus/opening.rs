@@ -106,11 +106,14 @@ impl Consensus {
             start_state,
             credentials,
             trust,
+            proxy,
             timing,
             tuning,
         } = config;
-        let (identity, dial) =
-            (NodeIdentity { genesis, member, incarnation, bootstrap, start_state }, Dial::Tls { credentials, trust });
+        let (identity, dial) = (
+            NodeIdentity { genesis, member, incarnation, bootstrap, start_state },
+            Dial::Tls { credentials, trust, proxy },
+        );
         if observes {
             return Self::observe(identity, dial);
         }

@@ -5,7 +5,6 @@ use std::sync::{Arc, MutexGuard, PoisonError};
 
 use comity_core::Timestamp;
 use comity_core::checkpoint::SignedCheckpoint;
-use comity_core::dsse::PublicKey;
 use comity_core::roster::Voters;
 use sqlx::Row as _;
 
@@ -31,8 +30,7 @@ impl Cosigner {
     #[boxed]
     pub async fn sign_digest(&self, digest: &Digest, at: Timestamp) -> Result<SignedCheckpoint, CosignError> {
         let mut note = SignedCheckpoint::unsigned(digest.checkpoint.clone());
-        let own_key = Some(PublicKey(self.key.verifying_key()));
-        if digest.voters.get(&self.own.member).is_some_and(|own| own.node_key == own_key) {
+        if self.has_key_of(&digest.voters) {
             self.sign_notes(&mut [&mut note], at).await?;
         }
         Ok(note)

@@ -38,6 +38,18 @@ impl fmt::Display for Warning {
                 "the certificate authority of {partner} {}: tell its administrator, who has to create a new one",
                 expiry(*at, *left_s)
             ),
+            Self::CertificateRevoked => {
+                "this node's certificate is revoked, and other nodes refuse it: issue a new one, with a new key".to_owned()
+            }
+            Self::RevocationsNotEnforced { partners } => format!(
+                "the nodes of {} are too old to enforce revocations, and accept a revoked certificate until it expires: ask their \
+                 administrators to upgrade",
+                partners.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ")
+            ),
+            Self::RenewalFailed { cause } => format!(
+                "this node's certificate is due for renewal, and renewal.command gave no new one. The node tries again at least every \
+                 hour: {cause}"
+            ),
             Self::FileRefused { cause, .. } => format!("{cause}. It was not loaded: the previous contents stay in force"),
             Self::ClockWrong { evidence } => wrong_clock(*evidence),
             Self::PartnerClockWrong { partner, ahead_s: Some(ahead_s) } => {
@@ -93,6 +105,15 @@ impl fmt::Display for Warning {
                 free_bytes / 1_000_000,
                 counted(days.saturating_add(1), "day")
             ),
+            Self::BackupOld { last: Some(last) } => {
+                format!("the newest backup is from {last}: newer records would be lost with this machine")
+            }
+            Self::BackupOld { last: None } => {
+                "backup.dir has no backup, or cannot be read: the records would be lost with this machine".to_owned()
+            }
+            Self::BackupsNotDeleted { oldest, days } => format!(
+                "the backup from {oldest} is not deleted, although answers to recalls promise that after {days} days (store.backup_days)"
+            ),
             Self::RetentionFailed { cause } => format!(
                 "old parts of the access log cannot be archived or their space given back, so the store keeps growing. Nothing is lost, \
                  and the node tries again every hour: {cause}"
@@ -107,7 +128,8 @@ impl fmt::Display for Warning {
             }
             Self::KeysReplaced { node_key, decision_key } => format!(
                 "the members have agreed on other keys for this node ({node_key} under keys.node, {decision_key} under keys.decision), and \
-                 refuse what it signs: name the new files in its configuration and restart it"
+                 refuse what it signs: put the file of each new key beside the old one, as signing-node-ID.key or signing-decision-ID.key; \
+                 the node loads it"
             ),
             Self::NodeReplaced { member, incarnation, replaced_by } => format!(
                 "node {replaced_by} of {member} has replaced this one, node {incarnation}: the members refuse whatever this one signs. Stop \
@@ -175,6 +197,10 @@ impl fmt::Display for Warning {
             Self::PolicyUndecided { group, parties } => format!(
                 "{} joined {group} after its policy was applied, or was suspended then: any earlier policy stays in force until two people decide",
                 codes(parties)
+            ),
+            Self::CopiesUnconfirmed { partners } => format!(
+                "the records of {} are hidden since the restore of this node: each partner confirms its own as soon as its node is reached, unless it is suspended or expelled",
+                codes(partners)
             ),
             Self::PartnerLostRecords { partner, count } => format!(
                 "this node holds {} of {partner} that {partner}'s own node has lost: they stay until {partner} recalls them",

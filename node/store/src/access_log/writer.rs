@@ -11,6 +11,7 @@ use crate::access_log::index::{self, Run};
 use crate::access_log::types::{AccessLogError, Head, Incarnation, WriteProblem};
 use crate::access_log::{incarnation, segments, state};
 use crate::columns::sql_int;
+use crate::copies::unconfirmed;
 use crate::database::{Connection, Database, Writing};
 use crate::error::StoreError;
 use crate::history::LogPosition;
@@ -208,6 +209,8 @@ impl Batch {
                         .bind(sql_int(n))
                         .execute(&mut *connection)
                         .await?;
+                    // INVARIANT: after a declared loss, no received copy is shown until its originator has confirmed it.
+                    unconfirmed::hide_all(connection).await?;
                 }
                 DeclaredChange::Archive(segment) => segments::prune(connection, segment, n).await?,
             }

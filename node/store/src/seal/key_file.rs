@@ -60,6 +60,10 @@ pub enum KeyFileError {
     Missing { path: PathBuf },
     #[error("store key {path} is not the one that this store was sealed with: put the right one back")]
     Other { path: PathBuf },
+    #[error(
+        "store key {path} and the backup have more than two keys together: move this file away, and keep it until the node serves"
+    )]
+    TooMany { path: PathBuf },
     #[error("the system gave no random bytes")]
     Random,
 }
@@ -71,6 +75,26 @@ impl KeyFile {
 
     pub fn path(&self) -> &Path {
         &self.path
+    }
+
+    /// Adds the keys of a backup to this file, which need not exist. The present key stays the present one, so the store is encrypted
+    /// with it again when it is opened.
+    ///
+    /// # Errors
+    /// A file is invalid or cannot be written, or they have more than two keys together. Nothing is changed then.
+    pub fn add_keys_of(&self, backup: &Self) -> Result<(), KeyFileError> {
+        let mut keys = self.read()?.unwrap_or_default();
+        let before = keys.len();
+        for key in backup.read()?.ok_or_else(|| KeyFileError::Missing { path: backup.path.clone() })? {
+            if keys.iter().all(|known| known.id != key.id) {
+                keys.push(key);
+            }
+        }
+        match keys.len() {
+            count if count == before => Ok(()),
+            ..=2 => self.write(&keys.iter().collect::<Vec<_>>()),
+            _ => Err(KeyFileError::TooMany { path: self.path.clone() }),
+        }
     }
 
     /// The keys in the file, the present one first. `None` if there is no file.
@@ -130,6 +154,19 @@ impl KeyFile {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_key_of_a_backup_is_added_after_the_present_one() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = |name: &str| KeyFile::at(folder.path().join(name));
+        let with = |key: u8| {
+            let backup = file("backup");
+            backup.write(&[&StoreKey::of([key; KEY_BYTES])]).unwrap();
+            let is_added = file("own").add_keys_of(&backup).is_ok();
+            (is_added, file("own").read().unwrap().unwrap().iter().map(|key| key.key[0]).collect::<Vec<_>>())
+        };
+        assert_eq!([1, 1, 2, 3].map(with), [(true, vec![1]), (true, vec![1]), (true, vec![1, 2]), (false, vec![1, 2])]);
+    }
 
     #[test]
     fn keys_are_saved_to_a_private_file_and_loaded() {

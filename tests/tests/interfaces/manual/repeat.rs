@@ -22,8 +22,9 @@ pub fn is_allowed(command: &str, ran: &Ran) -> bool {
     let Some(words) = noun_and_verb(command) else { return false };
     let only_reads = match words {
         ("audit", verb) if READING_AUDIT.contains(&verb) => true,
-        // `comity-node status`
-        ("status", _) => true,
+        ("pki", "revocations") => true,
+        // Commands of `comity-node`.
+        ("status" | "doctor", _) => true,
         (_, verb) => READING.contains(&verb),
     };
     let is_too_early = match ran.code {

@@ -506,7 +506,17 @@ impl Caller<'_> {
                 let answer = sign_answer(&statement, &self.key("node")).to_bytes();
                 v1::AnswerRecallRequest { federation, answer }.encode_to_vec()
             }
-            "LineService/Greet" => v1::GreetRequest { federation }.encode_to_vec(),
+            "LineService/Greet" => v1::GreetRequest { federation, ..Default::default() }.encode_to_vec(),
+            "LineService/FetchRevocationLists" => {
+                v1::FetchRevocationListsRequest { federation, lists: Vec::new() }.encode_to_vec()
+            }
+            "RevocationService/SubmitRevocationList" => {
+                v1::SubmitRevocationListRequest { list: b"no list".to_vec(), ..Default::default() }.encode_to_vec()
+            }
+            "RevocationService/GetRevocationList" => {
+                v1::GetRevocationListRequest { member: OWN.into(), issuer: vec![0; 32] }.encode_to_vec()
+            }
+            "RevocationService/GetRevocationStatus" => v1::GetRevocationStatusRequest {}.encode_to_vec(),
             "LineService/Relay" => v1::RelayRequest { member: self.third(), data: Vec::new() }.encode_to_vec(),
             "CheckpointService/Cosign" => v1::CosignRequest {
                 federation,

@@ -8,13 +8,13 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::Duration;
 
-use comity_core::{MemberId, Role, Tier, canonical};
+use comity_core::{MemberId, Role, Tier};
 use comity_proto::v1;
 use comity_tests::initial_data::incident;
 use comity_tests::staff::Staff;
 use serde_json::Value;
 
-use self::page::{ReplacedBy, Shell};
+use self::page::{NEW_NODE, Shell};
 use crate::support::{PATIENCE, Runner, Setup, program};
 
 const FR: usize = 0;
@@ -25,9 +25,9 @@ const READS: &str = r#"@id("reads") permit (principal, action in [Action::"disco
 
 /// The rows of the table in `new-node.md`.
 const CONSENSUS_DB: &str = "`consensus.db` alone";
-const FOLDER_FROM_BACKUP: &str = "the data folder, and you restored it from a backup";
+const FOLDER: &str = "the data folder";
 const FOLDER_WITHOUT_BACKUP: &str = "the data folder, and there is no backup";
-const MACHINE: &str = "the machine, with its keys";
+const SNAPSHOT: &str = "the data folder, and it was put back from a snapshot";
 const AUTHORITY: &str = "`ca.key`, and [no valid certificate is left](authority-key.md)";
 
 type Ids = BTreeSet<String>;
@@ -47,12 +47,12 @@ fn member(code: &str) -> MemberId {
     code.parse().unwrap()
 }
 
-async fn shared(staff: &Staff, count: usize) -> Ids {
+async fn shared(staff: &Staff, count: usize, with: &str) -> Ids {
     let mut ids = Ids::new();
     for _ in 0..count {
-        let text = incident(Tier::Restricted, &[member("DE")], "What was seen.");
+        let text = incident(Tier::Restricted, &[member(with)], "What was seen.");
         let id = staff.draft(v1::RecordKind::Incident, &text).await.unwrap().id;
-        staff.share(&[id.parse().unwrap()], member("DE")).await.unwrap();
+        staff.share(&[id.parse().unwrap()], member(with)).await.unwrap();
         ids.insert(id);
     }
     ids
@@ -69,21 +69,28 @@ fn copy_folder(from: &Path, to: &Path) {
 
 impl Ministry {
     async fn at_work() -> Self {
+        let (setup, shell) = Self::started().await;
+        Self::after_a_backup(setup, shell).await
+    }
+
+    async fn started() -> (Setup, Shell) {
         let mut setup = Setup::laid_out_with(&["FR", "DE", "CA"], "quorum(2/3)", SETTINGS);
+        let shell = Shell::new(&setup);
         setup.federation.start(PATIENCE).await.unwrap();
+        (setup, shell)
+    }
+
+    async fn after_a_backup(mut setup: Setup, mut shell: Shell) -> Self {
         let staff = Staff::of(&setup.federation, member("FR")).unwrap();
         staff.apply_policy(member("DE"), READS).await.unwrap();
-        let kept = shared(&staff, 2).await;
-        let (shell, yesterday) = (Shell::new(&setup), setup.file_at("yesterday"));
+        let kept = shared(&staff, 2, "DE").await;
+        shell.back_up(&mut setup).await;
         setup.federation.stop(FR, STOP).await;
-        let host = setup.federation.hosts[FR].clone();
-        copy_folder(&host.folder.join("data"), &yesterday);
-        for (from, name) in [(yesterday.as_path(), "national.db"), (host.folder.as_path(), "store.key")] {
-            fs::copy(from.join(name), shell.backup.join(name)).unwrap();
-        }
+        let yesterday = setup.file_at("yesterday");
+        copy_folder(&setup.federation.hosts[FR].folder.join("data"), &yesterday);
         setup.federation.spawn(FR).unwrap();
         setup.federation.wait_serving(FR, PATIENCE).await.unwrap();
-        let newer = shared(&staff, 2).await;
+        let newer = shared(&staff, 2, "DE").await;
         let ministry = Self { setup, shell, kept, newer, yesterday };
         ministry.until_de_holds(&[&ministry.kept, &ministry.newer]).await;
         let size = ministry.setup.log_size("FR").await;
@@ -111,38 +118,61 @@ impl Ministry {
         self.shell.type_page(&mut self.setup, page).await;
     }
 
+    async fn type_section(&mut self, page: &str, heading: &str) {
+        self.shell.type_section(&mut self.setup, page, heading).await;
+    }
+
     /// Types the steps that the table in `new-node.md` names for this loss.
-    async fn come_back(&mut self, loss: &str, by: ReplacedBy) {
-        self.shell.type_steps(&mut self.setup, &page::steps(loss, by)).await;
+    async fn come_back(&mut self, loss: &str) {
+        for step in page::losses().into_iter().find(|(row, _)| row == loss).unwrap().1 {
+            self.type_section(NEW_NODE, &format!("{step}. ")).await;
+        }
     }
 
-    /// Runs commands as FR's people, at the node that the members now accept.
-    fn next_desk(&self) -> Runner {
-        Runner::new(&self.setup.federation.hosts[FR].folder.join("new/fr"))
+    fn all(&self) -> Ids {
+        self.kept.union(&self.newer).cloned().collect()
     }
 
-    /// Checks that FR's node serves and has `records`, and that partners report `lost`, which can be recalled.
-    async fn has(&self, runner: &Runner, context: &str, records: &Ids, lost: &Ids) {
-        let listed = |listed: &Value, name: &str| {
-            let records = listed["records"].as_array().unwrap();
-            records.iter().map(|record| record[name].as_str().unwrap().to_owned()).collect::<Ids>()
+    /// Checks that FR's node serves and has its own `records`, and that partners report `lost`, which can be recalled.
+    async fn has(&self, records: &Ids, lost: &Ids) {
+        let next_desk = self.shell.people.as_ref().map(|people| Runner::new(&people.join("desk-1")));
+        let (runner, context) = match &next_desk {
+            Some(runner) => (runner, "fr-desk-1".to_owned()),
+            None => (&self.setup.runner, self.setup.context("FR", Role::Operator)),
         };
-        let own = |found: &Value| listed(found, "id") == *records;
-        runner.until("FR's own records", context, &["incident", "list"], own).await;
-        let beyond = |found: &Value| listed(found, "record") == *lost;
-        runner.until("what partners hold beyond them", context, &["recall", "lost"], beyond).await;
+        let own = |found: &Value| ids(found, "id", "FR") == *records;
+        runner.until("FR's own records", &context, &["incident", "list"], own).await;
+        let beyond = |found: &Value| ids(found, "record", "FR") == *lost;
+        runner.until("what partners hold beyond them", &context, &["recall", "lost"], beyond).await;
         self.until_de_holds(&[records, lost]).await;
     }
 
     async fn until_de_holds(&self, records: &[&Ids]) {
         let expected: Ids = records.iter().copied().flatten().cloned().collect();
-        let held = |listed: &Value| {
-            let records = listed["records"].as_array().unwrap();
-            records.iter().map(|record| record["id"].as_str().unwrap().to_owned()).collect::<Ids>() == expected
-        };
         let operator = self.setup.context("DE", Role::Operator);
+        let held = |listed: &Value| ids(listed, "id", "FR") == expected;
         self.setup.runner.until("what DE holds", &operator, &["incident", "list"], held).await;
     }
+
+    /// Leaves nothing of FR's machine.
+    async fn lose_the_machine(&mut self) {
+        self.stop().await;
+        fs::remove_dir_all(&self.shell.root).unwrap();
+    }
+
+    async fn lose_consensus_db(&mut self) {
+        self.stop().await;
+        for name in ["consensus.db", "consensus.db-wal", "consensus.db-shm"] {
+            let _ = fs::remove_file(self.data().join(name));
+        }
+        self.start_and_find("put-back").await;
+    }
+}
+
+/// The ids in a list of records that begin with `originator`.
+fn ids(listed: &Value, field: &str, originator: &str) -> Ids {
+    let all = listed["records"].as_array().unwrap().iter().map(|record| record[field].as_str().unwrap());
+    all.filter(|id| id.starts_with(originator)).map(str::to_owned).collect()
 }
 
 #[test]
@@ -165,110 +195,113 @@ fn commands_mentioned_in_the_text_exist() {
 }
 
 #[test]
-fn each_row_of_the_table_has_tests_and_each_step_is_in_a_row() {
-    let losses = [CONSENSUS_DB, FOLDER_FROM_BACKUP, FOLDER_WITHOUT_BACKUP, MACHINE, AUTHORITY];
-    assert_eq!(page::losses(), losses);
-    let lists = losses.map(|loss| [ReplacedBy::RecoveryKey, ReplacedBy::Ballot].map(|by| page::steps(loss, by)));
-    let named: BTreeSet<u32> = lists.into_iter().flatten().flatten().collect();
-    assert_eq!(named, page::sections().into_keys().collect());
+fn each_row_of_the_table_has_a_test() {
+    let losses: Vec<String> = page::losses().into_iter().map(|(loss, _)| loss).collect();
+    assert_eq!(losses, [CONSENSUS_DB, FOLDER, FOLDER_WITHOUT_BACKUP, SNAPSHOT, AUTHORITY]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn consensus_db() {
-    lose_consensus_db(ReplacedBy::RecoveryKey).await;
+    let mut fr = Ministry::at_work().await;
+    fr.lose_consensus_db().await;
+    fr.come_back(CONSENSUS_DB).await;
+    fr.type_section("declare-loss.md", "Check the node").await;
+    fr.has(&fr.all(), &Ids::new()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn consensus_db_by_ballot() {
-    lose_consensus_db(ReplacedBy::Ballot).await;
-}
-
-async fn lose_consensus_db(by: ReplacedBy) {
     let mut fr = Ministry::at_work().await;
-    fr.stop().await;
-    for name in ["consensus.db", "consensus.db-wal", "consensus.db-shm"] {
-        let _ = fs::remove_file(fr.data().join(name));
-    }
-    fr.start_and_find("put-back").await;
-    fr.come_back(CONSENSUS_DB, by).await;
-    let all: Ids = fr.kept.union(&fr.newer).cloned().collect();
-    fr.has(&fr.next_desk(), "fr-desk-1", &all, &Ids::new()).await;
+    fr.lose_consensus_db().await;
+    fr.type_section("by-ballot.md", "Have the members").await;
+    fr.type_section(NEW_NODE, "1. ").await;
+    fr.type_section("by-ballot.md", "On the same machine").await;
+    fr.has(&fr.all(), &Ids::new()).await;
 }
 
+/// FR also has copies from DE, which withdraws one after the backup, and from CA, whose node is down.
 #[tokio::test(flavor = "multi_thread")]
-async fn national_db() {
-    let mut fr = Ministry::at_work().await;
+async fn national_db_and_copies_are_hidden_until_their_originator_confirms_them() {
+    let (setup, shell) = Ministry::started().await;
+    let [de, ca] = ["DE", "CA"].map(|code| Staff::of(&setup.federation, member(code)).unwrap());
+    for staff in [&de, &ca] {
+        staff.apply_policy(member("FR"), READS).await.unwrap();
+    }
+    let (mut of_de, of_ca) = (shared(&de, 2, "FR").await, shared(&ca, 1, "FR").await);
+    let operator = setup.context("FR", Role::Operator);
+    let arrived = |found: &Value| ids(found, "id", "").len() == 3;
+    setup.runner.until("the copies", &operator, &["incident", "list"], arrived).await;
+    let mut fr = Ministry::after_a_backup(setup, shell).await;
     fr.stop().await;
-    fs::remove_file(fr.data().join("national.db")).unwrap();
+    de.withdraw(of_de.pop_first().unwrap().parse().unwrap()).await.unwrap();
+    let host = fr.setup.host_of("CA");
+    fr.setup.federation.stop(host, STOP).await;
+
     fr.type_page("national-db.md").await;
-    fr.has(&fr.setup.runner, &fr.setup.context("FR", Role::Operator), &fr.kept, &fr.newer).await;
+    fr.type_page("declare-loss.md").await;
+    let confirmed = |found: &Value| {
+        let shown = ids(found, "id", "DE");
+        assert!(shown.is_subset(&of_de) && ids(found, "id", "CA").is_empty(), "{found}");
+        shown == of_de
+    };
+    fr.setup.runner.until("DE's confirmation", &operator, &["incident", "list"], confirmed).await;
+    let status = fr.setup.ok("FR", Role::Admin, &["node", "status"]).await.to_string();
+    assert!(status.contains("COPIES_UNCONFIRMED") && status.contains("the records of CA are hidden"), "{status}");
+    let hidden = fr.setup.run("FR", Role::Operator, &["incident", "show", of_ca.first().unwrap()]).await;
+    assert_eq!(hidden.exit, comity_cli::Exit::NotFound, "{}", hidden.out);
+    fr.has(&fr.kept, &fr.newer).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn national_db_without_a_backup() {
     let mut fr = Ministry::at_work().await;
-    fr.stop().await;
-    fs::remove_file(fr.data().join("national.db")).unwrap();
-    let put_back = "cp /media/backup/national.db /var/lib/comity/data/";
-    fr.shell.type_page_without(&mut fr.setup, "national-db.md", put_back).await;
-    let all: Ids = fr.kept.union(&fr.newer).cloned().collect();
-    fr.has(&fr.setup.runner, &fr.setup.context("FR", Role::Operator), &Ids::new(), &all).await;
+    fr.shell.type_page_without(&mut fr.setup, "national-db.md", "comity-node restore").await;
+    fr.type_page("declare-loss.md").await;
+    fr.has(&Ids::new(), &fr.all()).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn both_from_yesterday() {
-    restore_the_folder(ReplacedBy::RecoveryKey).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn both_from_yesterday_by_ballot() {
-    restore_the_folder(ReplacedBy::Ballot).await;
-}
-
-async fn restore_the_folder(by: ReplacedBy) {
+async fn the_data_folder_from_a_snapshot() {
     let mut fr = Ministry::at_work().await;
     fr.stop().await;
     fs::remove_dir_all(fr.data()).unwrap();
     copy_folder(&fr.yesterday, &fr.data());
     fr.start_and_find("put-back").await;
-    fr.come_back(FOLDER_FROM_BACKUP, by).await;
-    fr.has(&fr.next_desk(), "fr-desk-1", &fr.kept, &fr.newer).await;
+    fr.come_back(SNAPSHOT).await;
+    fr.type_page("declare-loss.md").await;
+    fr.has(&fr.kept, &fr.newer).await;
 }
 
-#[tokio::test(flavor = "multi_thread")]
-async fn everything_but_the_keys() {
-    lose_the_folder(ReplacedBy::RecoveryKey).await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn everything_but_the_keys_by_ballot() {
-    lose_the_folder(ReplacedBy::Ballot).await;
-}
-
-async fn lose_the_folder(by: ReplacedBy) {
+/// Loses the data folder, and follows this row of the table.
+async fn lose_the_folder(row: &str) -> Ministry {
     let mut fr = Ministry::at_work().await;
     fr.stop().await;
     fs::remove_dir_all(fr.data()).unwrap();
-    fr.come_back(FOLDER_WITHOUT_BACKUP, by).await;
-    let all: Ids = fr.kept.union(&fr.newer).cloned().collect();
-    fr.has(&fr.next_desk(), "fr-desk-1", &Ids::new(), &all).await;
-}
-
-/// Loses everything, follows the page, and checks that the backup's records are back.
-async fn lose_the_machine(by: ReplacedBy) -> Ministry {
-    let mut fr = Ministry::at_work().await;
-    fr.stop().await;
-    let folder = fr.setup.federation.hosts[FR].folder.clone();
-    fs::remove_dir_all(&folder).unwrap();
-    fs::create_dir(&folder).unwrap();
-    fr.come_back(MACHINE, by).await;
-    fr.has(&fr.next_desk(), "fr-desk-1", &fr.kept, &fr.newer).await;
+    fr.come_back(row).await;
+    fr.type_page("declare-loss.md").await;
     fr
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn everything() {
-    let fr = lose_the_machine(ReplacedBy::RecoveryKey).await;
+async fn the_data_folder() {
+    let fr = lose_the_folder(FOLDER).await;
+    fr.has(&fr.kept, &fr.newer).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_data_folder_without_a_backup() {
+    let fr = lose_the_folder(FOLDER_WITHOUT_BACKUP).await;
+    fr.has(&Ids::new(), &fr.all()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_machine() {
+    let mut fr = Ministry::at_work().await;
+    fr.lose_the_machine().await;
+    fr.type_section("machine.md", "Restore the backup").await;
+    fr.type_page("declare-loss.md").await;
+    fr.has(&fr.kept, &fr.newer).await;
+    assert!(!fr.shell.root.join("etc/comity/node.toml.restored").exists());
     // No ballot was tabled, and the recovery key is unchanged.
     let before = fr.setup.federation.genesis.member(member("FR")).unwrap().recovery_key.to_string();
     let shown = fr.setup.ok("DE", Role::Operator, &["member", "show", "FR"]).await;
@@ -278,25 +311,31 @@ async fn everything() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn everything_and_the_recovery_key() {
-    lose_the_machine(ReplacedBy::Ballot).await;
+async fn the_machine_without_a_backup() {
+    let mut fr = Ministry::at_work().await;
+    fr.lose_the_machine().await;
+    fr.type_section("machine.md", "Without a backup").await;
+    fr.type_page("declare-loss.md").await;
+    fr.has(&Ids::new(), &fr.all()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn the_machine_and_the_recovery_key() {
+    let mut fr = Ministry::at_work().await;
+    fr.lose_the_machine().await;
+    fs::remove_dir_all(fr.shell.safe.join("fr")).unwrap();
+    fr.type_section("by-ballot.md", "Have the members").await;
+    fr.type_section("by-ballot.md", "On a new machine").await;
+    fr.type_page("declare-loss.md").await;
+    fr.has(&fr.kept, &fr.newer).await;
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_key_of_an_authority() {
     let mut fr = Ministry::at_work().await;
-    // The authority's folder, as `comity pki init` left it, without the key.
-    let host = fr.setup.federation.hosts[FR].folder.clone();
-    let pki = host.join("pki/fr");
-    fs::create_dir_all(&pki).unwrap();
-    let row = fr.setup.federation.genesis.member(member("FR")).unwrap().clone();
-    fs::write(pki.join("member.json"), canonical::to_vec(&row)).unwrap();
-    for name in ["ca.pem", "signing-node.key", "signing-decision.key", "signing-recovery.key"] {
-        fs::copy(host.join(name), pki.join(name)).unwrap();
-    }
-    for name in ["ca.key", "ca.pem"] {
-        fs::remove_file(host.join(name)).unwrap();
-    }
+    fs::remove_file(fr.shell.safe.join("fr/ca.key")).unwrap();
+    // As `comity-node setup` leaves it, after everybody has taken their folder.
+    fs::create_dir(fr.shell.safe.join("fr/people")).unwrap();
     fr.type_page("authority-key.md").await;
     let shown = fr.setup.ok("DE", Role::Operator, &["member", "show", "FR"]).await;
     assert_eq!(shown["roots"].as_array().map(Vec::len), Some(1), "{shown}");
@@ -306,18 +345,16 @@ async fn the_key_of_an_authority() {
     fr.until_de_holds(&[&fr.kept, &fr.newer]).await;
 }
 
-/// The steps by ballot are those for a lost `consensus.db`.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_key_of_an_authority_and_its_certificates() {
-    assert_eq!(page::steps(AUTHORITY, ReplacedBy::Ballot), page::steps(CONSENSUS_DB, ReplacedBy::Ballot));
     let mut fr = Ministry::at_work().await;
+    fs::remove_file(fr.shell.safe.join("fr/ca.key")).unwrap();
     for entry in fs::read_dir(&fr.setup.federation.hosts[FR].folder).unwrap() {
         let path = entry.unwrap().path();
         if path.ends_with("ca.key") || path.extension().is_some_and(|extension| extension == "pem") {
             fs::remove_file(path).unwrap();
         }
     }
-    fr.come_back(AUTHORITY, ReplacedBy::RecoveryKey).await;
-    let all: Ids = fr.kept.union(&fr.newer).cloned().collect();
-    fr.has(&fr.next_desk(), "fr-desk-1", &all, &Ids::new()).await;
+    fr.come_back(AUTHORITY).await;
+    fr.has(&fr.all(), &Ids::new()).await;
 }

@@ -4,18 +4,19 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use comity_cli::NODE_PROCESS;
-use comity_core::Role;
+use comity_core::{Role, canonical};
 use comity_testkit::wait_until;
 
 use crate::support::{Setup, program};
 
 const STOP: Duration = Duration::from_secs(20);
 /// The page whose table says which of its steps are for which loss.
-const NEW_NODE: &str = "new-node.md";
+pub(crate) const NEW_NODE: &str = "new-node.md";
+const BACKUP: &str = "/media/backup/comity-FR-20261227T031500Z.tar.age";
 
 /// A command, and the person who types it.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,41 +34,28 @@ fn read(page: &str) -> String {
     fs::read_to_string(folder().join(page)).unwrap()
 }
 
-/// Who replaces a lost node. Each has a column in the table of [`NEW_NODE`].
-#[derive(Debug, Clone, Copy)]
-pub(crate) enum ReplacedBy {
-    RecoveryKey,
-    Ballot,
-}
-
-/// The cells of the table of [`NEW_NODE`], by row. The first row has the headings.
-fn table() -> Vec<Vec<String>> {
+/// The losses in the table of [`NEW_NODE`], each with the numbers of its steps.
+pub(crate) fn losses() -> Vec<(String, Vec<String>)> {
     let text = read(NEW_NODE);
-    let rows = text.lines().filter_map(|line| line.strip_prefix("| ")?.strip_suffix(" |"));
-    rows.map(|row| row.split(" | ").map(str::to_owned).collect()).collect()
-}
-
-/// The losses in the table of [`NEW_NODE`].
-pub(crate) fn losses() -> Vec<String> {
-    table().into_iter().skip(1).map(|row| row[0].clone()).collect()
-}
-
-/// The numbers of the steps that the table of [`NEW_NODE`] names for a loss.
-pub(crate) fn steps(loss: &str, by: ReplacedBy) -> Vec<u32> {
-    let heading = match by {
-        ReplacedBy::RecoveryKey => "Steps with the recovery key",
-        ReplacedBy::Ballot => "Steps by ballot",
+    let rows = text.lines().filter_map(|line| line.strip_prefix("| ")).skip(1);
+    let row = |row: &str| {
+        let cells: Vec<&str> = row.split(" | ").collect();
+        (cells[0].to_owned(), cells[1].split(", ").map(str::to_owned).collect())
     };
-    let table = table();
-    let column = table[0].iter().position(|cell| cell == heading).unwrap();
-    let row = table.iter().find(|row| row[0] == loss).unwrap_or_else(|| panic!("{NEW_NODE} has no row `{loss}`"));
-    row[column].split(", ").map(|step| step.parse().unwrap()).collect()
+    rows.map(row).collect()
 }
 
-/// The numbered sections of [`NEW_NODE`].
-pub(crate) fn sections() -> BTreeMap<u32, String> {
-    let numbered = |section: &str| Some((section.split_once(". ")?.0.parse().ok()?, section.to_owned()));
-    read(NEW_NODE).split("\n## ").filter_map(numbered).collect()
+/// The section of a page whose heading begins with this text.
+fn section(page: &str, heading: &str) -> String {
+    let text = read(page);
+    let found = text
+        .split(
+            "
+## ",
+        )
+        .skip(1)
+        .find(|section| section.starts_with(heading));
+    found.unwrap_or_else(|| panic!("{page} has no section `{heading}`")).to_owned()
 }
 
 /// The commands in this text of a page, in their order.
@@ -103,26 +91,21 @@ fn assert_explained(shown: &str) {
 pub(crate) struct Shell {
     programs: PathBuf,
     usb: PathBuf,
-    pub(crate) backup: PathBuf,
-    /// Where the recovery key of FR is.
-    safe: PathBuf,
+    /// The folder with the one backup of FR.
+    backups: PathBuf,
+    /// The keys folder of FR.
+    pub(crate) safe: PathBuf,
+    /// What is `/` on the machine of FR.
+    pub(crate) root: PathBuf,
+    /// The folders of FR's people, once a new node is set up.
+    pub(crate) people: Option<PathBuf>,
     /// By member: the id that was printed last.
     approval: BTreeMap<String, String>,
     ballot: BTreeMap<String, String>,
-    /// Nodes that were started by hand.
-    nodes: Vec<Child>,
-}
-
-impl Drop for Shell {
-    fn drop(&mut self) {
-        for node in &mut self.nodes {
-            let _ = node.kill();
-            let _ = node.wait();
-        }
-    }
 }
 
 impl Shell {
+    /// Moves the folder of FR's node, which must not run, to `etc/comity` under [`Self::root`], and copies its keys to the safe.
     pub(crate) fn new(setup: &Setup) -> Self {
         let folder = |name: &str| {
             let path = setup.file_at(name);
@@ -136,10 +119,27 @@ impl Shell {
             fs::write(&path, format!("#!/bin/sh\nexec '{own}'{first} \"$@\"\n")).unwrap();
             fs::set_permissions(&path, fs::Permissions::from_mode(0o755)).unwrap();
         }
-        let (safe, recovery_key) = (folder("safe"), "signing-recovery.key");
-        fs::copy(setup.federation.host("FR").unwrap().folder.join(recovery_key), safe.join(recovery_key)).unwrap();
-        let (approval, ballot, nodes) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
-        Self { programs, usb: folder("usb"), backup: folder("backup"), safe, approval, ballot, nodes }
+        let (host, own) = (setup.federation.host("FR").unwrap(), folder("safe/fr"));
+        for name in ["ca.key", "ca.pem", "signing-node.key", "signing-decision.key", "signing-recovery.key"] {
+            fs::copy(host.folder.join(name), own.join(name)).unwrap();
+        }
+        let row = setup.federation.genesis.member(host.member).unwrap();
+        fs::write(own.join("member.json"), canonical::to_vec(row)).unwrap();
+        let etc = folder("machine/etc").join("comity");
+        fs::rename(&host.folder, &etc).unwrap();
+        std::os::unix::fs::symlink(&etc, &host.folder).unwrap();
+        let (usb, backups, safe, root) = (folder("usb"), folder("backups"), folder("safe"), folder("machine"));
+        Self { programs, usb, backups, safe, root, people: None, approval: BTreeMap::new(), ballot: BTreeMap::new() }
+    }
+
+    /// Sets up backups of FR's node, and makes one.
+    pub(crate) async fn back_up(&mut self, setup: &mut Setup) {
+        let folder = format!("echo 'dir = \"{}\"' >> /etc/comity/node.toml", self.backups.display());
+        let key = "comity-node backup key --keys /media/safe >> /etc/comity/node.toml";
+        for command in [key, &folder, "comity-node backup --config /etc/comity/node.toml"] {
+            let typed = Typed { member: "FR".to_owned(), role: Role::Admin, command: command.to_owned() };
+            self.run(setup, "the backup", &typed).await;
+        }
     }
 
     /// Types a whole page.
@@ -149,18 +149,17 @@ impl Shell {
         }
     }
 
-    /// Types these steps of [`NEW_NODE`].
-    pub(crate) async fn type_steps(&mut self, setup: &mut Setup, steps: &[u32]) {
-        let sections = sections();
-        for typed in steps.iter().flat_map(|step| commands(NEW_NODE, &sections[step])) {
-            self.run(setup, NEW_NODE, &typed).await;
+    /// Types the section of a page whose heading begins with this text.
+    pub(crate) async fn type_section(&mut self, setup: &mut Setup, page: &str, heading: &str) {
+        for typed in commands(page, &section(page, heading)) {
+            self.run(setup, page, &typed).await;
         }
     }
 
     /// Types a page except for one command, which the page says to leave out in some cases.
     pub(crate) async fn type_page_without(&mut self, setup: &mut Setup, page: &str, left_out: &str) {
         let (skipped, rest): (Vec<Typed>, Vec<Typed>) =
-            commands(page, &read(page)).into_iter().partition(|typed| typed.command == left_out);
+            commands(page, &read(page)).into_iter().partition(|typed| typed.command.starts_with(left_out));
         assert_eq!(skipped.len(), 1, "{page} has `{left_out}`");
         for typed in rest {
             self.run(setup, page, &typed).await;
@@ -175,14 +174,16 @@ impl Shell {
         let mut command = typed.command.clone();
         for (shown, here) in [
             ("/var/lib/comity/data", host.folder.join("data").display().to_string()),
+            ("/var/lib/comity/policies", host.folder.join("policies").display().to_string()),
             ("/etc/comity", host.folder.display().to_string()),
             ("/media/usb", self.usb.display().to_string()),
-            ("/media/backup", self.backup.display().to_string()),
+            (BACKUP, format!("{}/comity-FR-*.tar.age", self.backups.display())),
             ("/media/safe", self.safe.display().to_string()),
-            ("node.fr.example:7101", host.peer.clone()),
-            ("0.0.0.0:7101", host.peer.clone()),
+            ("node.fr.example:7443", host.peer.clone()),
+            ("0.0.0.0:7443", host.peer.clone()),
             ("127.0.0.1:7444", host.operator.clone()),
-            ("paris-1", "node-1".to_owned()),
+            ("0.0.0.0:7444", host.operator.clone()),
+            ("127.0.0.1:7445", host.health.clone()),
             ("5d1e77a0", name[..8].to_owned()),
             ("A-7K3M9QXT", last(&self.approval)),
             ("3f9a01c2", last(&self.ballot)),
@@ -197,6 +198,12 @@ impl Shell {
                 command = command.replace(shown, &here);
             }
         }
+        // Nothing may be written to this machine's own folders.
+        if command.contains("--store-only") {
+            command.push_str(&format!(" --config {}", host.config().display()));
+        } else if command.starts_with("comity-node setup") || command.starts_with("comity-node restore") {
+            command.push_str(&format!(" --root {}", self.root.display()));
+        }
         command
     }
 
@@ -209,12 +216,6 @@ impl Shell {
             "systemctl start comity-node" => return setup.federation.spawn(fr).unwrap(),
             _ => {}
         }
-        if command.starts_with("comity-node run") {
-            let log = fs::File::create(setup.file_at("by-hand.log")).unwrap();
-            let mut shell = self.shell(setup, typed, &format!("exec {command}"));
-            shell.stdin(Stdio::null()).stdout(log.try_clone().unwrap()).stderr(log);
-            return self.nodes.push(shell.spawn().unwrap());
-        }
         let what = format!("{page}: `{}`, here `{command}`", typed.command);
         let said = wait_until(&what, async || {
             let output = self.shell(setup, typed, &command).output().unwrap();
@@ -225,19 +226,30 @@ impl Shell {
             }
             // The page says to repeat the command. That does not help for other programs, for example if a file is
             // missing.
-            let log = fs::read_to_string(setup.file_at("by-hand.log")).unwrap_or_default();
-            assert!(command.starts_with("comity "), "{what}:\n{said}\n{log}");
-            Err((said, log))
+            assert!(command.starts_with("comity "), "{what}:\n{said}");
+            Err(said)
         })
         .await;
         self.remember_ids(typed, &said);
+        if command.starts_with("comity-node ") && said.contains("comity-node run --config") {
+            // With systemd, the command starts the node itself.
+            setup.federation.spawn(fr).unwrap();
+            let keys = command.split(' ').skip_while(|word| *word != "--keys").nth(1).unwrap();
+            self.people = Some(Path::new(keys).join("fr/people"));
+        }
     }
 
-    /// A shell for one person, in the folder of their member's node and with their context selected.
+    /// A shell for one person, with their context selected.
     fn shell(&self, setup: &Setup, typed: &Typed, command: &str) -> Command {
-        let host = setup.federation.host(&typed.member).unwrap();
-        let contexts = setup.file_at(&format!("{}-{}.toml", typed.member.to_lowercase(), typed.role));
-        if !contexts.exists() {
+        let mut contexts = setup.file_at(&format!("{}-{}.toml", typed.member.to_lowercase(), typed.role));
+        if let Some(people) = self.people.as_ref().filter(|_| typed.member == "FR") {
+            let name = match typed.role {
+                Role::Admin => "ops-1",
+                Role::Approver => "desk-2",
+                _ => "desk-1",
+            };
+            contexts = people.join(name).join("contexts.toml");
+        } else if !contexts.exists() {
             let all = fs::read_to_string(setup.federation.contexts()).unwrap();
             let (_, others) = all.split_once('\n').unwrap();
             let own = setup.context(&typed.member, typed.role);
@@ -245,7 +257,7 @@ impl Shell {
         }
         let path = format!("{}:{}", self.programs.display(), std::env::var("PATH").unwrap());
         let mut shell = Command::new("sh");
-        shell.args(["-c", command]).current_dir(&host.folder).env("PATH", path);
+        shell.args(["-c", command]).current_dir(&self.usb).env("PATH", path);
         shell.env("COMITY_CONFIG", contexts).env("COMITY_STATE", setup.file_at("state")).stdin(Stdio::null());
         shell
     }

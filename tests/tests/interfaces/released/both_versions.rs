@@ -43,6 +43,9 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         exchange(&setup, "AU", "DE").await;
         old.commands_work_at(&setup, "CA").await;
         old.take_part_in_a_set(&setup).await;
+        let keys = setup.federation.folder.display().to_string();
+        let revoke = ["pki", "revoke", "--member", "CA", "--dir", &keys, "--serial", "01", "--yes"];
+        setup.ok("CA", Role::Admin, &revoke).await;
         for side in [OLD, NEW] {
             led_by(&mut setup, side).await;
             let subject = format!("Decided while {} leads", leader(&setup).await);
@@ -51,6 +54,9 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
         for member in ["DE", "AU"] {
             restart(&mut setup, member).await;
         }
+
+        // The list of CA has reached the other new node.
+        setup.until_local_status("AU", "too old to enforce revocations").await;
 
         // FR upgrades: today's node uses the folder of the old one.
         let host = setup.host_of("FR");
@@ -106,6 +112,13 @@ impl Programs {
             setup.federation.set_program(host, NodeProgram { program: self.node.clone(), arguments: Vec::new() });
         }
         setup.federation.start(PATIENCE).await.unwrap();
+        let (mut doctor, config) = (Command::new(program()), setup.federation.host(NEW[0]).unwrap().config());
+        doctor.args([NODE_PROCESS, "doctor", "--config"]).arg(config);
+        wait_until("the doctor to name the old version", async || {
+            let text = String::from_utf8(doctor.output().unwrap().stdout).unwrap();
+            if text.contains("DE: version: ") { Ok(()) } else { Err(text) }
+        })
+        .await;
         setup
     }
 

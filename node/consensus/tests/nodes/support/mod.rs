@@ -213,6 +213,7 @@ impl World {
             observes: false,
             credentials: SharedCredentials::new(self.credentials(member, Role::Node)),
             trust: self.trust.clone(),
+            proxy: None,
             timing: Timing { heartbeat_ms: 100, election_min_ms: 500, election_max_ms: 1_000 },
             tuning: self.tuning,
         }

@@ -1,15 +1,16 @@
-//! Runs a program that sends a message, without a shell and with a time limit.
+//! Runs a program that the configuration names, without a shell and with a time limit.
+
+mod restrictions;
 
 use std::fmt;
-use std::path::PathBuf;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
 use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
 use rustix::process::{Pid, Signal, kill_process_group};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
-
-use super::restrictions;
 
 /// A program that writes more to standard error is taken to be broken.
 const STDERR_MAX_BYTES: usize = 1024 * 1024;
@@ -24,9 +25,8 @@ pub(crate) struct Call {
     pub(crate) input: String,
 }
 
-/// A program did not take a message.
 #[derive(Debug)]
-pub(crate) struct NotTaken {
+pub(crate) struct ProgramError {
     program: PathBuf,
     why: Why,
     /// Its standard error, shortened.
@@ -39,9 +39,10 @@ enum Why {
     Failed(ExitStatus),
     TooSlow(Duration),
     TooMuch,
+    TooMuchOutput(u64),
 }
 
-impl NotTaken {
+impl ProgramError {
     /// The program's own error output. It may contain addresses.
     pub(crate) fn error_output(&self) -> &str {
         &self.error_output
@@ -53,7 +54,7 @@ impl NotTaken {
     }
 }
 
-impl fmt::Display for NotTaken {
+impl fmt::Display for ProgramError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let program = self.program.display();
         match &self.why {
@@ -64,18 +65,38 @@ impl fmt::Display for NotTaken {
             },
             Why::TooSlow(limit) => write!(f, "{program} did not exit within {} s and was stopped", limit.as_secs()),
             Why::TooMuch => write!(f, "{program} wrote more than {STDERR_MAX_BYTES} bytes of errors and was stopped"),
+            Why::TooMuchOutput(max) => write!(f, "{program} printed more than {max} bytes and was stopped"),
         }
     }
 }
 
-impl std::error::Error for NotTaken {}
+impl std::error::Error for ProgramError {}
+
+/// Says why a program cannot be started.
+pub(crate) fn ensure_executable(program: &Path) -> Result<(), String> {
+    match std::fs::metadata(program) {
+        Ok(found) if found.is_file() && found.permissions().mode() & 0o111 != 0 => Ok(()),
+        Ok(_) => Err(format!("{}: is not an executable program", program.display())),
+        Err(error) => Err(format!("{}: {error}{}", program.display(), restrictions::hint(program))),
+    }
+}
 
 /// Runs a program until it ends. One that takes longer than `limit` is stopped, with all that it started.
-pub(crate) async fn run(call: Call, limit: Duration) -> Result<(), NotTaken> {
+pub(crate) async fn run(call: Call, limit: Duration) -> Result<(), ProgramError> {
+    execute(call, limit, None).await.map(drop)
+}
+
+/// Like [`run`], and returns its standard output. One that prints more than `max_bytes` is stopped.
+pub(crate) async fn output(call: Call, limit: Duration, max_bytes: u64) -> Result<Vec<u8>, ProgramError> {
+    execute(call, limit, Some(max_bytes)).await
+}
+
+async fn execute(call: Call, limit: Duration, output_max_bytes: Option<u64>) -> Result<Vec<u8>, ProgramError> {
     let Call { program, arguments, input } = call;
     let mut command = Command::new(&program);
     command.args(arguments).current_dir("/").process_group(0).kill_on_drop(true);
-    command.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::piped());
+    let stdout = if output_max_bytes.is_some() { Stdio::piped() } else { Stdio::null() };
+    command.stdin(Stdio::piped()).stdout(stdout).stderr(Stdio::piped());
     // These variables may contain secrets, such as the store's address.
     for (name, _) in std::env::vars_os().filter(|(name, _)| name.as_encoded_bytes().starts_with(b"COMITY")) {
         command.env_remove(name);
@@ -84,13 +105,20 @@ pub(crate) async fn run(call: Call, limit: Duration) -> Result<(), NotTaken> {
     let ended = async {
         let mut child = command.spawn().map_err(Why::NotStarted)?;
         let mut group = Group::of(child.id());
-        let (stdin, stderr) = (child.stdin.take(), child.stderr.take());
+        let (stdin, stdout, stderr) = (child.stdin.take(), child.stdout.take(), child.stderr.take());
         let work = async {
             if let Some(mut stdin) = stdin {
                 // A program may end without reading all input. Only its exit code counts.
                 let _ = stdin.write_all(input.as_bytes()).await;
             }
-            child.wait().await
+            let mut output = Vec::new();
+            if let Some((stdout, max)) = stdout.zip(output_max_bytes) {
+                stdout.take(max + 1).read_to_end(&mut output).await.map_err(Why::NotStarted)?;
+                if output.len() as u64 > max {
+                    return Err(Why::TooMuchOutput(max));
+                }
+            }
+            child.wait().await.map(|status| (status, output)).map_err(Why::NotStarted)
         };
         let listening = listen(stderr, &mut error_output);
         tokio::pin!(work, listening);
@@ -105,19 +133,19 @@ pub(crate) async fn run(call: Call, limit: Duration) -> Result<(), NotTaken> {
                         }
                         heard_all = true;
                     }
-                    status = &mut work => return status.map_err(Why::NotStarted),
+                    ended = &mut work => return ended,
                 }
             }
         });
-        let status = status.await.unwrap_or(Err(Why::TooSlow(limit)))?;
+        let (status, output) = status.await.unwrap_or(Err(Why::TooSlow(limit)))?;
         // Processes that it started may still be delivering.
         group.0 = None;
-        if status.success() { Ok(()) } else { Err(Why::Failed(status)) }
+        if status.success() { Ok(output) } else { Err(Why::Failed(status)) }
     };
     let ended = ended.await;
     let line = String::from_utf8_lossy(&error_output).lines().next().unwrap_or_default().to_owned();
     let error_output = line.chars().take(SHOWN_MAX_CHARS).collect::<String>().escape_debug().to_string();
-    ended.map_err(|why| NotTaken { program, why, error_output })
+    ended.map_err(|why| ProgramError { program, why, error_output })
 }
 
 /// Reads a program's output and keeps its beginning. Returns whether there was too much.

@@ -22,9 +22,9 @@ fn hint_for(program: &Path, status: &str) -> &'static str {
     let mode = std::fs::metadata(program).map_or(0, |file| file.permissions().mode());
     if mode & OTHER_USER_OR_GROUP == 0 {
         "; under systemd the node's programs cannot change their user or group, do not see /home, and can write only in /tmp and the node's own \
-         folder: deploy/README.md says which mail programs work"
+         folder: deploy/README.md says which programs work"
     } else {
-        "; it must change its user or group, and under systemd the node's programs cannot: deploy/README.md says which mail programs work"
+        "; it must change its user or group, and under systemd the node's programs cannot: deploy/README.md says which programs work"
     }
 }
 

@@ -1,0 +1,97 @@
+//! The federation that a node is set up for: its genesis, and for all but founders an invitation.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use comity_client::invitation::Invitation;
+use comity_core::genesis::Genesis;
+
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::member::invite;
+use crate::session::Session;
+
+/// How many digits of the federation's name a person compares.
+const COMPARED_DIGITS: usize = 8;
+
+pub(super) struct Federation {
+    pub(super) genesis: Arc<Genesis>,
+    pub(super) genesis_bytes: Vec<u8>,
+    pub(super) invitation: Option<Invitation>,
+}
+
+impl Federation {
+    /// Reads an invitation or a genesis, and has the person confirm the federation's name.
+    pub(super) fn read(
+        session: &mut Session<'_>,
+        path: &Path,
+        is_genesis: bool,
+        expected: Option<&str>,
+    ) -> Result<Self, Failure> {
+        if !is_genesis {
+            let invitation = confirmed_invitation(session, path, expected)?;
+            let (genesis, genesis_bytes) = (Arc::clone(&invitation.genesis), invitation.genesis_bytes.clone());
+            return Ok(Self { genesis, genesis_bytes, invitation: Some(invitation) });
+        }
+        let genesis_bytes = comity_client::read_bounded(path, Genesis::MAX_BYTES as u64)?;
+        let genesis = Genesis::from_bytes(&genesis_bytes).map_err(|violations| {
+            Failure::error(format!("{}: not a genesis file", path.display())).fields(&violations)
+        })?;
+        compare(session, &genesis, None, expected)?;
+        Ok(Self { genesis: Arc::new(genesis), genesis_bytes, invitation: None })
+    }
+}
+
+/// Reads an invitation, and has the person confirm the federation's name.
+pub(in crate::member) fn confirmed_invitation(
+    session: &mut Session<'_>,
+    path: &Path,
+    expected: Option<&str>,
+) -> Result<Invitation, Failure> {
+    let invitation = invite::read(session, path)?;
+    invite::warn(session, &invitation.list);
+    compare(session, &invitation.genesis, Some(&invitation), expected)?;
+    Ok(invitation)
+}
+
+/// All trust depends on the genesis, so a person compares its hash with one received through another channel.
+fn compare(
+    session: &mut Session<'_>,
+    genesis: &Genesis,
+    invitation: Option<&Invitation>,
+    expected: Option<&str>,
+) -> Result<(), Failure> {
+    let name = genesis.federation().to_string();
+    if let Some(expected) = expected {
+        let expected = expected.trim().to_ascii_lowercase();
+        if expected.len() >= COMPARED_DIGITS && name.starts_with(&expected) {
+            return Ok(());
+        }
+        let message = if name.starts_with(&expected) {
+            format!("--federation {expected}: give at least {COMPARED_DIGITS} digits")
+        } else if invitation.is_some() {
+            format!("the invitation is to federation {name}, not to {expected}; nothing was written")
+        } else {
+            format!("the genesis is that of federation {name}, not of {expected}; nothing was written")
+        };
+        return Err(Failure::new(Exit::VerificationFailed, message)
+            .next("ask the member that sent the file for the federation's name"));
+    }
+    let invited = invitation.map(|it| format!("; invited by {} at {}", it.inviter.member, it.inviter.endpoint));
+    session.output.note(&format!(
+        "{}: founded by {}{}\nfederation {name}",
+        genesis.document().name,
+        genesis.members().keys().map(ToString::to_string).collect::<Vec<_>>().join(", "),
+        invited.unwrap_or_default(),
+    ));
+    if !session.output.can_ask() {
+        return Err(Failure::usage("there is no terminal to confirm that this is the right federation")
+            .next("repeat this with --federation HEX, as you received it through a separate channel"));
+    }
+    let digits: String = name.chars().take(COMPARED_DIGITS).collect();
+    session.confirm(
+        "compare the federation's name with the one that you received through a separate channel",
+        &digits,
+        false,
+    )
+}

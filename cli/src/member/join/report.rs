@@ -1,0 +1,114 @@
+//! Shows what `comity member join` made, and what comes next.
+
+use comity_core::counted;
+use comity_core::genesis::RosterMember;
+use serde::Serialize;
+
+use super::certificates::ADMIN_NAME;
+use super::federation::Federation;
+use super::files::{CONFIG_FILE, CONTEXTS_FILE, Folders};
+use super::node_files::node_name;
+use super::options::JoinOptions;
+use super::own_row::RosterStatus;
+use crate::failure::Failure;
+use crate::member::invite::CommandsView;
+use crate::page::Page;
+use crate::pki::{self, MEMBER_FILE, RECOVERY_KEY_FILE};
+use crate::session::Session;
+
+#[derive(Debug, Clone, Serialize)]
+struct JoinView {
+    member: String,
+    federation: String,
+    name: String,
+    folder: String,
+    member_file: String,
+    config: String,
+    /// With `--keys`, the administrator's.
+    contexts: String,
+    #[serde(flatten)]
+    commands: Option<CommandsView>,
+    entries: usize,
+    issued: Vec<String>,
+    keys: String,
+    in_roster: bool,
+}
+
+pub(super) fn show(
+    session: &mut Session<'_>,
+    options: &JoinOptions,
+    federation: &Federation,
+    folders: &Folders,
+    row: &RosterMember,
+    status: RosterStatus,
+    issued: Vec<String>,
+) -> Result<(), Failure> {
+    let invitation = federation.invitation.as_ref();
+    let view = JoinView {
+        member: row.member.to_string(),
+        federation: federation.genesis.federation().to_string(),
+        name: federation.genesis.document().name.clone(),
+        folder: folders.node.display().to_string(),
+        member_file: folders.node.join(MEMBER_FILE).display().to_string(),
+        config: folders.node.join(CONFIG_FILE).display().to_string(),
+        contexts: folders.of_person(ADMIN_NAME).join(CONTEXTS_FILE).display().to_string(),
+        commands: invitation.map(|invitation| CommandsView::of(&invitation.list)),
+        entries: invitation.map_or(0, |invitation| invitation.list.state.entry_count()),
+        issued,
+        keys: folders.keys.display().to_string(),
+        in_roster: status.is_in_roster,
+    };
+    let people =
+        if folders.are_apart() { folders.of_person("NAME").display().to_string() } else { CONTEXTS_FILE.to_owned() };
+    session.output.show(&view, |style| {
+        let mut page = Page::new(style);
+        page.heading(&format!("{} joins {}", view.member, view.name));
+        page.field("federation", &view.federation);
+        if let Some(commands) = &view.commands {
+            page.field(
+                "list",
+                format!("{}; {}, {}", counted(view.entries, "entry"), commands.count(), commands.replayed()),
+            );
+            commands.add_state(&mut page);
+        }
+        page.field("folder", &view.folder);
+        if folders.are_apart() {
+            page.field("keys", &view.keys);
+        }
+        if !view.in_roster {
+            page.field("to be admitted", format!("{MEMBER_FILE} (public)"));
+        }
+        page.field("node", format!("{CONFIG_FILE}; peers reach it at {}", row.endpoint));
+        page.field("people", format!("{people}; the node listens for them on {}", options.operator_listen));
+        page.fields("issued", &view.issued);
+        page.finish()
+    })?;
+    let mut steps = Vec::new();
+    let (has_own_pki, node) =
+        (pki::has_own_pki(&folders.keys), folders.node.join(format!("node-{}", node_name(folders, status))));
+    if has_own_pki && !node.with_extension("pem").exists() {
+        steps.push(format!("get certificates from your PKI with  comity pki request: the node's as {0}.pem and {0}.key, and each person's as its context names it", node.display()));
+    }
+    if !options.run {
+        steps.push(format!("comity-node run --config {}", view.config));
+    }
+    if let Some(invitation) = invitation.filter(|_| !view.in_roster) {
+        steps.push(format!(
+            "send {} to {}, whose operator runs  comity member admit {MEMBER_FILE} --statement TEXT",
+            view.member_file, invitation.inviter.member
+        ));
+    }
+    steps.push(format!("comity --config {} node status", view.contexts));
+    if folders.are_apart() {
+        steps.push(format!("give each person their folder, and keep {} away from this machine", view.keys));
+    } else {
+        session.output.note(&format!(
+            "warning: move {}{RECOVERY_KEY_FILE} off this machine, and each person's key to that person: whoever reads {} can request and \
+             approve alone. --keys DIR keeps them apart",
+            if has_own_pki { "" } else { "ca.key and " },
+            view.folder
+        ));
+    }
+    session.output.note(&format!("next:  {}", steps.join("\n       ")));
+    Ok(())
+}

@@ -1,0 +1,133 @@
+//! `comity pki renew`: renews every certificate that is due.
+
+mod installed;
+mod place;
+mod renewal;
+mod report;
+
+use std::collections::BTreeMap;
+use std::fs::{File, TryLockError};
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use comity_client::read_row;
+use comity_core::Timestamp;
+use comity_identity::{key_file, pki};
+
+use self::place::Place;
+use self::renewal::{Renewal, Rules, Status};
+use super::certificates::{certificates_in, current_files};
+use super::folder::{FolderOptions, MEMBER_FILE};
+use super::passphrase::PassphraseOptions;
+use super::revoked::Revoked;
+use crate::exit::Exit;
+use crate::failure::Failure;
+use crate::session::Session;
+use crate::when;
+
+/// A new authority needs an approval and a new certificate for everybody, so the warning comes early.
+const AUTHORITY_WARNING_S: i64 = 90 * 86_400;
+
+#[derive(Debug, Clone, Args)]
+pub(crate) struct RenewOptions {
+    #[command(flatten)]
+    folder: FolderOptions,
+    /// Also renew what is not due yet, and what a former authority of this member issued
+    #[arg(long)]
+    all: bool,
+    /// Only show what is due; no passphrase is needed
+    #[arg(long)]
+    dry_run: bool,
+    /// The configuration of the node whose certificates are renewed in place [default: /etc/comity/node.toml, if it
+    /// exists]
+    #[arg(long, value_name = "FILE")]
+    node_config: Option<PathBuf>,
+    #[command(flatten)]
+    passphrase: PassphraseOptions,
+}
+
+pub(super) fn run(session: &mut Session<'_>, options: &RenewOptions, now: Timestamp) -> Result<(), Failure> {
+    options.folder.ensure_authority()?;
+    let folder = options.folder.path();
+    let root = folder.join(pki::AUTHORITY_CERTIFICATE_FILE);
+    let root_pem = String::from_utf8_lossy(&key_file::read_public(&root).map_err(Failure::error)?).into_owned();
+    let _lock = lock(&root)?;
+    let row = folder.join(MEMBER_FILE);
+    let former_roots = if row.exists() { read_row(&row)?.roots_pem } else { Vec::new() };
+    let revoked = Revoked::read(&folder, &certificates_in(&folder)?)?;
+    let rules = Rules { root_pem, former_roots, revoked, all: options.all, now };
+
+    let mut problems = Vec::new();
+    let mut renewals = Vec::new();
+    for places in places(session, options, &mut problems)?.into_values() {
+        renewals.extend(Renewal::plan(places, &rules));
+    }
+    if !options.dry_run && renewals.iter().any(|renewal| renewal.status == Status::Due) {
+        let authority = options.folder.open_authority(session, &options.passphrase)?;
+        for renewal in renewals.iter_mut().filter(|renewal| renewal.status == Status::Due) {
+            if let Err(failure) = renewal.carry_out(&authority, &folder, now) {
+                problems.push((renewal.label(), failure.to_string()));
+            }
+        }
+        if authority.not_after().as_seconds() - now.as_seconds() < AUTHORITY_WARNING_S {
+            session.output.note(&format!(
+                "warning: the authority expires at {}, and no certificate can outlive it:  comity pki new-authority{}",
+                when::local_core(authority.not_after()),
+                options.folder.typed()
+            ));
+        }
+    }
+    report::show(session, &options.folder, &renewals, options.dry_run)?;
+    if problems.is_empty() {
+        return Ok(());
+    }
+    let failure = problems
+        .into_iter()
+        .fold(Failure::error("not everything was renewed"), |all, (what, why)| all.field(what, why));
+    Err(failure.next("correct this, and repeat the command"))
+}
+
+/// The files of each certificate, by its name. A file that cannot be used is a problem, and does not stop the others.
+fn places(
+    session: &mut Session<'_>,
+    options: &RenewOptions,
+    problems: &mut Vec<(String, String)>,
+) -> Result<BTreeMap<String, Vec<Place>>, Failure> {
+    let of_node = installed::places(session, options.node_config.as_deref(), options.folder.member)?;
+    let in_folder =
+        current_files(&options.folder.path())?.into_iter().filter_map(|path| Place::in_folder(&path).transpose());
+    let mut by_name: BTreeMap<String, Vec<Place>> = BTreeMap::new();
+    for place in of_node.into_iter().chain(in_folder) {
+        match place {
+            Ok(place) => {
+                let places = by_name.entry(place.stem()).or_default();
+                // A node may run from the member's folder.
+                if !places.iter().any(|other| other.is_same_file(&place)) {
+                    places.push(place);
+                }
+            }
+            Err(failure) => problems.push(("skipped".to_owned(), failure.to_string())),
+        }
+    }
+    Ok(by_name)
+}
+
+/// Two renewals at the same time could leave the key of one beside the certificate of the other.
+fn lock(root: &Path) -> Result<Option<Lock>, Failure> {
+    // On Windows a lock would also keep this command from reading the file.
+    let file = File::open(root).ok().filter(|_| cfg!(unix));
+    if let Some(Err(TryLockError::WouldBlock)) = file.as_ref().map(File::try_lock) {
+        let message = format!("{}: another renewal is using this authority; wait until it has ended", root.display());
+        return Err(Failure::new(Exit::Conflict, message));
+    }
+    Ok(file.map(Lock))
+}
+
+struct Lock(File);
+
+impl Drop for Lock {
+    fn drop(&mut self) {
+        // Closing is not enough while a child process that is being started shares the file.
+        let _ = self.0.unlock();
+    }
+}

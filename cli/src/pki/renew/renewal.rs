@@ -1,0 +1,148 @@
+//! Decides whether one holder's certificate is due, and replaces it in all its places.
+
+use std::path::Path;
+use std::time::Duration;
+
+use comity_core::{Role, Timestamp};
+use comity_identity::Authority;
+use comity_identity::key_file::ExistingFile;
+use comity_identity::pki::{BACKDATE_SECONDS, CertificateInfo, Request};
+use serde::Serialize;
+
+use super::place::Place;
+use crate::failure::Failure;
+use crate::pki::certificates::record_issued;
+use crate::pki::revoked::Revoked;
+
+/// What decides the status of a certificate.
+pub(super) struct Rules {
+    pub(super) root_pem: String,
+    pub(super) former_roots: Vec<String>,
+    pub(super) revoked: Revoked,
+    pub(super) all: bool,
+    pub(super) now: Timestamp,
+}
+
+/// In the order of precedence, if a holder's files differ.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Status {
+    Renewed,
+    Due,
+    NotDue,
+    /// The members may not have accepted the new authority yet.
+    FormerAuthority,
+    Revoked,
+    OtherAuthority,
+}
+
+impl Rules {
+    fn status(&self, certificate: &CertificateInfo) -> Status {
+        let is_own = certificate.is_issued_by(&self.root_pem);
+        if !is_own && !self.former_roots.iter().any(|root| certificate.is_issued_by(root)) {
+            Status::OtherAuthority
+        } else if self.revoked.has(certificate) {
+            Status::Revoked
+        } else if self.all {
+            Status::Due
+        } else if !is_own {
+            Status::FormerAuthority
+        } else if self.now.as_seconds() >= due_at_s(certificate) {
+            Status::Due
+        } else {
+            Status::NotDue
+        }
+    }
+}
+
+/// When half of its lifetime has passed.
+fn due_at_s(certificate: &CertificateInfo) -> i64 {
+    certificate.not_before.as_seconds().midpoint(certificate.not_after.as_seconds())
+}
+
+/// One certificate, with the files that have it.
+pub(super) struct Renewal {
+    pub(super) status: Status,
+    pub(super) certificate: CertificateInfo,
+    pub(super) places: Vec<Place>,
+}
+
+impl Renewal {
+    /// The files that may be renewed get one certificate together. The others are only reported.
+    pub(super) fn plan(places: Vec<Place>, rules: &Rules) -> Vec<Self> {
+        let mut renewals: Vec<Self> = Vec::new();
+        let group = |status: Status| status.max(Status::NotDue);
+        let renewable = places.iter().filter(|place| rules.status(&place.certificate) <= Status::NotDue);
+        let newest = renewable.map(|place| place.certificate.not_before).max();
+        for place in places {
+            let status = match rules.status(&place.certificate) {
+                // The administrator has issued another one since. The node gets a new key.
+                Status::Revoked
+                    if place.is_installed && place.key.is_some() && newest >= Some(place.certificate.not_before) =>
+                {
+                    Status::Due
+                }
+                status => status,
+            };
+            match renewals.iter_mut().find(|renewal| group(renewal.status) == group(status)) {
+                None => renewals.push(Self { status, certificate: place.certificate.clone(), places: vec![place] }),
+                Some(renewal) => {
+                    renewal.status = renewal.status.min(status);
+                    // The node's user could have put an older certificate, with other DNS names, in its place.
+                    if place.certificate.not_before >= renewal.certificate.not_before {
+                        renewal.certificate = place.certificate.clone();
+                    }
+                    renewal.places.push(place);
+                }
+            }
+        }
+        renewals
+    }
+
+    /// Such as `operator desk-1`.
+    pub(super) fn label(&self) -> String {
+        let CertificateInfo { id, dns_names, .. } = &self.certificate;
+        format!("{} {}{}", id.role(), id.name(), if dns_names.is_empty() { "" } else { " (DNS)" })
+    }
+
+    pub(super) fn is_of_node(&self) -> bool {
+        self.certificate.id.role() == Role::Node
+    }
+
+    /// Whether a renewal also replaces the key.
+    pub(super) fn has_key(&self) -> bool {
+        self.places.iter().any(|place| place.key.is_some())
+    }
+
+    /// The expiry of the oldest of its files.
+    pub(super) fn valid_until(&self) -> Timestamp {
+        let ends = self.places.iter().map(|place| place.certificate.not_after);
+        ends.min().unwrap_or(self.certificate.not_after)
+    }
+
+    pub(super) fn carry_out(&mut self, authority: &Authority, folder: &Path, now: Timestamp) -> Result<(), Failure> {
+        let CertificateInfo { id, dns_names, not_before, not_after, public_key, .. } = &self.certificate;
+        let lifetime_s = not_after.as_seconds().abs_diff(not_before.as_seconds()).saturating_sub(BACKDATE_SECONDS);
+        let new_key = self.has_key().then(|| Request::new(authority.member(), id, dns_names));
+        let new_key = new_key.transpose().map_err(Failure::error)?;
+        let public_key = new_key.as_ref().map_or(public_key, |key| &key.public_key);
+        let pem = authority
+            .certify(id, dns_names, public_key, now, Duration::from_secs(lifetime_s))
+            .map_err(Failure::error)?;
+        for pem in self.places.iter().map(|place| &place.pem).chain([&pem]) {
+            record_issued(folder, pem)?;
+        }
+        // Keys first: after a crash a certificate is still the old one, and the next renewal replaces both.
+        let keys =
+            self.places.iter().filter_map(|place| Some((place.key.as_ref()?, new_key.as_ref()?.key_pem.as_bytes())));
+        let files: Vec<_> = keys.chain(self.places.iter().map(|place| (&place.file, pem.as_bytes()))).collect();
+        ExistingFile::replace_together(&files).map_err(Failure::error)?;
+        self.status = Status::Renewed;
+        if let Some(renewed) = CertificateInfo::from_pem(pem.as_bytes()) {
+            for place in &mut self.places {
+                place.certificate = renewed.clone();
+            }
+        }
+        Ok(())
+    }
+}

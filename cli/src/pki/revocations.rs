@@ -1,0 +1,62 @@
+//! `comity pki revocations`: the revocation lists in force at the node, and which partners have them.
+
+use comity_client::answer::{RevocationListInfo, RevocationStatus};
+use comity_core::MemberId;
+
+use crate::failure::Failure;
+use crate::page::{Page, Style, table};
+use crate::refusal::Asked;
+use crate::session::Session;
+use crate::when;
+
+pub(super) async fn run(session: &mut Session<'_>) -> Result<(), Failure> {
+    let node = Box::pin(session.node()).await?;
+    let status = RevocationStatus::get(&node).await.map_err(|error| asked().refused(error))?;
+    session.output.show(&status, |style| {
+        let mut page = Page::new(style);
+        page.heading("Partners");
+        page.fields("have all lists", names(&status.confirmed));
+        page.fields("not confirmed", names(&status.unconfirmed));
+        page.fields("cannot enforce", names(&status.cannot_enforce));
+        let lists = match status.lists.as_slice() {
+            [] => "no revocation list is in force".to_owned(),
+            lists => lists_table(style, lists),
+        };
+        format!("{}\n\n{}", lists.trim_end(), page.finish())
+    })?;
+    note_cannot_enforce(session, &status.cannot_enforce);
+    Ok(())
+}
+
+pub(super) fn asked() -> Asked {
+    Asked::about("revocation lists", "comity pki revocations")
+}
+
+pub(super) fn lists_table(style: &Style, lists: &[RevocationListInfo]) -> String {
+    let now = jiff::Timestamp::now();
+    let row = |list: &RevocationListInfo| {
+        let kind = if list.is_of_root { "root" } else { "intermediate" };
+        let overdue = if list.next_due.is_some_and(|due| due < now) { ", overdue" } else { "" };
+        vec![
+            list.member.to_string(),
+            format!("{kind} {}", list.issuer),
+            list.number.clone(),
+            list.revoked.to_string(),
+            when::minute(list.made_at),
+            when::minute(list.next_due) + overdue,
+        ]
+    };
+    table(style, &["MEMBER", "SIGNED BY", "NUMBER", "REVOKED", "MADE", "NEXT DUE"], lists.iter().map(row).collect())
+}
+
+pub(super) fn note_cannot_enforce(session: &mut Session<'_>, partners: &[MemberId]) {
+    if let Some(names) = names(partners) {
+        session.output.note(&format!(
+            "warning: the nodes of {names} are too old to enforce revocations, and accept a revoked node certificate until it expires"
+        ));
+    }
+}
+
+fn names(members: &[MemberId]) -> Option<String> {
+    (!members.is_empty()).then(|| members.iter().map(ToString::to_string).collect::<Vec<_>>().join(", "))
+}

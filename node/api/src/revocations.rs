@@ -1,0 +1,86 @@
+//! Enforces the revocation lists of all members, and passes them on.
+//!
+//! Each greeting has a digest of the caller's lists. If the partner's digest differs, its answer names its lists, and the caller fetches
+//! the newer ones. So a list reaches each node with about one call, and nothing is called while nothing changes.
+
+mod catching_up;
+mod fetching;
+mod following;
+pub(crate) mod partners;
+pub(crate) mod versions;
+
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use comity_app::Node;
+use comity_core::{MemberId, Timestamp};
+use comity_identity::revocation::{Added, CrlFile, InvalidCrl, Removals, RevocationStore};
+use tokio::time::Instant;
+
+use self::partners::{Enforcement, Partners};
+use self::versions::Versions;
+
+/// This node's revocation lists, and what it knows of its partners' lists. Clones share them.
+#[derive(Debug, Clone)]
+pub struct Revocations(Arc<Shared>);
+
+#[derive(Debug)]
+struct Shared {
+    node: Arc<Node>,
+    store: RevocationStore,
+    started: Instant,
+    partners: Mutex<Partners>,
+    /// Held during a fetch, so that a list that all partners have is fetched from one.
+    fetching: tokio::sync::Mutex<()>,
+    /// Held during a round of catching up.
+    catching_up: tokio::sync::Mutex<()>,
+}
+
+impl Revocations {
+    /// `store` must have been opened with the trust of the node's listeners and connections.
+    pub fn new(node: Arc<Node>, store: RevocationStore) -> Self {
+        let (partners, fetching, catching_up) = Default::default();
+        Self(Arc::new(Shared { node, store, started: Instant::now(), partners, fetching, catching_up }))
+    }
+
+    pub(crate) fn store(&self) -> &RevocationStore {
+        &self.0.store
+    }
+
+    pub(crate) fn versions(&self) -> Versions {
+        Versions(self.0.store.current(now()))
+    }
+
+    /// Verifies a list and puts it in force. It blocks.
+    pub(crate) fn add(
+        &self,
+        file: &[u8],
+        member: Option<MemberId>,
+        removals: Removals,
+    ) -> Result<Vec<Added>, InvalidCrl> {
+        let added = self.0.store.add(&CrlFile::parse(file)?, member, removals, now())?;
+        for Added { list, .. } in added.iter().filter(|added| added.is_new) {
+            tracing::info!(member = %list.member, issuer = %list.issuer, number = %list.number, revoked = list.serials.len(), "a revocation list is in force");
+        }
+        Ok(added)
+    }
+
+    /// The partners whose nodes were last known to be in this state.
+    pub(crate) fn partners_with(&self, enforcement: Enforcement, own: &Versions) -> Vec<MemberId> {
+        let (mut members, digest) = (self.partner_ids(), own.digest());
+        let partners = self.partners();
+        members.retain(|member| partners.enforcement(*member, own, &digest) == enforcement);
+        members
+    }
+
+    fn partner_ids(&self) -> Vec<MemberId> {
+        self.0.node.members.partners().into_iter().map(|row| row.member).collect()
+    }
+
+    fn partners(&self) -> MutexGuard<'_, Partners> {
+        self.0.partners.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+fn now() -> Timestamp {
+    Timestamp::from_jiff(jiff::Timestamp::now())
+}

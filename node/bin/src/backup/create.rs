@@ -1,0 +1,177 @@
+//! Makes a backup, and deletes those that may not be kept any longer.
+
+use std::fs::{self, DirBuilder, File, TryLockError};
+use std::io;
+use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use comity_core::Timestamp;
+use comity_core::canonical::Hex32;
+use comity_core::dsse::PublicKey;
+use comity_identity::with_causes;
+use comity_store::{KeyFile, RESTORED_FILE, SCHEMA_VERSION, Snapshot};
+use zeroize::Zeroizing;
+
+use super::error::BackupError;
+use super::files::{self, BackupFile};
+use super::manifest::{Manifest, STORE_KEY};
+use super::verify::describe;
+use super::{contents, signers, writer};
+use crate::config::{Backup, Config};
+use crate::disk_space::free_bytes;
+use crate::signing_key_files;
+
+const MB: u64 = 1_000_000;
+/// A backup leaves so much room on a disk, which may be the node's.
+const SPARE_BYTES: u64 = 100 * MB;
+/// How long to wait for other programs' transactions.
+const PATIENCE: Duration = Duration::from_secs(60);
+
+/// `print` gets the lines for the administrator.
+///
+/// INVARIANT: old backups are deleted whether or not a new one can be made, because answers to recalls promise that.
+pub(super) fn back_up(
+    config_path: &Path,
+    config: &Config,
+    now: Timestamp,
+    print: &mut dyn FnMut(&str),
+) -> Result<(), BackupError> {
+    let settings = config.backup.as_ref().ok_or_else(|| BackupError::NotConfigured { path: config_path.to_owned() })?;
+    let mut deleted = Vec::new();
+    // This makes room. What it cannot delete is tried again below.
+    delete(config, settings, &mut deleted, |file| file.is_expired(config, now)).ok();
+    let made = make(config_path, config, settings, now, print);
+    let is_due =
+        |file: &BackupFile| file.expires_before_next_run(config, now) && made.as_ref().ok() != Some(&file.path);
+    let undeleted = delete(config, settings, &mut deleted, is_due);
+    deleted.iter().for_each(|path| print(&format!("deleted {}", path.display())));
+    if let (Err(_), Err(error @ BackupError::Delete { .. })) = (&made, &undeleted) {
+        print(&with_causes(error));
+    }
+    made.and(undeleted)
+}
+
+/// Tries every file, and returns the first error.
+fn delete(
+    config: &Config,
+    settings: &Backup,
+    deleted: &mut Vec<PathBuf>,
+    is_due: impl Fn(&BackupFile) -> bool,
+) -> Result<(), BackupError> {
+    let files = files::list(&settings.dir, config.member);
+    let mut result = Ok(());
+    for file in
+        files.map_err(|source| BackupError::Folder { path: settings.dir.clone(), source })?.into_iter().filter(is_due)
+    {
+        match fs::remove_file(&file.path) {
+            Ok(()) => deleted.push(file.path),
+            Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+            Err(source) => result = result.and(Err(BackupError::Delete { path: file.path, source })),
+        }
+    }
+    result
+}
+
+/// A backup gets its name when it is complete and on the disk.
+fn make(
+    config_path: &Path,
+    config: &Config,
+    settings: &Backup,
+    now: Timestamp,
+    print: &mut dyn FnMut(&str),
+) -> Result<PathBuf, BackupError> {
+    // INVARIANT: until its first start, a restored store has copies that were destroyed. A new backup would keep them for too long.
+    if config.data_dir.join(RESTORED_FILE).exists() {
+        return Err(BackupError::Restored { path: config.data_dir.clone() });
+    }
+    let folder = &settings.dir;
+    let unusable = |source| BackupError::Folder { path: folder.clone(), source };
+    DirBuilder::new().recursive(true).mode(0o700).create(folder).map_err(unusable)?;
+    let lock = folder.join(format!(".comity-{}.lock", config.member));
+    let lock = File::options().write(true).create(true).truncate(false).mode(0o600).open(lock).map_err(unusable)?;
+    lock.try_lock().map_err(|error| match error {
+        TryLockError::WouldBlock => BackupError::Running { path: folder.clone() },
+        TryLockError::Error(source) => unusable(source),
+    })?;
+    let partial = folder.join(format!(".comity-{}.partial", config.member));
+    // A crash may have left it.
+    fs::remove_file(&partial).ok();
+    let path = folder.join(files::name(config.member, now));
+    let written = write(config_path, config, settings, now, &partial).and_then(|written| {
+        let renamed = fs::rename(&partial, &path).and_then(|()| File::open(folder)?.sync_all());
+        renamed.map(|()| written).map_err(|source| BackupError::Write { path: path.clone(), source })
+    });
+    if written.is_err() {
+        fs::remove_file(&partial).ok();
+    }
+    // Closing alone would not unlock it while a child process has a copy of the descriptor.
+    lock.unlock().ok();
+    let (manifest, is_key_known) = written?;
+    print(&format!("wrote {}\n{}", path.display(), describe(&manifest)));
+    if !is_key_known {
+        print(
+            "warning: keys.node is not in the roster yet, so this backup cannot be restored until the members have agreed on that key",
+        );
+    }
+    Ok(path)
+}
+
+/// Also returns whether the key that signed is known to be the member's.
+fn write(
+    config_path: &Path,
+    config: &Config,
+    settings: &Backup,
+    now: Timestamp,
+    path: &Path,
+) -> Result<(Manifest, bool), BackupError> {
+    let genesis = signers::read_genesis(&config.genesis)?;
+    let key = signing_key_files::node_key(config, signers::current_node_key(config, &genesis))?;
+    let federation = genesis.federation();
+    let (database, key_file) = (config.data_dir.join("national.db"), &config.store.key_file);
+    let take = || Snapshot::take(&database, &KeyFile::at(key_file), config.member, federation, PATIENCE);
+    let snapshot = config.store.url.is_none().then(take).transpose()?;
+    let unreadable_key = |source| BackupError::Read { path: key_file.clone(), source };
+    let store_key = snapshot.as_ref().map_or_else(|| fs::read(key_file), |snapshot| Ok(snapshot.key().to_vec()));
+    let store_key = Zeroizing::new(store_key.map_err(unreadable_key)?);
+    let sources = contents::sources(config_path, config)?;
+    let database_bytes = snapshot.as_ref().map_or(0, Snapshot::bytes);
+    let needed = database_bytes + sources.iter().map(|source| source.bytes).sum::<u64>() + SPARE_BYTES;
+    if let Some(free) = free_bytes(&settings.dir).filter(|free| *free < needed) {
+        return Err(BackupError::NoRoom {
+            path: settings.dir.clone(),
+            needed_mb: needed.div_ceil(MB),
+            free_mb: free / MB,
+        });
+    }
+    // Both folders may be on one disk.
+    let has_room_for_copy = free_bytes(&config.data_dir).is_none_or(|free| free >= needed + database_bytes);
+    let manifest = Manifest {
+        federation,
+        member: config.member,
+        incarnation: config.incarnation,
+        created_at: now,
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        schema: snapshot.as_ref().map_or(SCHEMA_VERSION, Snapshot::schema),
+        has_database: snapshot.is_some(),
+        node_key: PublicKey(key.verifying_key()),
+        files: 0,
+        bytes: 0,
+        sums_sha256: Hex32([0; 32]),
+    };
+    let unwritable = |source| BackupError::Write { path: path.to_owned(), source };
+    let file = File::options().write(true).create_new(true).mode(0o600).open(path).map_err(unwritable)?;
+    let written = writer::write(&file, &settings.parsed_keys(), manifest, &key, |writer| {
+        if let Some(snapshot) = snapshot {
+            let added =
+                contents::add_database(writer, snapshot, has_room_for_copy.then_some(config.data_dir.as_path()));
+            added.map_err(|source| BackupError::Read { path: database.clone(), source })?;
+        }
+        writer.add(STORE_KEY, store_key.len() as u64, store_key.as_slice()).map_err(unreadable_key)?;
+        sources.iter().try_for_each(|source| source.add_to(writer))
+    });
+    let manifest = written.map_err(unwritable)??;
+    file.sync_all().map_err(unwritable)?;
+    let is_key_known = signers::node_keys(config, &genesis).contains(&manifest.node_key);
+    Ok((manifest, is_key_known))
+}

@@ -1,0 +1,34 @@
+//! The keys with which a member's node may have signed a backup, as far as this machine knows them.
+
+use std::path::Path;
+
+use comity_core::canonical;
+use comity_core::dsse::PublicKey;
+use comity_core::genesis::{Genesis, RosterMember};
+
+use super::error::BackupError;
+use crate::config::Config;
+use crate::kept_roster;
+
+pub(crate) fn read_genesis(path: &Path) -> Result<Genesis, BackupError> {
+    let failed = |problem| BackupError::Genesis { path: path.to_owned(), problem };
+    let bytes = std::fs::read(path).map_err(|error| failed(error.to_string()))?;
+    Genesis::from_bytes(&bytes).map_err(|violations| failed(violations.to_string()))
+}
+
+/// The member's node key in the newest roster that its node kept.
+pub(super) fn current_node_key(config: &Config, genesis: &Genesis) -> Option<PublicKey> {
+    let kept = kept_roster::read(&config.data_dir, genesis)?;
+    kept.roster().get(config.member).map(|standing| standing.row.node_key)
+}
+
+/// The node keys that the member has ever had: in the genesis, in the newest roster that its node kept, and in its own row.
+pub(crate) fn node_keys(config: &Config, genesis: &Genesis) -> Vec<PublicKey> {
+    let mut keys: Vec<PublicKey> = genesis.member(config.member).map(|row| row.node_key).into_iter().collect();
+    if let Some(kept) = kept_roster::read(&config.data_dir, genesis) {
+        keys.extend(kept.roster().keyring().node_keys_of(config.member));
+    }
+    let own = config.member_file.as_ref().and_then(|path| std::fs::read(path).ok());
+    keys.extend(own.and_then(|bytes| canonical::from_slice::<RosterMember>(&bytes).ok()).map(|row| row.node_key));
+    keys
+}

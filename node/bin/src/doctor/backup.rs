@@ -1,0 +1,42 @@
+//! Checks that backups are made, and deleted in time.
+
+use comity_core::warning::Warning;
+
+use super::finding::Finding;
+use super::installation::{Installation, now};
+use crate::backup::files::{last_backup, warnings};
+
+const CHECK: &str = "backup";
+
+pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
+    let config = installation.config;
+    let Some(settings) = &config.backup else {
+        let message = "there is no [backup] in the configuration, so this node makes no backups";
+        return vec![Finding::warning(
+            CHECK,
+            message,
+            "comity-node backup key --keys KEYS_FOLDER   # and add the lines that it prints",
+        )];
+    };
+    let finding = |warning: Warning| {
+        let fix = format!("{} && systemctl enable --now comity-backup.timer", installation.command("backup"));
+        Finding::warning(CHECK, warning.to_string(), fix)
+    };
+    let mut findings: Vec<Finding> = warnings(config, now()).into_iter().map(finding).collect();
+    match last_backup(config) {
+        Ok(Some(last)) if findings.is_empty() => {
+            let scope = if config.store.url.is_some() { ". It does not include PostgreSQL's data" } else { "" };
+            findings.push(Finding::ok(
+                CHECK,
+                format!("the newest is of {}: {}{scope}", last.created_at, last.path.display()),
+            ));
+        }
+        Ok(_) => {}
+        Err(error) => findings.push(Finding::warning(
+            CHECK,
+            format!("backup.dir {}: {error}", settings.dir.display()),
+            installation.edit(),
+        )),
+    }
+    findings
+}

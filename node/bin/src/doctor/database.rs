@@ -1,0 +1,87 @@
+//! Checks the national store and, while the node is down, every page of the SQLite files.
+
+use comity_core::genesis::Genesis;
+use comity_identity::with_causes;
+use comity_store::{KeyFile, OpenError, StoreLocation, first_damage, inspect};
+use tokio::runtime::Runtime;
+
+use super::finding::Finding;
+use super::installation::{Installation, RESTORE, quoted};
+use crate::materials::store_location;
+use crate::whole_databases;
+
+const CHECK: &str = "database";
+
+pub(super) fn check(installation: &Installation<'_>, is_down: bool, runtime: &Runtime) -> Vec<Finding> {
+    // Reading a whole file would keep a running node from destroying recalled copies.
+    let damage = if is_down { damage(installation, runtime) } else { Vec::new() };
+    if damage.is_empty() { vec![store(installation, runtime)] } else { damage }
+}
+
+fn damage(installation: &Installation<'_>, runtime: &Runtime) -> Vec<Finding> {
+    let data_dir = &installation.config.data_dir;
+    if let Err(error) = whole_databases::ensure(data_dir) {
+        return vec![Finding::failed(CHECK, error.to_string(), RESTORE)];
+    }
+    let files = [
+        ("national.db", RESTORE),
+        ("consensus.db", "comity-node setup --replace INVITATION --same-machine"),
+        ("checkpoints.db", "comity-node setup --replace INVITATION --same-machine"),
+    ];
+    let check = |(name, fix): (&str, &str)| {
+        let path = Some(data_dir.join(name)).filter(|path| path.exists())?;
+        Some(match runtime.block_on(first_damage(&path)) {
+            Ok(damage) => Finding::failed(CHECK, format!("{} is damaged: {}", path.display(), damage?), fix),
+            Err(error) => {
+                let message = format!(
+                    "{} cannot be read: {}. Unless its disk is full, it is damaged",
+                    path.display(),
+                    with_causes(&error)
+                );
+                Finding::failed(CHECK, message, fix)
+            }
+        })
+    };
+    files.into_iter().filter_map(check).collect()
+}
+
+fn store(installation: &Installation<'_>, runtime: &Runtime) -> Finding {
+    let config = installation.config;
+    let Some(genesis) = std::fs::read(&config.genesis).ok().and_then(|bytes| Genesis::from_bytes(&bytes).ok()) else {
+        return Finding::skipped(CHECK, "it needs the genesis");
+    };
+    let location = match store_location(config) {
+        Ok(location) => location,
+        Err(error) => return Finding::failed(CHECK, with_causes(&error), installation.edit()),
+    };
+    let is_server = matches!(location, StoreLocation::Server(_));
+    let kind = if is_server { "PostgreSQL" } else { "SQLite" };
+    let key_file = KeyFile::at(&config.store.key_file);
+    // A node makes these only after it has opened its store.
+    let had_store = ["last-write", "checkpoints.db"].iter().any(|name| config.data_dir.join(name).exists());
+    match runtime.block_on(Box::pin(inspect(&location, &key_file, config.member, genesis.federation()))) {
+        Ok(Some(version)) => Finding::ok(CHECK, format!("{kind}, schema version {version}; the store's key opens it")),
+        Ok(None) if had_store => Finding::failed(
+            CHECK,
+            format!("{kind}: the national store is missing or empty, but this node has had one"),
+            RESTORE,
+        ),
+        Ok(None) => Finding::ok(CHECK, format!("{kind}, still empty: the first start makes the store")),
+        Err(error) => {
+            let fix = match &error {
+                OpenError::NewerSchema { .. } => "apt install ./comity_NEWER_VERSION.deb".to_owned(),
+                OpenError::Key(_) => {
+                    format!(
+                        "install --backup=numbered -m 600 -o {} COPY_OF_THE_KEY {}",
+                        installation.user,
+                        quoted(key_file.path())
+                    )
+                }
+                OpenError::OtherMember { .. } | OpenError::OtherFederation { .. } => installation.edit(),
+                _ if is_server => format!("{}   # or start the server", installation.edit()),
+                _ => RESTORE.to_owned(),
+            };
+            Finding::failed(CHECK, format!("{kind}: {}", with_causes(&error)), fix)
+        }
+    }
+}

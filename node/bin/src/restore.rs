@@ -1,0 +1,29 @@
+//! `comity-node restore`: puts the store of a backup on an empty machine, as a new node, or into the node that has lost its own.
+//!
+//! INVARIANT: nothing is written before the whole backup is verified. A restored store serves nothing until two people have declared the
+//! loss, and gets no `consensus.db` but a new node's or the one that is there.
+
+mod args;
+mod backup_file;
+mod erasures;
+mod error;
+mod invitation;
+mod new_machine;
+mod report;
+mod store_only;
+#[cfg(test)]
+mod tests;
+mod unpacked;
+
+pub(crate) use self::args::Args;
+use self::backup_file::BackupFile;
+use self::error::RestoreError;
+
+pub(crate) fn run(args: Args) -> Result<(), RestoreError> {
+    let erasures = args.erasures.iter().map(|path| erasures::read(path)).collect::<Result<Vec<_>, _>>()?;
+    let backup = BackupFile::verify(&args.backup, args.setup.keys.as_deref().ok_or(RestoreError::NoKeys)?)?;
+    match args.invitation.clone() {
+        Some(invitation) => new_machine::restore(args, &invitation, &backup, erasures),
+        None => store_only::restore(&args, &backup, erasures),
+    }
+}

@@ -1,0 +1,92 @@
+//! Why a restore stopped.
+
+use std::io;
+use std::path::{Path, PathBuf};
+
+use comity_core::MemberId;
+use comity_store::KeyFileError;
+
+use crate::backup::error::BackupError;
+use crate::backup::key::KeyError;
+use crate::backup::manifest::ForeignBackup;
+use crate::backup::reader::ReadError;
+use crate::config::ConfigError;
+use crate::local_status::ask::AskError;
+use crate::setup::SetupError;
+
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum RestoreError {
+    #[error("name the keys folder, which has backup.key, with --keys DIR")]
+    NoKeys,
+    #[error(
+        "{path} is not a file of erasures: expected the file `erasures` of the node's data folder, with ids of records"
+    )]
+    NotErasures { path: PathBuf },
+    #[error(
+        "{path} is not a valid invitation ({problem}): ask another member for `comity member invite -O invite.json`"
+    )]
+    Invitation { path: PathBuf, problem: String },
+    #[error("backup {path} was replaced while it was read: run the command again")]
+    Replaced { path: PathBuf },
+    #[error(
+        "the backup has no database, because the store is in PostgreSQL. Restore that with the server's own tools (pg_restore, or a base \
+         backup and its write-ahead logs) to its newest state, then repeat this command with --database-restored"
+    )]
+    DatabaseFirst,
+    #[error(
+        "the backup is of a store in {backup}, and {config} has it in {node}: restore moves no store between them, so correct store.url"
+    )]
+    OtherDatabase { config: PathBuf, backup: &'static str, node: &'static str },
+    #[error(
+        "{path} exists and may be newer than the backup, so it was not replaced. If it is damaged, move it away and repeat this command. \
+         If only the list is lost, it needs no backup: use `comity-node setup --replace INVITE --same-machine`"
+    )]
+    StoreExists { path: PathBuf },
+    #[error(
+        "{path}: another node is set up here, and nothing was changed. If its store is lost, stop it and use --store-only instead of \
+         --invitation"
+    )]
+    Installed { path: PathBuf },
+    #[error(
+        "the members still count the node that made the backup. Leave out --by-ballot to replace it with the recovery key, or have them adopt \
+         `comity member replace-keys {member} member.json --next-incarnation`. Then repeat this command with a new invitation"
+    )]
+    NotReplaced { member: MemberId },
+    #[error("the node on {data_dir} runs: stop it first, with `systemctl stop comity-node`")]
+    Runs { data_dir: PathBuf },
+    #[error("{path} has {free_mb} MB free, and the backup needs {needed_mb} MB: make room, and repeat this command")]
+    NoRoom { path: PathBuf, free_mb: u64, needed_mb: u64 },
+    #[error("{path} is not valid TOML: correct it, or delete it to get the backup's again, and repeat this command")]
+    Settings { path: PathBuf, source: Box<toml::de::Error> },
+    #[error("{path}")]
+    File { path: PathBuf, source: io::Error },
+    #[error("the rights of the node's user cannot be taken: run this as root")]
+    User(#[source] io::Error),
+    #[error(transparent)]
+    Key(#[from] KeyError),
+    #[error(transparent)]
+    Read(#[from] ReadError),
+    #[error(transparent)]
+    Foreign(#[from] ForeignBackup),
+    #[error(transparent)]
+    StoreKey(#[from] KeyFileError),
+    #[error(transparent)]
+    Ask(#[from] AskError),
+    #[error(transparent)]
+    Config(#[from] ConfigError),
+    #[error(transparent)]
+    Genesis(Box<BackupError>),
+    #[error(transparent)]
+    Setup(Box<SetupError>),
+}
+
+impl From<SetupError> for RestoreError {
+    fn from(error: SetupError) -> Self {
+        Self::Setup(Box::new(error))
+    }
+}
+
+/// Names the file of an error.
+pub(super) fn at(path: &Path) -> impl FnOnce(io::Error) -> RestoreError {
+    move |source| RestoreError::File { path: path.to_owned(), source }
+}

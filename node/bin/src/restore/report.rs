@@ -1,0 +1,55 @@
+//! Tells the administrator what was restored, and what comes next.
+
+use std::io::Write as _;
+use std::path::Path;
+
+use crate::backup::manifest::Manifest;
+
+pub(super) fn verified(manifest: &Manifest) {
+    say(&format!("the backup of {} from {} is verified", manifest.member, manifest.created_at));
+    if !manifest.has_database {
+        say("It has no database: restore PostgreSQL with the server's own tools, and then add --database-restored");
+    }
+}
+
+pub(super) fn restored(manifest: &Manifest, has_newer_erasures: bool) {
+    say(&format!("restored the backup of {} from {}", manifest.member, manifest.created_at));
+    say("Partners' records stay hidden until their nodes have confirmed them");
+    if !has_newer_erasures {
+        say(
+            "No erasures are known from after the backup. If you withdrew or recalled a record since, withdraw it again",
+        );
+    }
+}
+
+pub(super) fn unchanged(has_erasures: bool) {
+    say("this backup is restored here already, and nothing was changed");
+    if has_erasures {
+        say("To add erasures now, stop the node, append the file to `erasures` in its data folder, and start it again");
+    }
+}
+
+pub(super) fn settings_do_not_work(path: &Path) {
+    say(&format!(
+        "The lost node's settings are in {}. If the error is about one of them, supply the file that it names or edit it there. Then repeat \
+         this command",
+        path.display()
+    ));
+}
+
+pub(super) fn after_store_only(has_list: bool) {
+    if has_list {
+        say("next:  systemctl start comity-node");
+    } else {
+        say("next:  consensus.db is missing, so replace the node (a recipient only starts it):");
+        say("         comity-node setup --replace invite.json --same-machine --keys DIR");
+    }
+    say("       then two people declare the loss:");
+    say("         comity node restore --declare-loss --reason TEXT");
+    say("         comity approve yes APPROVAL");
+}
+
+fn say(text: &str) {
+    // A closed output is not an error.
+    let _ = writeln!(std::io::stdout(), "{text}");
+}

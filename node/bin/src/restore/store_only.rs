@@ -1,0 +1,55 @@
+//! Restores the store of the node that is installed on this machine.
+
+use comity_core::dsse::PublicKey;
+use comity_identity::SigningKeyFile;
+
+use super::args::Args;
+use super::backup_file::BackupFile;
+use super::error::{RestoreError, at};
+use super::report;
+use super::unpacked::Unpacked;
+use crate::backup::signers;
+use crate::config::Config;
+use crate::local_status::ask::{AskError, ask};
+use crate::node_user::NodeUser;
+
+pub(super) fn restore(args: &Args, backup: &BackupFile, erasures: Vec<String>) -> Result<(), RestoreError> {
+    let config = Config::load(&args.config.path, std::env::vars())?;
+    ensure_stopped(&config)?;
+    // The data folder may be lost, too.
+    let user = NodeUser::owner_of(&config.data_dir).or_else(|_| NodeUser::owner_of(&config.keys.node));
+    let work = || {
+        ensure_fits(args, &config, backup)?;
+        let archive_dir = config.access_log.archive_folder(&config.data_dir);
+        Unpacked::new(backup, &config.data_dir)?.put_in_place(&config.store.key_file, &archive_dir, erasures)
+    };
+    let has_newer_erasures = user.map_err(at(&config.keys.node))?.run(work).map_err(RestoreError::User)??;
+    report::restored(&backup.manifest, has_newer_erasures);
+    report::after_store_only(config.data_dir.join("consensus.db").exists());
+    Ok(())
+}
+
+fn ensure_stopped(config: &Config) -> Result<(), RestoreError> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    match runtime.map_err(at(&config.data_dir))?.block_on(ask(config)) {
+        Ok(_) => Err(RestoreError::Runs { data_dir: config.data_dir.clone() }),
+        Err(AskError::NotRunning { .. }) => Ok(()),
+        Err(error) => Err(error.into()),
+    }
+}
+
+fn ensure_fits(args: &Args, config: &Config, backup: &BackupFile) -> Result<(), RestoreError> {
+    let genesis = signers::read_genesis(&config.genesis).map_err(|error| RestoreError::Genesis(Box::new(error)))?;
+    let mut node_keys = signers::node_keys(config, &genesis);
+    // Without its data folder the node does not know its rotated keys from the roster any more.
+    let own = SigningKeyFile::load(&config.keys.node).ok();
+    node_keys.extend(own.map(|key| PublicKey(key.verifying_key())));
+    backup.manifest.ensure_of(genesis.federation(), config.member, &node_keys)?;
+    let other = |backup, node| Err(RestoreError::OtherDatabase { config: args.config.path.clone(), backup, node });
+    match (backup.manifest.has_database, config.store.url.is_some()) {
+        (true, true) => other("SQLite", "PostgreSQL"),
+        (false, false) => other("PostgreSQL", "SQLite"),
+        (false, true) if !args.database_restored => Err(RestoreError::DatabaseFirst),
+        (true, false) | (false, true) => Ok(()),
+    }
+}

@@ -1,0 +1,146 @@
+//! Unpacks a backup in the data folder, and moves its files to their places. All of this runs as the node's user.
+
+use std::fs::{self, DirBuilder, File};
+use std::io::{self, Read};
+use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::path::{Path, PathBuf};
+
+use comity_store::{KeyFile, RESTORED_FILE, merge_erasures};
+
+use super::backup_file::BackupFile;
+use super::error::{RestoreError, at};
+use crate::backup::manifest::{ARCHIVES, DATABASE, ERASURES, POLICIES, REVOCATIONS, STORE_KEY};
+use crate::disk_space::free_bytes;
+
+const MB: u64 = 1_000_000;
+/// What the node needs to start.
+const SPARE_BYTES: u64 = 10 * MB;
+/// Where the backup's policy files go. The node writes those that are in force from its store.
+const POLICIES_OF_BACKUP: &str = "policies-of-backup";
+
+/// The files of a backup, in a private folder. It is deleted when dropped, or by the next run.
+pub(super) struct Unpacked {
+    data_dir: PathBuf,
+    folder: PathBuf,
+    has_database: bool,
+}
+
+impl Drop for Unpacked {
+    fn drop(&mut self) {
+        let _ = fs::remove_dir_all(&self.folder);
+    }
+}
+
+impl Unpacked {
+    pub(super) fn new(backup: &BackupFile, data_dir: &Path) -> Result<Self, RestoreError> {
+        let (database, has_database) = (data_dir.join(DATABASE), backup.manifest.has_database);
+        // INVARIANT: a database is replaced only if a restore has put it there and no node has used it since.
+        if has_database && database.symlink_metadata().is_ok() && !data_dir.join(RESTORED_FILE).exists() {
+            return Err(RestoreError::StoreExists { path: database });
+        }
+        let folder = data_dir.join("restore.part");
+        unless_missing(fs::remove_dir_all(&folder)).map_err(at(&folder))?;
+        let unpacked = Self { data_dir: data_dir.to_owned(), folder, has_database };
+        create_folder(&unpacked.folder)?;
+        if has_database {
+            // SQLite would take the lost file's write-ahead log for the backup's.
+            for path in ["", "-wal", "-shm", "-journal"].map(|end| data_dir.join(format!("{DATABASE}{end}"))) {
+                unless_missing(fs::remove_file(&path)).map_err(at(&path))?;
+            }
+        }
+        let needed = backup.manifest.bytes.saturating_add(SPARE_BYTES);
+        if let Some(free) = free_bytes(data_dir).filter(|free| *free < needed) {
+            let (free_mb, needed_mb) = (free / MB, needed.div_ceil(MB));
+            return Err(RestoreError::NoRoom { path: data_dir.to_owned(), free_mb, needed_mb });
+        }
+        backup.extract(&unpacked.folder)?;
+        Ok(unpacked)
+    }
+
+    /// A text file of the backup, if it has it.
+    pub(super) fn text(&self, name: &str) -> Result<Option<String>, RestoreError> {
+        text(&self.folder.join(name))
+    }
+
+    /// `erasures` are merged with the backup's and with those in the data folder. Returns whether that has added any to the backup's.
+    ///
+    /// INVARIANT: the file that demands a declaration of loss comes first, and the database last. So no interruption leaves a database
+    /// that serves, or one without its key and its erasures.
+    pub(super) fn put_in_place(
+        self,
+        store_key: &Path,
+        archive_dir: &Path,
+        mut erasures: Vec<String>,
+    ) -> Result<bool, RestoreError> {
+        write(&self.data_dir.join(RESTORED_FILE), io::empty())?;
+        KeyFile::at(store_key).add_keys_of(&KeyFile::at(self.folder.join(STORE_KEY)))?;
+        let (path, of_backup) = (self.data_dir.join(ERASURES), self.text(ERASURES)?.unwrap_or_default());
+        erasures.extend(text(&path)?);
+        let length = of_backup.len();
+        let merged = merge_erasures(of_backup, erasures);
+        write(&path, merged.as_bytes())?;
+        self.add_missing(ARCHIVES, archive_dir)?;
+        self.add_missing(REVOCATIONS, &self.data_dir.join(REVOCATIONS))?;
+        if self.has_database {
+            let path = self.data_dir.join(DATABASE);
+            rename(&self.folder.join(DATABASE), &path).map_err(at(&path))?;
+        } else {
+            // They are the only copy if the server's database is lost, too.
+            self.add_missing(POLICIES, &self.data_dir.join(POLICIES_OF_BACKUP))?;
+        }
+        Ok(merged.len() > length)
+    }
+
+    /// Moves the files of one of the backup's folders. A file that is there already stays, because it is the same or newer.
+    fn add_missing(&self, name: &str, to: &Path) -> Result<(), RestoreError> {
+        let from = self.folder.join(name);
+        let Some(entries) = unless_missing(fs::read_dir(&from)).map_err(at(&from))? else { return Ok(()) };
+        create_folder(to)?;
+        for entry in entries.collect::<io::Result<Vec<_>>>().map_err(at(&from))? {
+            let (source, target) = (entry.path(), to.join(entry.file_name()));
+            if target.exists() {
+                continue;
+            }
+            match rename(&source, &target) {
+                Err(error) if error.kind() == io::ErrorKind::CrossesDevices => {
+                    write(&target, File::open(&source).map_err(at(&source))?)?;
+                }
+                moved => moved.map_err(at(&target))?,
+            }
+        }
+        Ok(())
+    }
+}
+
+pub(super) fn text(path: &Path) -> Result<Option<String>, RestoreError> {
+    unless_missing(fs::read_to_string(path)).map_err(at(path))
+}
+
+/// Writes a private file, completely or not at all.
+pub(super) fn write(path: &Path, mut content: impl Read) -> Result<(), RestoreError> {
+    let partial = path.with_file_name(".restore.new");
+    let mut write = || {
+        unless_missing(fs::remove_file(&partial))?;
+        let mut file = File::options().write(true).create_new(true).mode(0o600).open(&partial)?;
+        io::copy(&mut content, &mut file)?;
+        file.sync_all()?;
+        rename(&partial, path)
+    };
+    write().inspect_err(|_| drop(fs::remove_file(&partial))).map_err(at(path))
+}
+
+fn rename(from: &Path, to: &Path) -> io::Result<()> {
+    fs::rename(from, to)?;
+    File::open(to.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new(".")))?.sync_all()
+}
+
+fn create_folder(path: &Path) -> Result<(), RestoreError> {
+    DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(at(path))
+}
+
+fn unless_missing<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+    match result {
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
+        other => other.map(Some),
+    }
+}

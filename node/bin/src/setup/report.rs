@@ -1,0 +1,121 @@
+//! Tells the person what was done, and what comes next.
+
+use std::io::Write as _;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
+use comity_core::MemberId;
+
+use super::layout::Layout;
+use super::service::Status;
+use crate::config::Config;
+
+pub(super) fn keys_made(member: MemberId, keys: &Path, member_file: &Path) {
+    say(&format!("{member}: its keys are in {}", keys.display()));
+    next(&[
+        format!("send {}, which has nothing secret, to the founder who writes the genesis:", member_file.display()),
+        "  comity member genesis FILE... --name NAME -O genesis.json".to_owned(),
+        "when you have the genesis, and the federation's name through a separate channel:".to_owned(),
+        format!(
+            "  comity-node setup --genesis genesis.json --member {member} --keys {} --federation HEX",
+            keys.display()
+        ),
+    ]);
+}
+
+/// If the removable disk is not mounted, the keys are written below its mount point, and would be lost or stolen with the machine.
+pub(super) fn warn_of_keys_on_own_disk(layout: &Layout, keys: &Path) {
+    let disk = |path: &Path| path.metadata().ok().map(|found| found.dev());
+    if layout.is_system() && [disk(Path::new("/")), disk(&layout.state())].contains(&disk(keys)) {
+        let _ = writeln!(
+            std::io::stderr(),
+            "warning: {} is on this machine's own disk, not on a removable one: move what is in it off the machine",
+            keys.display()
+        );
+    }
+}
+
+pub(super) fn replacement_signed(member: MemberId, file: &str, says: &str) {
+    say(&format!("signed, and not yet submitted: {says}"));
+    next(&[
+        format!("give {file} to another member, whose administrator runs"),
+        "  comity member submit replace-node.json".to_owned(),
+        "  comity member invite -O invite.json --force".to_owned(),
+        format!("then repeat this command with the new invitation, which sets up the node of {member}"),
+    ]);
+}
+
+pub(super) fn unchanged(layout: &Layout, same_machine: bool, is_replacing: bool) {
+    say(&format!("{}: a node is set up here already, and its files were not changed", layout.config().display()));
+    if same_machine {
+        say("It runs. To replace it, stop it first");
+    } else if is_replacing {
+        say("To replace this node, stop it and add --same-machine");
+    }
+}
+
+pub(super) fn installed(layout: &Layout, config: &Config, keys: &Path) {
+    say(&format!("node {} of {} is set up", config.incarnation, config.member));
+    field("configuration", &layout.config().display().to_string());
+    field("other nodes", &config.peer.listen);
+    field("people", &config.operator.listen);
+    field("keys folder", &keys.display().to_string());
+}
+
+pub(super) fn status(status: Option<&Status>) {
+    let text = match status.map(|status| (status.standing.as_str(), status.waits_for.as_str())) {
+        None | Some(("starting", "")) => "is still starting; `comity-node status` shows when it serves".to_owned(),
+        Some(("waiting", _)) => "runs, and serves once enough other members' nodes answer it".to_owned(),
+        Some(("behind", _)) => "runs, and serves once two people have declared the loss".to_owned(),
+        Some((standing, "")) => format!("is {standing}"),
+        Some((_, waits_for)) => format!("runs, and waits for {waits_for}"),
+    };
+    field("the node", &text);
+}
+
+/// The steps for a node that was just set up. `folder` is the member's own in the keys folder.
+pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs_admission: bool) {
+    let mut steps = run_by_hand(layout);
+    if needs_admission {
+        steps.push(format!(
+            "send {} to the member that invited you, whose operator runs",
+            folder.join("member.json").display()
+        ));
+        steps.push("  comity member admit member.json --statement TEXT".to_owned());
+    } else if config.incarnation > 1 {
+        let contexts = |name: &str| folder.join("people").join(name).join("contexts.toml").display().to_string();
+        steps.push("if the node is behind, two people declare the loss, each with their own contexts.toml:".to_owned());
+        steps.push(format!("  comity --config {} node restore --declare-loss --reason TEXT", contexts("ops-1")));
+        steps.push(format!("  comity --config {} approve yes APPROVAL", contexts("desk-2")));
+    }
+    steps.push(format!("give each person their folder in {}", folder.join("people").display()));
+    steps.push("take the keys folder off this machine, and keep a second copy of it".to_owned());
+    steps.push(
+        "`comity-node firewall` prints the rules that the node needs, and `comity-node doctor` checks everything"
+            .to_owned(),
+    );
+    next(&steps);
+}
+
+/// The step that starts the node, if systemd does not.
+pub(super) fn run_by_hand(layout: &Layout) -> Vec<String> {
+    (!layout.is_system())
+        .then(|| format!("comity-node run --config {}", layout.config().display()))
+        .into_iter()
+        .collect()
+}
+
+pub(super) fn next(steps: &[String]) {
+    for (index, step) in steps.iter().enumerate() {
+        say(&format!("{}{step}", if index == 0 { "next:  " } else { "       " }));
+    }
+}
+
+fn field(name: &str, value: &str) {
+    say(&format!("  {name:<14} {value}"));
+}
+
+fn say(text: &str) {
+    // A closed output is not an error.
+    let _ = writeln!(std::io::stdout(), "{text}");
+}

@@ -1,0 +1,84 @@
+//! Starts and stops the node with systemd, and waits for it.
+
+use std::process::{Command, Stdio};
+use std::time::{Duration, Instant};
+
+use serde::Deserialize;
+
+use super::error::SetupError;
+use crate::config::Config;
+use crate::local_status::ask::ask;
+
+const NODE: &str = "comity-node.service";
+/// A first start replays the invitation, which can take longer. Then the person is told how to look again.
+const OPEN_WITHIN: Duration = Duration::from_secs(120);
+/// How long an open node gets to be confirmed by the other members. They may not run yet.
+const SERVE_WITHIN: Duration = Duration::from_secs(10);
+const POLL: Duration = Duration::from_millis(250);
+
+/// The part of `comity-node status --json` that is needed here.
+#[derive(Debug, Deserialize)]
+pub(super) struct Status {
+    pub(super) standing: String,
+    pub(super) waits_for: String,
+}
+
+/// `None` if the node does not answer.
+pub(super) fn status(config: &Config) -> Option<Status> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().ok()?;
+    let status = runtime.block_on(ask(config)).ok()?;
+    serde_json::from_slice(&comity_core::canonical::to_vec(&status)).ok()
+}
+
+/// Enables and starts the node and the backups. Returns `None` if the node has not answered yet.
+pub(super) fn start(config: &Config) -> Result<Option<Status>, SetupError> {
+    // It fails for a unit that was never loaded.
+    succeeds(&["reset-failed", NODE]);
+    systemctl(&["enable", "--quiet", NODE])?;
+    systemctl(&["start", NODE]).map_err(|_| SetupError::Stopped)?;
+    if config.backup.is_some() {
+        systemctl(&["enable", "--quiet", "--now", "comity-backup.timer"])?;
+    }
+    let (started, mut opened) = (Instant::now(), None);
+    loop {
+        std::thread::sleep(POLL);
+        let found = status(config);
+        if !succeeds(&["is-active", NODE]) {
+            return Err(SetupError::Stopped);
+        }
+        let is_done = match &found {
+            Some(Status { standing, waits_for }) if standing == "waiting" || !waits_for.is_empty() => {
+                opened.get_or_insert_with(Instant::now).elapsed() > SERVE_WITHIN
+            }
+            Some(Status { standing, .. }) => standing != "starting" && standing != "stopping",
+            None => false,
+        };
+        if is_done || started.elapsed() > OPEN_WITHIN {
+            return Ok(found);
+        }
+    }
+}
+
+pub(super) fn stop() -> Result<(), SetupError> {
+    systemctl(&["stop", NODE])
+}
+
+/// Begins a backup, without waiting for it. If it fails, the node warns that it has none.
+pub(super) fn back_up() {
+    succeeds(&["start", "--no-block", "comity-backup.service"]);
+}
+
+fn systemctl(arguments: &[&str]) -> Result<(), SetupError> {
+    let status = Command::new("systemctl").args(arguments).status();
+    let status = status.map_err(|source| SetupError::Program { program: "systemctl", source })?;
+    if status.success() {
+        Ok(())
+    } else {
+        Err(SetupError::Failed { command: format!("systemctl {}", arguments.join(" ")) })
+    }
+}
+
+fn succeeds(arguments: &[&str]) -> bool {
+    let status = Command::new("systemctl").args(arguments).stdout(Stdio::null()).stderr(Stdio::null()).status();
+    status.is_ok_and(|status| status.success())
+}

@@ -1,0 +1,169 @@
+//! The steps of a setup, which `comity-node restore` uses too.
+
+mod installed;
+mod keys;
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use comity_core::MemberId;
+use serde::Deserialize;
+
+use super::comity::Comity;
+use super::error::{SetupError, at};
+use super::install::{self, WorkFolder};
+use super::layout::{Layout, resolved};
+use super::options::{DEFAULT_OPERATOR_LISTEN, Options};
+use super::settings::Prepared;
+use super::{ask, check, contexts, report, service};
+use crate::backup;
+use crate::config::Config;
+
+#[derive(Debug)]
+pub(crate) struct Setup {
+    pub(crate) layout: Layout,
+    /// The keys folder. It is empty if an installed node is only started.
+    pub(crate) keys: PathBuf,
+    member: MemberId,
+    options: Options,
+    /// The configuration that was here before.
+    installed: Option<Config>,
+}
+
+/// The part of `comity member join -o json` that is needed here.
+#[derive(Deserialize)]
+struct Joined {
+    config: PathBuf,
+    in_roster: bool,
+}
+
+impl Setup {
+    /// Asks for the member and the keys folder. Nothing is written.
+    pub(crate) fn new(options: Options) -> Result<Self, SetupError> {
+        let layout = Layout::new(options.root.as_deref())?;
+        let installed = installed::read(&layout, &options)?;
+        let member = options.member.or(installed.as_ref().map(|config| config.member));
+        let member = member.map_or_else(|| ask::value("This member's code, such as FR", "--member CODE", None), Ok)?;
+        let keys = match &options.keys {
+            Some(keys) => resolved(keys)?,
+            None if installed.is_some() && !options.same_machine => PathBuf::new(),
+            None => {
+                resolved(&ask::value::<PathBuf>("The folder for the keys, on a removable disk", "--keys DIR", None)?)?
+            }
+        };
+        Ok(Self { layout, keys, member, options, installed })
+    }
+
+    /// Sets up a founder's node.
+    pub(super) fn begin(&self, genesis: &Path) -> Result<Prepared, SetupError> {
+        if !self.member_file().exists() {
+            return Err(SetupError::NoKeys { path: self.member_file() });
+        }
+        self.prepare(genesis, true)
+    }
+
+    /// Sets up the node of a new member, or of one whose new keys the members have adopted.
+    pub(crate) fn join(&self, invitation: &Path) -> Result<Prepared, SetupError> {
+        self.prepare(invitation, false)
+    }
+
+    fn prepare(&self, file: &Path, is_genesis: bool) -> Result<Prepared, SetupError> {
+        self.ensure_keys_folder()?;
+        let (options, endpoint, encrypt) = (&self.options, self.endpoint()?, self.encrypts()?);
+        let operator = match (options.operator_listen, &self.installed) {
+            (Some(address), _) => address.to_string(),
+            (None, Some(old)) => old.operator.listen.clone(),
+            (None, None) => {
+                let question = "Where the node listens for your people; 0.0.0.0:7444 if they work on other machines";
+                ask::value::<std::net::SocketAddr>(question, "--operator-listen", Some(DEFAULT_OPERATOR_LISTEN))?
+                    .to_string()
+            }
+        };
+        self.layout.create()?;
+        let work = WorkFolder::create(&self.layout)?;
+        let join =
+            self.comity("member", "join").new_member(options).flag("--founder", is_genesis).flag("--encrypt", encrypt);
+        let join = join.option("--endpoint", endpoint).option("--operator-listen", [operator]);
+        let joined: Joined =
+            join.option("--federation", &options.federation).option("--dir", [&work.0]).file(file).run()?;
+        let config = check::load(&joined.config)?;
+        if options.certificate.is_none() && !config.tls.certificate.exists() {
+            return Err(SetupError::NoCertificate);
+        }
+        let backup_key = backup::key::create_or_load(&self.keys)?;
+        let mut prepared = Prepared::new(&self.layout, options, &config, &backup_key, !joined.in_roster);
+        if let Some(old) = &self.installed {
+            installed::retire(&self.layout, old, &config, &mut prepared)?;
+        }
+        install::files(&self.layout, options, &config)?;
+        Ok(prepared)
+    }
+
+    /// Checks the node's files, writes `node.toml`, starts the node, and says what comes next.
+    pub(crate) fn finish(&self, prepared: Prepared) -> Result<(), SetupError> {
+        install::config(&self.layout, &prepared.text(), |path| check::would_start(&self.layout, path))?;
+        self.end_replacing()?;
+        let config = check::load(&self.layout.config())?;
+        contexts::correct(&self.member_folder(), &config.operator.listen)?;
+        report::installed(&self.layout, &config, &self.keys);
+        let started = self.start_units(&config);
+        report::first_steps(&self.layout, &config, &self.member_folder(), prepared.needs_admission);
+        report::warn_of_keys_on_own_disk(&self.layout, &self.keys);
+        started
+    }
+
+    /// Starts the node that is installed, unless it runs.
+    pub(crate) fn start(&self) -> Result<(), SetupError> {
+        self.end_replacing()?;
+        let config = check::load(&self.layout.config())?;
+        if !self.layout.is_system() && service::status(&config).is_none() {
+            report::next(&report::run_by_hand(&self.layout));
+        }
+        self.start_units(&config)
+    }
+
+    fn start_units(&self, config: &Config) -> Result<(), SetupError> {
+        if !self.layout.is_system() {
+            return Ok(());
+        }
+        let status = service::start(config)?;
+        let standing = status.as_ref().map_or("starting", |status| status.standing.as_str());
+        if standing == "put-back" {
+            return Err(SetupError::RolledBack);
+        }
+        // A backup of a store that is behind would be newer than the one that it came from, and have less.
+        let is_whole = standing == "serving" || (standing == "waiting" && config.incarnation == 1);
+        if is_whole && config.backup.is_some() && matches!(backup::files::last_backup(config), Ok(None)) {
+            service::back_up();
+        }
+        report::status(status.as_ref());
+        Ok(())
+    }
+
+    /// A command of `comity` for this member and its keys.
+    fn comity(&self, noun: &str, verb: &str) -> Comity {
+        let command = Comity::new(noun, verb).option("--member", [self.member.as_str()]).option("--keys", [&self.keys]);
+        command.option("--passphrase-file", &self.options.passphrase_file)
+    }
+
+    /// This file exists from when the members have accepted a replacement until `node.toml` is written. Then no second one is signed.
+    fn replacing_file(&self) -> PathBuf {
+        self.layout.etc().join("replacement-accepted")
+    }
+
+    fn end_replacing(&self) -> Result<(), SetupError> {
+        let path = self.replacing_file();
+        if path.exists() { fs::remove_file(&path).map_err(at(&path)) } else { Ok(()) }
+    }
+
+    /// Whether `node.toml` existed before this run.
+    pub(crate) fn is_installed(&self) -> bool {
+        self.installed.is_some()
+    }
+
+    /// Only a node that is stopped or was rolled back is replaced. So a setup that has succeeded does nothing when it is repeated.
+    pub(super) fn may_replace_installed(&self) -> bool {
+        let works = |config| service::status(config).is_some_and(|status| status.standing != "put-back");
+        self.options.same_machine && !self.installed.as_ref().is_some_and(works)
+    }
+}

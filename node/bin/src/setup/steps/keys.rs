@@ -1,0 +1,116 @@
+//! The steps that change only the keys folder.
+
+use std::fs::{self, DirBuilder};
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::{Path, PathBuf};
+
+use serde::Deserialize;
+use serde::de::IgnoredAny;
+
+use super::Setup;
+use crate::setup::error::{SetupError, at};
+use crate::setup::settings::Prepared;
+use crate::setup::{ask, contexts, report};
+
+/// The part of `comity member replace-node -o json` that is needed here.
+#[derive(Deserialize)]
+struct Replacement {
+    file: String,
+    says: String,
+    submitted: bool,
+}
+
+impl Setup {
+    /// Makes a founder's keys, unless they exist.
+    pub(crate) fn found(&self) -> Result<(), SetupError> {
+        self.ensure_keys_folder()?;
+        let path = self.member_file();
+        if !path.exists() {
+            let init = self.comity("pki", "init").new_member(&self.options).option("--endpoint", self.endpoint()?);
+            init.flag("--encrypt", self.encrypts()?).run::<IgnoredAny>()?;
+        }
+        let row = contexts::row(&self.member_folder())?;
+        let options = &self.options;
+        for (setting, found, given) in [
+            ("the endpoint", row.endpoint, options.endpoint.clone()),
+            ("the trust domain", row.trust_domain.to_string(), options.trust_domain.as_ref().map(ToString::to_string)),
+            ("the ceiling", row.ceiling.to_string(), options.ceiling.map(|ceiling| ceiling.to_string())),
+            ("voting", row.voting.to_string(), options.recipient.then(|| false.to_string())),
+        ] {
+            if let Some(given) = given.filter(|given| *given != found) {
+                return Err(SetupError::Differs { path, setting, found, given });
+            }
+        }
+        report::keys_made(self.member, &self.keys, &path);
+        report::warn_of_keys_on_own_disk(&self.layout, &self.keys);
+        Ok(())
+    }
+
+    /// Signs the replacement of the member's node. Returns `None` until the invitation shows that another member has submitted it.
+    pub(crate) fn replace(&self, invitation: &Path) -> Result<Option<Prepared>, SetupError> {
+        self.ensure_keys_folder()?;
+        let (options, accepted, folder) = (&self.options, self.replacing_file(), self.member_folder());
+        if !accepted.exists() {
+            if options.recovery_key.is_none() && !self.keys.is_dir() {
+                return Err(SetupError::NoKeys { path: folder.join("signing-recovery.key") });
+            }
+            let may_ask = !options.same_machine && !folder.join("replacement").exists();
+            let is_stolen = options.stolen
+                || (may_ask && ask::is_yes("May somebody else have the old machine or its disk?", "--stolen")?);
+            DirBuilder::new().recursive(true).mode(0o700).create(&folder).map_err(at(&folder))?;
+            let replace =
+                self.comity("member", "replace-node").flag("--new-keys", is_stolen).flag("--encrypt", options.encrypt);
+            let replace =
+                replace.option("--recovery-key", &options.recovery_key).option("--endpoint", &options.endpoint);
+            let replacement: Replacement =
+                replace.option("--federation", &options.federation).file(invitation).run()?;
+            if !replacement.submitted {
+                report::replacement_signed(self.member, &replacement.file, &replacement.says);
+                return Ok(None);
+            }
+            self.layout.create()?;
+            fs::File::create(&accepted).and_then(|file| file.sync_all()).map_err(at(&accepted))?;
+        }
+        self.join(invitation).map(Some)
+    }
+
+    pub(super) fn member_folder(&self) -> PathBuf {
+        self.keys.join(self.member.to_lowercase())
+    }
+
+    pub(super) fn member_file(&self) -> PathBuf {
+        self.member_folder().join("member.json")
+    }
+
+    fn has_keys(&self) -> bool {
+        self.member_file().exists() || self.member_folder().join("replacement").exists()
+    }
+
+    pub(super) fn ensure_keys_folder(&self) -> Result<(), SetupError> {
+        let keys = self.keys.clone();
+        if self.layout.contains(&self.member_folder())? {
+            return Err(SetupError::KeysOnNode { keys });
+        }
+        if ["member.json", "ca.pem", "signing-decision.key"].iter().any(|name| keys.join(name).exists()) {
+            return Err(SetupError::MemberFolder { keys, member: self.member });
+        }
+        Ok(())
+    }
+
+    /// `None` if the keys folder has it.
+    pub(super) fn endpoint(&self) -> Result<Option<String>, SetupError> {
+        if self.options.endpoint.is_some() || self.has_keys() {
+            return Ok(self.options.endpoint.clone());
+        }
+        ask::value("Where other members reach this node, such as node.fr.example:7443", "--endpoint HOST:PORT", None)
+            .map(Some)
+    }
+
+    /// Whether a new member's keys get a passphrase that the person types.
+    pub(super) fn encrypts(&self) -> Result<bool, SetupError> {
+        if self.options.encrypt || self.options.passphrase_file.is_some() || self.has_keys() {
+            return Ok(self.options.encrypt);
+        }
+        ask::is_yes("Encrypt the authority's key and the recovery key with a passphrase?", "--encrypt")
+    }
+}

@@ -1,0 +1,92 @@
+//! Finds the authorities between a revocation list and a root. webpki verifies a list only together with a certificate that it covers.
+
+use std::cmp::Reverse;
+
+use rustls_pki_types::SubjectPublicKeyInfoDer;
+use webpki::RawPublicKeyEntity;
+use x509_parser::certificate::X509Certificate;
+use x509_parser::revocation_list::CertificateRevocationList;
+
+use crate::certificate;
+use crate::provider::crypto_provider;
+use crate::revocation::error::InvalidCrl;
+
+/// With the root, as many as a file may have. TLS accepts fewer.
+const INTERMEDIATES_MAX: usize = 7;
+
+/// The certificate of an authority.
+#[derive(Clone)]
+pub(crate) struct Signer<'a> {
+    pub(crate) der: &'a [u8],
+    pub(crate) certificate: X509Certificate<'a>,
+}
+
+/// The list's signer first, one of `roots` last.
+pub(crate) fn find<'a>(
+    list: &CertificateRevocationList<'_>,
+    others: &'a [Vec<u8>],
+    roots: &'a [Vec<u8>],
+) -> Result<Vec<Signer<'a>>, InvalidCrl> {
+    let (roots, mut others) = (authorities(roots), authorities(others));
+    // A renewed certificate before the one that it replaces.
+    others.sort_by_key(|other| Reverse(other.certificate.validity().not_after.timestamp()));
+    let mut chain: Vec<Signer<'a>> = Vec::new();
+    while chain.len() <= INTERMEDIATES_MAX {
+        let signed = chain.last().map_or_else(|| Signed::list(list), |last| Signed::certificate(&last.certificate));
+        if let Some(root) = roots.iter().find(|root| signed.is_by(&root.certificate)) {
+            chain.push(root.clone());
+            return ensure_key_usages(chain);
+        }
+        let Some(next) = others.iter().position(|other| signed.is_by(&other.certificate)) else { break };
+        chain.push(others.remove(next));
+    }
+    Err(InvalidCrl::UnknownIssuer)
+}
+
+/// INVARIANT: the key of a node or person signs no list.
+fn authorities(all: &[Vec<u8>]) -> Vec<Signer<'_>> {
+    let parsed = all.iter().filter_map(|der| Some(Signer { der, certificate: certificate::parse(der).ok()? }));
+    parsed.filter(|signer| signer.certificate.is_ca()).collect()
+}
+
+fn ensure_key_usages(chain: Vec<Signer<'_>>) -> Result<Vec<Signer<'_>>, InvalidCrl> {
+    let may_sign_lists = |signer: &Signer<'_>| {
+        signer.certificate.key_usage().is_ok_and(|usage| usage.is_none_or(|usage| usage.value.crl_sign()))
+    };
+    if chain.first().is_some_and(may_sign_lists) { Ok(chain) } else { Err(InvalidCrl::NotAListSigner) }
+}
+
+struct Signed<'a> {
+    issuer: &'a [u8],
+    message: &'a [u8],
+    signature: &'a [u8],
+}
+
+impl<'a> Signed<'a> {
+    fn list(list: &'a CertificateRevocationList<'_>) -> Self {
+        Self {
+            issuer: list.issuer().as_raw(),
+            message: list.tbs_cert_list.as_ref(),
+            signature: &list.signature_value.data,
+        }
+    }
+
+    fn certificate(certificate: &'a X509Certificate<'_>) -> Self {
+        Self {
+            issuer: certificate.issuer().as_raw(),
+            message: certificate.tbs_certificate.as_ref(),
+            signature: &certificate.signature_value.data,
+        }
+    }
+
+    /// With any algorithm that TLS accepts for the authority's kind of key.
+    fn is_by(&self, authority: &X509Certificate<'_>) -> bool {
+        if authority.subject().as_raw() != self.issuer {
+            return false;
+        }
+        let key = SubjectPublicKeyInfoDer::from(authority.public_key().raw);
+        let Ok(key) = RawPublicKeyEntity::try_from(&key) else { return false };
+        let algorithms = crypto_provider().signature_verification_algorithms.all;
+        algorithms.iter().any(|algorithm| key.verify_signature(*algorithm, self.message, self.signature).is_ok())
+    }
+}

@@ -1,0 +1,138 @@
+use std::path::PathBuf;
+use std::process::Command;
+
+use comity_testkit::{Need, need};
+use tempfile::TempDir;
+
+use super::*;
+use crate::database::Database;
+use crate::lock::create_private;
+
+/// The version of the last release.
+const RELEASED: i64 = 7;
+const LEAF: &str = "INSERT INTO access_leaf (salt, record, annex) VALUES (x'01', x'02', x'')";
+
+/// A store as the last release left it, with one leaf.
+struct OldStore {
+    writer: Connection,
+    database: Database,
+    copy: MigrationCopy,
+    folder: TempDir,
+}
+
+impl OldStore {
+    async fn at(folder: TempDir) -> Self {
+        let path = folder.path().join("store.db");
+        create_private(&path).unwrap();
+        let database = Database::open_file(&path).await.unwrap();
+        let mut writer = database.writer().await.unwrap();
+        apply(&mut writer, RELEASED).await.unwrap();
+        query(LEAF).execute(&mut writer).await.unwrap();
+        Self { copy: MigrationCopy::of(&mut writer).await.unwrap(), writer, database, folder }
+    }
+
+    async fn new() -> Self {
+        Self::at(tempfile::tempdir().unwrap()).await
+    }
+
+    async fn run(&mut self, sql: &'static str) {
+        query(sql).execute(&mut self.writer).await.unwrap();
+    }
+
+    fn copies(&self) -> Vec<PathBuf> {
+        let paths = std::fs::read_dir(self.folder.path()).unwrap().map(|entry| entry.unwrap().path());
+        paths.filter(|path| path.to_string_lossy().contains("before-migration")).collect()
+    }
+
+    async fn migrates(&mut self) {
+        migrate(&mut self.writer).await.unwrap();
+        assert_eq!(version(&mut self.writer).await.unwrap(), SCHEMA_VERSION);
+        assert_eq!(self.copies(), Vec::<PathBuf>::new());
+    }
+}
+
+#[test]
+fn the_schema_version_is_that_of_the_last_migration_on_sqlite() {
+    assert_eq!(migrations(Dialect::Sqlite).last().unwrap().version, SCHEMA_VERSION);
+}
+
+#[tokio::test]
+async fn a_migration_continues_after_a_crash_at_any_step_and_leaves_no_copy_on_sqlite() {
+    let mut store = OldStore::new().await;
+    std::fs::write(store.folder.path().join("store.db.before-migration.new"), "half").unwrap();
+    store.migrates().await;
+    for reached in [RELEASED, RELEASED + 1, SCHEMA_VERSION] {
+        let mut store = OldStore::new().await;
+        store.copy.make(&mut store.writer).await.unwrap();
+        apply(&mut store.writer, reached).await.unwrap();
+        if reached == RELEASED {
+            // The older program has run again.
+            store.run(LEAF).await;
+        }
+        store.migrates().await;
+    }
+}
+
+#[tokio::test]
+async fn the_copy_stays_if_a_migration_fails_halfway_or_loses_rows_on_sqlite() {
+    use std::os::unix::fs::PermissionsExt as _;
+    let mut store = OldStore::new().await;
+    store.run("CREATE TABLE party_group (name TEXT)").await;
+    let error = migrate(&mut store.writer).await.unwrap_err();
+    assert!(matches!(error, OpenError::MigrationFailed { .. }), "{error}");
+    assert_eq!(store.copy.text(VERSION, "version").await.unwrap(), RELEASED.to_string());
+    assert_eq!(store.copy.path().metadata().unwrap().permissions().mode() & 0o777, 0o600);
+    store.run("DROP TABLE party_group").await;
+    store.run(LEAF).await;
+    let error = migrate(&mut store.writer).await.unwrap_err().to_string();
+    assert!(error.contains("2 leaves") && error.contains("store.db.before-migration"), "{error}");
+    assert!(store.copy.exists());
+}
+
+#[tokio::test]
+async fn the_copy_stays_if_the_store_was_moved_away_on_sqlite() {
+    let mut store = OldStore::new().await;
+    store.copy.make(&mut store.writer).await.unwrap();
+    let path = store.folder.path().join("empty.db");
+    let copy = store.folder.path().join("empty.db.before-migration");
+    std::fs::rename(store.copy.path(), &copy).unwrap();
+    create_private(&path).unwrap();
+    let empty = Database::open_file(&path).await.unwrap();
+    let mut writer = empty.writer().await.unwrap();
+    assert!(matches!(migrate(&mut writer).await, Err(OpenError::MigrationUnsound { .. })));
+    assert!(copy.exists());
+}
+
+/// Unmounts when it is dropped.
+struct SmallDisk(PathBuf);
+
+impl Drop for SmallDisk {
+    fn drop(&mut self) {
+        Command::new("umount").arg("--lazy").arg(&self.0).status().ok();
+    }
+}
+
+#[tokio::test]
+async fn without_room_for_the_copy_nothing_is_migrated_on_sqlite() {
+    let Some(_) = need(Need::Mount) else { return };
+    let folder = tempfile::tempdir().unwrap();
+    let mount = |options: &str| {
+        assert!(
+            Command::new("mount")
+                .args(["-t", "tmpfs", "-o", options, "tmpfs"])
+                .arg(folder.path())
+                .status()
+                .unwrap()
+                .success()
+        );
+    };
+    mount("size=6m");
+    let _disk = SmallDisk(folder.path().to_owned());
+    let mut store = OldStore::at(tempfile::tempdir_in(folder.path()).unwrap()).await;
+    assert!(matches!(migrate(&mut store.writer).await, Err(OpenError::NoRoomToMigrate { .. })));
+    assert_eq!((version(&mut store.writer).await.unwrap(), store.copies()), (RELEASED, Vec::new()));
+    mount("remount,size=32m");
+    store.migrates().await;
+    drop(store.writer);
+    store.database.close().await;
+}

@@ -1,0 +1,79 @@
+use std::io::Write as _;
+use std::os::unix::fs::OpenOptionsExt as _;
+
+use sqlx::Connection as _;
+use tempfile::TempDir;
+
+use super::*;
+use crate::test_store::{FEDERATION, TestStore, draft, member, open_copy, record};
+
+async fn take(test: &TestStore, federation: Hex32, patience: Duration) -> Result<Snapshot, OpenError> {
+    let (path, key_file) = (test.path(), test.key_file());
+    let taken =
+        tokio::task::spawn_blocking(move || Snapshot::take(&path, &key_file, member("FR"), federation, patience));
+    taken.await.unwrap()
+}
+
+async fn saved(snapshot: Snapshot) -> TempDir {
+    let saved = tokio::task::spawn_blocking(move || {
+        let folder = tempfile::tempdir().unwrap();
+        let create = |name| File::options().write(true).create_new(true).mode(0o600).open(folder.path().join(name));
+        std::io::copy(&mut snapshot.content(), &mut create("store.db").unwrap()).unwrap();
+        create("store.key").unwrap().write_all(snapshot.key()).unwrap();
+        folder
+    });
+    saved.await.unwrap()
+}
+
+#[tokio::test]
+async fn a_snapshot_keeps_its_state_and_key_while_the_store_is_written_on_sqlite() {
+    let test = TestStore::with_drafts(3).await;
+    let snapshot = take(&test, FEDERATION, comity_testkit::PATIENCE).await.unwrap();
+    for n in 4..=20 {
+        test.store.records().create(draft(n)).await.unwrap();
+    }
+    test.tamper("PRAGMA wal_checkpoint(PASSIVE)").await;
+    // It replaces the key, and then reports the reader.
+    assert!(matches!(test.store.rotate_key().await, Err(crate::RotationError::StillInLog)));
+    let folder = saved(snapshot).await;
+    let copy = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
+    assert!(copy.records().get(record("FR", 3)).await.unwrap().is_some());
+    assert!(copy.records().get(record("FR", 4)).await.unwrap().is_none());
+    test.store.rotate_key().await.unwrap();
+}
+
+#[tokio::test]
+async fn a_snapshot_has_what_was_acknowledged_while_others_write_on_sqlite() {
+    let test = TestStore::with_drafts(1).await;
+    let (acknowledged, mut seen) = tokio::sync::watch::channel(1);
+    let write = async {
+        for n in 2..=100 {
+            test.store.records().create(draft(n)).await.unwrap();
+            acknowledged.send_replace(n);
+        }
+    };
+    let back_up = async {
+        let before = *seen.wait_for(|n| *n >= 10).await.unwrap();
+        (before, take(&test, FEDERATION, comity_testkit::PATIENCE).await.unwrap())
+    };
+    let ((), (before, snapshot)) = tokio::join!(Box::pin(write), Box::pin(back_up));
+    let folder = saved(snapshot).await;
+    let copy = open_copy(&folder, member("FR"), FEDERATION).await.unwrap();
+    for n in 1..=before {
+        assert!(copy.records().get(record("FR", n)).await.unwrap().is_some(), "{n}");
+    }
+}
+
+#[tokio::test]
+async fn no_snapshot_is_taken_of_a_busy_or_foreign_store_or_without_its_key_on_sqlite() {
+    let test = TestStore::with_drafts(1).await;
+    let patience = comity_testkit::PATIENCE;
+    assert!(matches!(take(&test, Hex32([8; 32]), patience).await, Err(OpenError::OtherFederation { .. })));
+    let reader = test.outside_reader().await;
+    test.store.records().create(draft(2)).await.unwrap();
+    assert!(matches!(take(&test, FEDERATION, Duration::from_millis(300)).await, Err(OpenError::Busy { .. })));
+    reader.close().await.unwrap();
+    std::fs::write(test.key_file().path(), format!("comity-store-key/1\n{}\n", "ab".repeat(32))).unwrap();
+    assert!(matches!(take(&test, FEDERATION, patience).await, Err(OpenError::Key(KeyFileError::Other { .. }))));
+    test.store.records().create(draft(3)).await.unwrap();
+}

@@ -1,0 +1,221 @@
+//! `comity-node setup` founds, joins and replaces, in a folder of the test's instead of the system's.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::os::unix::fs::PermissionsExt as _;
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+
+use comity_cli::NODE_PROCESS;
+use comity_core::Role::Admin;
+use comity_testkit::wait_until;
+use comity_tests::federation::free_ports;
+use serde_json::Value;
+
+use crate::support::{Setup, flat, program};
+
+/// Runs a command in a folder. Returns whether it succeeded, and all its output.
+fn typed(folder: &Path, line: &str) -> (bool, String) {
+    let line =
+        line.strip_prefix("comity ").map_or_else(|| line.replacen("comity-node", NODE_PROCESS, 1), str::to_owned);
+    let output = Command::new(program())
+        .args(line.split_whitespace())
+        .current_dir(folder)
+        .stdin(Stdio::null())
+        .output()
+        .unwrap();
+    (output.status.success(), flat(&String::from_utf8_lossy(&[output.stdout, output.stderr].concat())))
+}
+
+#[track_caller]
+fn done(folder: &Path, line: &str) -> String {
+    let (is_done, said) = typed(folder, line);
+    assert!(is_done, "{line}: {said}");
+    said
+}
+
+#[track_caller]
+fn refused(folder: &Path, line: &str, words: &str) {
+    let (is_done, said) = typed(folder, line);
+    assert!(!is_done && said.contains(words), "{line}: {said}");
+}
+
+/// Every file below a folder, by its path in that folder.
+fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
+    let mut found = BTreeMap::new();
+    for entry in fs::read_dir(folder).unwrap().map(Result::unwrap) {
+        if entry.path().is_dir() {
+            found.extend(
+                files(&entry.path()).into_iter().map(|(path, bytes)| (Path::new(&entry.file_name()).join(path), bytes)),
+            );
+        } else {
+            found.insert(entry.file_name().into(), fs::read(entry.path()).unwrap());
+        }
+    }
+    found
+}
+
+#[track_caller]
+fn assert_system_layout(root: &Path, has_list: bool) {
+    let mode = |path: &Path| fs::metadata(root.join(path)).unwrap().permissions().mode() & 0o777;
+    let found: Vec<String> = files(root).keys().map(|path| format!("{} {:o}", path.display(), mode(path))).collect();
+    let public = ["genesis.json", "list.json", "member.json", "node.toml"]
+        .into_iter()
+        .filter(|name| has_list || *name != "list.json");
+    let private = ["node.key", "node.pem", "signing-decision.key", "signing-node.key"];
+    let expected = public
+        .map(|name| format!("etc/comity/{name} 640"))
+        .chain(private.map(|name| format!("var/lib/comity/keys/{name} 600")));
+    assert_eq!(found, expected.collect::<Vec<_>>());
+    assert_eq!(
+        ["etc/comity", "var/lib/comity", "var/backups/comity"].map(|folder| mode(Path::new(folder))),
+        [0o750, 0o700, 0o700]
+    );
+}
+
+#[test]
+fn a_founder_gets_the_system_layout_and_a_second_run_changes_nothing() {
+    let room = tempfile::tempdir().unwrap();
+    let folder = room.path();
+    let found = "comity-node setup --root fr --found --member FR";
+    refused(folder, &format!("{found} --keys safe"), "--endpoint HOST:PORT");
+    refused(
+        folder,
+        &format!("{found} --endpoint fr.example:7443 --keys fr/etc/comity"),
+        "must not stay in the node's folders",
+    );
+    assert!(files(folder).is_empty());
+    let found = format!("{found} --keys safe --endpoint");
+    let said = done(folder, &format!("{found} fr.example:7443"));
+    assert!(said.contains("setup --genesis") && !said.contains("pki issue"), "{said}");
+    let keys = files(folder);
+    done(folder, &format!("{found} fr.example:7443"));
+    refused(folder, &format!("{found} other.example:7443"), "nothing was changed");
+    assert_eq!(files(folder), keys);
+
+    for member in ["DE", "CA", "FR"] {
+        done(folder, &format!("comity pki init --member {member} --endpoint {}.example:7443", member.to_lowercase()));
+    }
+    let name = |own: &str, file: &str| {
+        done(folder, &format!("comity member genesis {own} pki/de/member.json pki/ca/member.json --name P -O {file}"));
+        comity_core::canonical::Hex32(comity_core::sha256(&fs::read(folder.join(file)).unwrap())).to_string()
+    };
+    let (right, other) = (name("safe/fr/member.json", "genesis.json"), name("pki/fr/member.json", "other.json"));
+    let set_up = "comity-node setup --root fr --member FR --keys safe --operator-listen 0.0.0.0:7444 --genesis";
+    refused(folder, &format!("{set_up} genesis.json"), "--federation HEX");
+    refused(folder, &format!("{set_up} genesis.json --federation {other}"), "nothing was written");
+    refused(folder, &format!("{set_up} other.json --federation {other}"), "does not have FR as it is");
+    assert!(files(&folder.join("fr")).is_empty());
+
+    // Another node's data is not taken over.
+    let left = folder.join("fr/var/lib/comity/data/consensus.db");
+    fs::create_dir_all(left.parent().unwrap()).unwrap();
+    fs::write(&left, "").unwrap();
+    let set_up = format!("{set_up} genesis.json --federation {right}");
+    refused(folder, &set_up, "left by another node");
+    fs::remove_file(left).unwrap();
+
+    done(folder, &set_up);
+    assert_system_layout(&folder.join("fr"), false);
+    done(folder, "comity-node config check --config fr/etc/comity/node.toml");
+    let person = files(&folder.join("safe/fr/people/desk-1"));
+    let names: Vec<_> = person.keys().filter_map(|path| path.to_str()).collect();
+    assert_eq!(names, ["contexts.toml", "genesis.json", "member.json", "operator-desk-1.key", "operator-desk-1.pem"]);
+    assert!(String::from_utf8_lossy(&person[Path::new("contexts.toml")]).contains("fr.example:7444"));
+
+    let before = files(folder);
+    assert!(done(folder, &set_up).contains("set up here already"));
+    refused(folder, "comity-node setup --root fr --member DE", "nothing was changed");
+    refused(folder, &format!("comity-node setup --root fr --federation {other}"), "nothing was changed");
+    assert_eq!(files(folder), before);
+}
+
+/// A node's process, which is killed when this is dropped.
+struct Running(Child);
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        let _ = self.0.kill();
+        let _ = self.0.wait();
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_new_member_and_a_replaced_node_get_the_system_layout() {
+    let mut setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let (folder, lost) = (setup.federation.folder.clone(), setup.federation.host("FR").unwrap().clone());
+    let (name, invitation) = (setup.federation.genesis.federation(), folder.join("invite.json").display().to_string());
+    let invite = ["member", "invite", "-O", &invitation, "--force"];
+    setup.ok("DE", Admin, &invite).await;
+    let common = format!("comity-node setup --keys safe --federation {name}");
+    let said = done(&folder, &format!("{common} --root jp --join invite.json --member JP --endpoint 127.0.0.1:9"));
+    assert!(said.contains("comity member admit"), "{said}");
+    assert_system_layout(&folder.join("jp"), true);
+
+    // Only the recovery key is left.
+    let host = setup.host_of("FR");
+    setup.federation.kill(host);
+    fs::copy(lost.folder.join("signing-recovery.key"), folder.join("safe/signing-recovery.key")).unwrap();
+    let ports = free_ports(2).unwrap();
+    let listen = format!(
+        "--listen {} --operator-listen 127.0.0.1:{} --health-listen 127.0.0.1:{}",
+        lost.peer, ports[0], ports[1]
+    );
+    let replace = format!("{common} --root new --replace invite.json --member FR");
+    let command = folder.join("safe/fr/replacement/replace-node.json");
+    let submit = ["member", "submit", command.to_str().unwrap()];
+    assert!(done(&folder, &replace).contains("comity member submit"));
+    let signed = files(&folder.join("safe"));
+    done(&folder, &replace);
+    assert_eq!(files(&folder.join("safe")), signed, "it is not signed again");
+    assert!(!folder.join("new").exists());
+    setup.ok("DE", Admin, &submit).await;
+    setup.ok("DE", Admin, &invite).await;
+    // A failure after the new keys were moved into place does not lead to another replacement.
+    refused(&folder, &format!("{replace} --health-listen 0.0.0.0:9"), "health.listen");
+    assert!(done(&folder, &format!("{replace} {listen}")).contains("--declare-loss"));
+    assert_system_layout(&folder.join("new"), true);
+    assert!(done(&folder, &replace).contains("set up here already") && !command.exists());
+
+    // On the same machine, the store, the settings and the authority stay.
+    let (data, config) = (folder.join("new/var/lib/comity/data"), folder.join("new/etc/comity/node.toml"));
+    fs::write(data.join("consensus.db"), "damaged").unwrap();
+    fs::write(data.join("kept"), "").unwrap();
+    refused(&folder, &format!("{common} --root new --join invite.json --same-machine"), "still count node 2");
+    let people = files(&folder.join("safe/fr/people/ops-1"));
+    done(&folder, &format!("{replace} --same-machine"));
+    setup.ok("DE", Admin, &submit).await;
+    setup.ok("DE", Admin, &invite).await;
+    assert!(data.join("consensus.db").exists());
+    assert!(done(&folder, &format!("{replace} --same-machine")).contains("node 3 of FR"));
+    assert_eq!(files(&data).into_keys().collect::<Vec<_>>(), [Path::new("kept")]);
+    assert_eq!(
+        fs::read(folder.join("safe/fr/people/ops-1/admin-ops-1.key")).unwrap(),
+        people[Path::new("admin-ops-1.key")]
+    );
+
+    let mut node = Command::new(program());
+    node.args([NODE_PROCESS, "run", "--until-stdin-closes", "--config"]).arg(&config);
+    let _node =
+        Running(node.stdin(Stdio::piped()).stderr(fs::File::create(folder.join("new.log")).unwrap()).spawn().unwrap());
+    let contexts = folder.join("safe/fr/people/ops-1/contexts.toml");
+    wait_until("the new node to answer its administrator", async || {
+        let mut status = Command::new(program());
+        let output = status
+            .arg("--config")
+            .arg(&contexts)
+            .arg("--state")
+            .arg(folder.join("state"))
+            .args(["-o", "json", "node", "status"])
+            .output()
+            .unwrap();
+        let status: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+        if status["standing"] == "behind" || status["standing"] == "serving" {
+            Ok(())
+        } else {
+            Err(format!("{output:?}"))
+        }
+    })
+    .await;
+    assert!(done(&folder, &format!("{replace} --same-machine")).contains("stop it first") && !command.exists());
+}
