@@ -27,7 +27,9 @@ pub enum Need<'a> {
     Root,
     /// The test may mount a tmpfs. The text is empty.
     Mount,
-    /// The thorough run, for a test that is too slow for every run. The text is empty.
+    /// A run with the slow tests, for a test of more than about ten seconds. The text is empty.
+    Slow,
+    /// The thorough run, for a test that is too slow for the gate. The text is empty.
     Thorough,
 }
 
@@ -36,8 +38,8 @@ pub enum Need<'a> {
 /// # Panics
 ///
 /// If it is missing and required. Data is required wherever `../shared` exists, and nowhere else. Everything else is
-/// required by `COMITY_REQUIRE_TOOLS=1`, but privileges only of root, because they cannot be installed. The thorough
-/// run is never required.
+/// required by `COMITY_REQUIRE_TOOLS=1`, but privileges only of root, because they cannot be installed. Slow tests
+/// and the thorough run are never required.
 #[must_use]
 #[track_caller]
 pub fn need(what: Need<'_>) -> Option<String> {
@@ -55,7 +57,7 @@ impl Machine {
     fn this() -> Self {
         Self {
             shared: Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared"),
-            requires_tools: variable("COMITY_REQUIRE_TOOLS").is_some_and(|value| value == "1"),
+            requires_tools: is_on("COMITY_REQUIRE_TOOLS"),
             is_root: std::fs::metadata("/proc/self").is_ok_and(|process| process.uid() == 0),
         }
     }
@@ -90,7 +92,8 @@ impl Machine {
             Need::Python => variable("COMITY_TEST_PYTHON"),
             Need::FollowTheMoney => variable("COMITY_TEST_FOLLOWTHEMONEY"),
             Need::Axe => variable("COMITY_TEST_AXE"),
-            Need::Thorough => variable("COMITY_THOROUGH").filter(|value| value == "1").map(|_| String::new()),
+            Need::Slow => (is_on("COMITY_SLOW") || is_on("COMITY_THOROUGH")).then(String::new),
+            Need::Thorough => is_on("COMITY_THOROUGH").then(String::new),
             Need::Root => self.is_root.then(String::new),
             Need::Mount => (self.is_root && *CAN_MOUNT).then(String::new),
         }
@@ -100,7 +103,7 @@ impl Machine {
         match what {
             Need::Shared(_) => self.shared.is_dir(),
             Need::Root | Need::Mount => self.requires_tools && self.is_root,
-            Need::Thorough => false,
+            Need::Slow | Need::Thorough => false,
             _ => self.requires_tools,
         }
     }
@@ -125,6 +128,7 @@ impl Need<'_> {
                 "FollowTheMoney (pip install followthemoney, and set COMITY_TEST_FOLLOWTHEMONEY to that python)"
             }
             Self::Axe => "axe-core (npm install axe-core, and set COMITY_TEST_AXE to its axe.min.js)",
+            Self::Slow => "a run with the slow tests (set COMITY_SLOW=1)",
             Self::Thorough => "the thorough run (set COMITY_THOROUGH=1)",
             Self::Root => "to be root (run the tests as root)",
             Self::Mount => "to mount a tmpfs (run the tests as root, in a container with CAP_SYS_ADMIN)",
@@ -154,6 +158,10 @@ fn how_to_install(program: &str) -> String {
 
 fn variable(name: &str) -> Option<String> {
     std::env::var(name).ok().filter(|value| !value.is_empty())
+}
+
+fn is_on(name: &str) -> bool {
+    variable(name).is_some_and(|value| value == "1")
 }
 
 /// In many containers even root may not mount, so this tries it once.
@@ -213,6 +221,23 @@ mod tests {
         assert!(passed && printed.contains("1 passed") && !printed.contains("SKIPPED"), "{printed}");
         let (passed, printed) = run_again(&[("COMITY_TEST_POSTGRES", ""), ("COMITY_REQUIRE_TOOLS", "1")]);
         assert!(!passed && printed.contains("set COMITY_TEST_POSTGRES"), "{printed}");
+    }
+
+    #[test]
+    fn a_slow_test_runs_only_if_slow_or_thorough_tests_are_asked_for() {
+        if variable(CHILD).is_some() {
+            return drop(need(Need::Slow));
+        }
+        for (name, value, runs) in [
+            ("COMITY_SLOW", "1", true),
+            ("COMITY_THOROUGH", "1", true),
+            ("COMITY_SLOW", "0", false),
+            ("COMITY_REQUIRE_TOOLS", "1", false),
+        ] {
+            let (passed, printed) = run_again(&[(name, value)]);
+            let is_skipped = printed.lines().any(|line| line.starts_with("SKIPPED") && line.contains("COMITY_SLOW=1"));
+            assert!(passed && is_skipped != runs, "{name}={value}: {printed}");
+        }
     }
 
     #[test]
