@@ -37,7 +37,8 @@ impl DocumentVersion {
 
     /// The first version of the rules under which a tabling may declare this version. Rules 1 and 2 know no declaration.
     ///
-    /// INVARIANT: a public text of document version N needs rules N, so that every node can read it before it is tabled.
+    /// INVARIANT: a public text of document version N needs rules N, so that every node can read it before it is tabled. No public text
+    /// has version 2 or 3: rules 3 let a tabling declare these, and comity 0.3.0 would stall on such a text. The next version is 4.
     pub fn needs_rules(self) -> u32 {
         self.get().max(3)
     }

@@ -231,7 +231,8 @@ impl PublicPart {
 
     /// The first version that has everything in it, both in a record and as a public text.
     ///
-    /// A field or value of a later version needs that version if it is set. `document/known_fields.rs` lists them all.
+    /// A field or value of a later version needs that version if it is set. `document/known_fields.rs` lists them all. It is never
+    /// 2 or 3: see [`DocumentVersion::needs_rules`].
     pub fn document_version(&self) -> DocumentVersion {
         DocumentVersion::FIRST
     }

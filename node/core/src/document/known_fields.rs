@@ -17,15 +17,25 @@ use crate::subject::{
     SubjectKind,
 };
 
-/// Compiles only if every field of each struct is named.
+/// Compiles only if every field of each struct is named. A name before the structs keeps their fields for tests.
 macro_rules! fields {
+    ($list:ident: $($name:ident { $($field:ident),+ })+) => {
+        fields! { $($name { $($field),+ })+ }
+        #[cfg(test)]
+        const $list: &[(&str, &[&str])] = &[$((stringify!($name), &[$(stringify!($field)),+])),+];
+    };
     ($($name:ident { $($field:ident),+ })+) => {
         $(const _: fn($name) = |$name { $($field: _),+ }| {};)+
     };
 }
 
-/// Compiles only if every variant of each enum is named.
+/// Compiles only if every variant of each enum is named. A name before the enums keeps their variants for tests.
 macro_rules! values {
+    ($list:ident: $($name:ident { $($variant:ident),+ })+) => {
+        values! { $($name { $($variant),+ })+ }
+        #[cfg(test)]
+        const $list: &[&str] = &[$($(stringify!($variant)),+),+];
+    };
     ($($name:ident { $($variant:ident),+ })+) => {
         $(const _: fn($name) = |value| match value { $($name::$variant)|+ => {} };)+
     };
@@ -33,6 +43,7 @@ macro_rules! values {
 
 // In public texts, and in proposals.
 fields! {
+    PUBLIC_FIELDS:
     PublicPart { subject, statement_of_case, measures, incidents, involvement }
     Subject {
         kind, names, birth_dates, birth_places, nationalities, gender, positions, identifiers, addresses, contacts,
@@ -50,6 +61,7 @@ fields! {
     IncidentMention { date, place, country, agent, finding }
 }
 values! {
+    PUBLIC_VALUES:
     SubjectKind { Person, Organization, Vessel, Aircraft, PublicBody }
     NameKind { Primary, Alias, Former, Current }
     NameQuality { Strong, Weak }
@@ -87,4 +99,61 @@ values! {
     Reliability { A, B, C, D, E, F }
     Stance { Support, CoSponsor, Question, Concern }
     GrantDecision { Granted, Refused }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    /// Public texts that together have every field and value.
+    fn texts() -> [PublicPart; 5] {
+        let record = json!({ "list": "us-ofac-sdn", "id": "1" });
+        let names = [("primary", "strong"), ("alias", "weak"), ("former", "strong"), ("current", "strong")].map(
+            |(kind, quality)| json!({ "full": "A", "kind": kind, "quality": quality, "script": "Latn", "language": "en" }),
+        );
+        ["person", "organization", "vessel", "aircraft", "public_body"].map(|kind| {
+            let subject = json!({
+                "kind": kind, "names": names, "birth_dates": ["1970"], "birth_places": ["A"], "nationalities": ["FR"],
+                "gender": "A", "positions": ["A"], "source_records": [record], "notes": ["A"],
+                "identifiers": [{ "kind": "passport", "value": "1", "country": "FR", "scheme": "A" }],
+                "addresses": [{ "street": "A", "city": "A", "region": "A", "postal_code": "1", "country": "FR", "remark": "A" }],
+                "contacts": [{ "kind": "phone", "value": "1" }],
+                "programmes": [{ "authority": "A", "code": "A" }],
+                "links": [{ "relation": "owned_by", "name": "A", "record": record }],
+                "craft": { "call_sign": "A", "craft_type": "A", "tonnage": "1", "gross_tonnage": "1", "flag": "A", "owner": "A" },
+            });
+            let text = json!({
+                "subject": subject, "statement_of_case": "A", "measures": [{ "kind": "asset_freeze", "note": "A" }],
+                "incidents": [{ "date": "2017", "place": "A", "country": "FR", "agent": "A", "finding": "A" }],
+                "involvement": ["develops", "produces", "acquires", "stockpiles", "transfers", "uses", "assists", "associated"],
+            });
+            serde_json::from_value(text).unwrap()
+        })
+    }
+
+    /// The value and everything in it.
+    fn parts(value: &Value) -> Vec<&Value> {
+        let inner = value.as_object().into_iter().flat_map(|fields| fields.values());
+        inner.chain(value.as_array().into_iter().flatten()).flat_map(parts).chain([value]).collect()
+    }
+
+    #[test]
+    fn no_public_text_has_version_two_or_three() {
+        let written = serde_json::to_value(texts()).unwrap();
+        let parts = parts(&written);
+        for (name, fields) in PUBLIC_FIELDS {
+            let is_whole = |part: &&Value| fields.iter().all(|field| !part[field].is_null());
+            assert!(parts.iter().any(is_whole), "set every field of {name} in `texts`");
+        }
+        for value in PUBLIC_VALUES {
+            let is_it = |text: &str| text.replace('_', "").eq_ignore_ascii_case(value);
+            assert!(parts.iter().filter_map(|part| part.as_str()).any(is_it), "use {value} in `texts`");
+        }
+        for text in texts() {
+            let version = text.document_version().get();
+            assert!(version == 1 || version >= 4, "0.3.0 would stall on a text of version {version}: use version 4");
+        }
+    }
 }
