@@ -15,7 +15,7 @@ mod summary;
 
 use clap::{Subcommand, ValueEnum};
 use comity_client::Node;
-use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, ListedAlready};
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, DelistingRequest, ListedAlready};
 use comity_client::signing::{self, ToSign};
 use comity_core::approval::{ApprovalId, ApprovalWarning};
 use comity_core::dsse::EnvelopeSignature;
@@ -129,7 +129,9 @@ pub(crate) async fn run(command: ApproveCommand, session: &mut Session<'_>) -> R
                 let node = session.node_for_long().await?;
                 return set_page::show(session, &node, &approval, pages).await;
             }
-            show(session, &node, approval)
+            let refused = DelistingRequest::refused_by(&node, &approval).await;
+            let refused = refused.map_err(|error| about(&approval.id).refused(error))?;
+            show(session, &node, approval, refused.as_ref())
         }
         ApproveCommand::Yes { id, strike, yes } => approve(session, id, &strike, yes).await,
         ApproveCommand::Sign { id, yes } => sign(session, id, yes).await,
@@ -229,7 +231,12 @@ fn warn(session: &mut Session<'_>, approval: &Approval) {
     }
 }
 
-fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Failure> {
+fn show(
+    session: &mut Session<'_>,
+    node: &Node,
+    view: Approval,
+    refused: Option<&(DelistingRequest, String)>,
+) -> Result<(), Failure> {
     let to_sign = view.to_sign(node)?;
     seen::remember(session, &view);
     let already: Vec<String> = view.listed_already.iter().map(entry_or_ballot).collect();
@@ -245,6 +252,13 @@ fn show(session: &mut Session<'_>, node: &Node, view: Approval) -> Result<(), Fa
         if !already.is_empty() {
             page.heading("The subject seems to be on the list or on a ballot already");
             page.fields("see", &already);
+        }
+        if let Some((request, name)) = refused {
+            page.heading("The request that it refuses");
+            page.field("to delist", format!("{name} ({})", request.entry));
+            page.field("received", format!("{}, by {}", request.received, request.member));
+            page.field("answer due", request.due.to_string());
+            page.fields("note", Some(&request.note).filter(|note| !note.is_empty()));
         }
         match (&view.details, &view.details_json) {
             (Some(details), _) => {

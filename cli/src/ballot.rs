@@ -3,6 +3,7 @@
 mod chosen;
 mod list;
 mod many;
+mod names;
 mod next;
 pub(crate) mod outcome;
 mod show;
@@ -11,14 +12,14 @@ use clap::Subcommand;
 use comity_client::answer::{Ballot, BallotError, BallotFilter, BallotState};
 use comity_client::{BallotAction, Node, signing};
 use comity_core::MemberId;
-use comity_core::list::Choice;
+use comity_core::list::{BallotAnswer, Choice};
 use comity_core::reason::Reason;
 
 use self::chosen::{ManyBallots, Named};
 use crate::failure::Failure;
 use crate::refusal::Asked;
 use crate::session::Session;
-use crate::{approve, typed, wire};
+use crate::{approve, consequences, typed, wire};
 
 /// The verbs of `comity ballot`.
 #[derive(Debug, Clone, Subcommand)]
@@ -172,7 +173,8 @@ pub(crate) async fn run(command: BallotCommand, session: &mut Session<'_>) -> Re
         }
         BallotCommand::Show { ballot } => {
             let node = session.node().await?;
-            let ballot = find(&node, &ballot).await?;
+            let mut ballot = find(&node, &ballot).await?;
+            names::from_proposals(&node, session.output.format(), std::slice::from_mut(&mut ballot)).await;
             show(session, &node, &ballot)
         }
         BallotCommand::Vote { ballot, choice, many, reason, correct, yes } => {
@@ -229,6 +231,12 @@ async fn ask(session: &mut Session<'_>, digits: &str, action: BallotAction, yes:
         | BallotAction::ExtendHold { .. }
         | BallotAction::LiftHold => None,
     };
+    if let (None, BallotAction::Vote { choice, .. }) = (&ends, &action)
+        && let Some(found) =
+            ballot.consequences_of(BallotAnswer::Vote { choice: *choice }).filter(|it| it.needs_warning())
+    {
+        session.output.note(&format!("warning: if this vote is approved, {}", consequences::in_words(found)));
+    }
     if let Some(ends) = ends {
         session.confirm(&format!("{ends}, which cannot be undone"), &digits, yes)?;
     }

@@ -72,9 +72,9 @@ pub(crate) enum StatusFilter {
     /// The member that has to answer does not see it yet
     #[value(alias = "not_sent", alias = "not sent")]
     NotSent,
-    /// Not answered yet
+    /// Not answered yet, or its ballot was rejected
     Waiting,
-    /// The delisting was tabled
+    /// A ballot on the delisting is open, or was adopted
     Tabled,
     /// The entry stays
     Refused,
@@ -141,7 +141,11 @@ async fn list(session: &mut Session<'_>, status: Option<StatusFilter>, selection
     let view = RequestsView { requests };
     session.output.show(&view, |style| {
         let rows = view.requests.iter().map(|it| {
-            let answer = [it.reason.clone(), text_or_empty(it.ballot)].into_iter().find(|text| !text.is_empty());
+            let ballot = match it.ballot {
+                Some(ballot) if it.state == DelistingState::Waiting => format!("rejected in ballot {ballot}"),
+                ballot => text_or_empty(ballot),
+            };
+            let answer = [it.reason.clone(), ballot].into_iter().find(|text| !text.is_empty());
             vec![
                 it.id.to_string(),
                 it.state.as_str().replace('_', " "),

@@ -18,9 +18,12 @@ pub type Demonstrating<'a> = Pin<Box<dyn Future<Output = Result<(), Failure>> + 
 /// The options of `comity demo`.
 #[derive(Debug, Clone, Args)]
 pub struct DemoOptions {
-    /// Exit after the last step, with code 0 if every step had the expected result
+    /// Exit after the story, with code 0 if every step had the expected result
     #[arg(long)]
     pub once: bool,
+    /// Add nothing after the story, so that the list has one entry, as the manual's examples expect
+    #[arg(long)]
+    pub story_only: bool,
     /// Keep the folders, in DIR, which must be empty or new [default: a temporary folder, removed at the end]
     #[arg(long, value_name = "DIR")]
     pub keep: Option<PathBuf>,

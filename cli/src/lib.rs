@@ -10,6 +10,7 @@ mod audit;
 mod ballot;
 mod client_errors;
 mod command_line;
+mod consequences;
 mod console;
 mod context;
 mod delisting;

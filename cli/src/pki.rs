@@ -1,6 +1,7 @@
 //! `comity pki`: a member's certificate authority, its signing keys, and certificates for nodes and people.
 
 mod authority;
+mod browser;
 mod certificates;
 mod clock;
 mod encrypt;
@@ -67,9 +68,9 @@ pub(crate) enum PkiCommand {
     /// A node may have a second certificate with DNS names (--dns), because standard gRPC clients identify a server by
     /// such a name. It is written to server-NAME.pem and server-NAME.key, beside the node's own certificate.
     #[command(
-        after_long_help = "Examples:\n  comity pki issue --member FR --role node --name paris-1\n  comity pki issue --member FR --role node --name paris-1 --dns node.fr.example --dns localhost\n  comity pki issue --member FR --role operator --name desk-7 --days 30"
+        after_long_help = "Examples:\n  comity pki issue --member FR --role node --name paris-1\n  comity pki issue --member FR --role node --name paris-1 --dns node.fr.example --dns localhost\n  comity pki issue --member FR --role operator --name desk-7 --days 30\n  comity pki issue --member FR --role operator --name desk-7 --browser --days 90"
     )]
-    Issue(holder::HolderOptions),
+    Issue(issue::IssueOptions),
     /// Renew all certificates that are due, also those of the node on this machine
     ///
     /// A certificate is due when half of its lifetime has passed. The new one has the same name, role and lifetime. If

@@ -97,6 +97,7 @@ fn next_for_reason(reason: Reason) -> Option<&'static str> {
         Reason::OtherFederation | Reason::MethodUnknown => "comity context show",
         // The party may not be a member at all.
         Reason::MemberStanding => "comity member list",
+        Reason::OwnRights => "repeat this with the context of another approver",
         Reason::NoSuchEntry => "comity list list --all",
         Reason::SegmentsMissing => "comity node status, and repeat this once no segment is missing",
         Reason::NothingAgreed => "comity list status",

@@ -176,7 +176,7 @@ impl<'a> Session<'a> {
     }
 
     async fn connect_within(&self, context: &Context, timeout: Duration) -> Result<Node, Failure> {
-        let calling = Calling { timeout, stale_ok: self.options.stale_ok };
+        let calling = Calling { timeout, stale_ok: self.options.stale_ok, long_calls_ok: false };
         let node = Node::connect(context, calling, self.freshness.clone()).await?;
         if let Some(ending) = node.ending() {
             let next = issue_command(&ending.holder, ending.member);

@@ -100,9 +100,9 @@ enum Bench {
     ///
     /// A case is pages, changes or files. An operation is a written entry. `prove` is the time before that, for every signature.
     Publish(publish::PublishOptions),
-    /// Pages of `comity console` compared with the same answers over gRPC, the bytes of each page, and the console's memory
+    /// Pages of `comity console` and of a node's console, also with many people at once, the bytes of each page, and the console's memory
     ///
-    /// A case is start, list or search: an operator's start page, the first page of the list, and a name that is not on the list. An
+    /// A case is start, case, list or search: an operator's start page, an entry's case page, the first page of the list, and a name that is not on the list. An
     /// operation is a page. For `console`, the memory is that of the console's process.
     Console(console::ConsoleOptions),
     /// Official lists read into designations, compared with their parsers alone

@@ -47,8 +47,43 @@ impl Browser {
     /// # Errors
     /// It does not start, or does not answer.
     pub fn start() -> Result<Self, Problem> {
+        Self::start_in(tempfile::tempdir()?)
+    }
+
+    /// Starts a browser that trusts this authority, and shows the certificate in the `.p12` file to `localhost` without asking.
+    ///
+    /// # Errors
+    /// As [`Self::start`]. Or `certutil` or `pk12util` fails.
+    pub fn start_with_certificate(authority: &Path, p12: &Path, password: &str) -> Result<Self, Problem> {
         let profile = tempfile::tempdir()?;
+        let (store, settings) = (profile.path().join(".pki/nssdb"), profile.path().join("Default"));
+        std::fs::create_dir_all(&store)?;
+        std::fs::create_dir_all(&settings)?;
+        let run = |command: &mut Command| -> Result<(), Problem> {
+            let output = command.arg("-d").arg(format!("sql:{}", store.display())).stdin(Stdio::null()).output()?;
+            output
+                .status
+                .success()
+                .then_some(())
+                .ok_or_else(|| format!("{command:?}: {}", String::from_utf8_lossy(&output.stderr)).into())
+        };
+        run(Command::new("certutil").args(["-N", "--empty-password"]))?;
+        run(Command::new("certutil").args(["-A", "-n", "authority", "-t", "C,,", "-i"]).arg(authority))?;
+        run(Command::new("pk12util").args(["-W", password, "-i"]).arg(p12))?;
+        let choice =
+            json!({ "auto_select_certificate": { "https://localhost:*,*": { "setting": { "filters": [{}] } } } });
+        std::fs::write(
+            settings.join("Preferences"),
+            json!({ "profile": { "content_settings": { "exceptions": choice } } }).to_string(),
+        )?;
+        Self::start_in(profile)
+    }
+
+    fn start_in(profile: tempfile::TempDir) -> Result<Self, Problem> {
         let mut child = Command::new("sh")
+            // Chromium keeps certificates in the home folder, not in its profile.
+            .env("HOME", profile.path())
+            .env_remove("XDG_DATA_HOME")
             .args(["-c", START, "chromium", "--remote-debugging-pipe", "--headless", "--disable-gpu", "--no-sandbox"])
             .args(["--no-first-run", "--disable-quic", "--disable-background-networking", "--disable-component-update"])
             .args(["--disable-sync", "--disable-dev-shm-usage"])
@@ -167,6 +202,19 @@ impl Browser {
             "{{ const field = document.querySelector({selector}); if (/radio|checkbox/.test(field.type)) field.checked = true; else field.value = {text}; }}"
         );
         self.find(&script).map(drop)
+    }
+
+    /// Chooses a file in a field.
+    ///
+    /// # Errors
+    /// There is no such field.
+    pub fn choose_file(&mut self, selector: &str, file: &Path) -> Result<(), Problem> {
+        let field = self.call(
+            "Runtime.evaluate",
+            json!({ "expression": format!("document.querySelector({})", json!(selector)) }),
+        )?;
+        self.call("DOM.setFileInputFiles", json!({ "objectId": field["result"]["objectId"], "files": [file] }))
+            .map(drop)
     }
 
     /// Sets whether the pages' own scripts run.

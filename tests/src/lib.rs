@@ -18,6 +18,7 @@ pub mod history;
 pub mod initial_data;
 pub mod liar;
 pub mod load;
+pub mod node_console;
 pub mod postgres;
 pub mod reader;
 pub mod seed;

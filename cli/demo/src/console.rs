@@ -2,10 +2,11 @@
 
 use comity_cli::Output;
 use comity_client::ContextsFile;
-use comity_console::{Console, Person};
+use comity_console::{Console, Person, Tour};
 use tokio::task::JoinHandle;
 
 use crate::federation::{Federation, PEOPLE};
+use crate::steps::Created;
 
 /// A console that serves until it is dropped.
 #[derive(Debug)]
@@ -18,10 +19,20 @@ impl Drop for Serving {
 }
 
 /// Serves the console and prints its address. If that fails, the demonstration continues without it.
-pub async fn serve(federation: &Federation, output: &mut Output) -> Option<Serving> {
+pub(crate) async fn serve(
+    federation: &Federation,
+    story: &Created,
+    site: &str,
+    output: &mut Output,
+) -> Option<Serving> {
     match Console::for_demonstration(people(federation)).await {
         Ok((console, link)) => {
-            output.note(&format!("\nOpen this in your browser, and act as any of their people:\n\n    {link}"));
+            if let (Ok(proposal), Ok(entry)) = (story.proposal.parse(), story.entry.parse()) {
+                console.offer_tour(Tour { proposal, entry, public_site: site.to_owned() });
+            }
+            output.note(&format!(
+                "\nOpen this in your browser to take the tour, or to act as any of their people:\n\n    {link}"
+            ));
             Some(Serving(tokio::spawn(async {
                 // It ends when the demonstration does.
                 let _ = console.serve().await;

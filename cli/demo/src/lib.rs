@@ -1,16 +1,18 @@
-//! The `comity` program: all commands, and `comity demo`, which runs a federation of four members on this machine and one designation from
-//! draft to entry.
+//! The `comity` program: all commands, and `comity demo`, which runs a federation of four members on this machine, one designation from
+//! draft to entry, and then a coalition at work.
 //!
 //! Only this crate links both the commands and the node: the program starts itself again for each node. Tests use its federation, too. It
 //! must not use a node's store, policy or consensus directly.
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
+mod coalition;
 pub mod console;
 pub mod federation;
 pub mod net;
 mod partner;
 pub mod ports;
 pub mod runner;
+mod site;
 pub mod steps;
 
 use std::ffi::OsString;
@@ -24,6 +26,7 @@ use comity_core::list::ListState;
 use comity_core::rule::Rules;
 use federation::{Federation, FederationError, NodeProgram, Plan};
 use net::{Net, cities};
+use site::Site;
 use steps::{Created, StepPrinter};
 
 /// How long to wait until the nodes serve.
@@ -91,21 +94,28 @@ async fn demo(options: DemoOptions, output: &mut Output) -> Result<(), Failure> 
         None
     };
     let result = tokio::select! {
-        result = run_steps(&mut federation, output) => result,
+        result = Box::pin(run_steps(&mut federation, &options, output)) => result,
         () = &mut stop => Err(Failure::error("stopped before the demonstration was complete")),
     };
-    let created = match result {
-        Ok(created) => created,
+    let (created, site) = match result {
+        Ok(made) => made,
         Err(failure) => {
             federation.shut_down(END).await;
             return Err(failure);
         }
     };
     output.note(&format!("\nThe whole story took {:.1} s.", begin.elapsed().as_secs_f64()));
-    if !options.once {
-        let serving = Box::pin(console::serve(&federation, output)).await;
+    if let Some(site) = site {
+        let serving = Box::pin(console::serve(&federation, &created, &site.address(), output)).await;
+        output.note(&format!("\nThe public site, as a bank sees it:\n\n    {}", site.address()));
         print_next_commands(&federation, &created, output);
-        stop.await;
+        tokio::select! {
+            () = &mut stop => {}
+            Err(error) = Box::pin(site.serve()) => {
+                output.note(&format!("\nThe public site is no longer served: {error}"));
+                stop.await;
+            }
+        }
         drop(serving);
         output.note("\nstopping the nodes");
     }
@@ -139,7 +149,12 @@ async fn delay_connections(federation: &Federation, output: &mut Output) -> Resu
     Ok(net)
 }
 
-async fn run_steps(federation: &mut Federation, output: &mut Output) -> Result<Created, Failure> {
+/// Runs the story and what follows it. With `--once` there is no site.
+async fn run_steps(
+    federation: &mut Federation,
+    options: &DemoOptions,
+    output: &mut Output,
+) -> Result<(Created, Option<Site>), Failure> {
     let begin = Instant::now();
     federation.start(START).await.map_err(Failure::error)?;
     output.note(&format!(
@@ -148,7 +163,14 @@ async fn run_steps(federation: &mut Federation, output: &mut Output) -> Result<C
         federation.folder.display()
     ));
     let mut printer = StepPrinter::new(output);
-    Box::pin(steps::run(federation, &mut printer)).await.map_err(Failure::error)
+    let created = Box::pin(steps::run(federation, &mut printer)).await.map_err(Failure::error)?;
+    if options.once {
+        return Ok((created, None));
+    }
+    if !options.story_only {
+        Box::pin(coalition::fill(federation, &created, &mut printer)).await.map_err(Failure::error)?;
+    }
+    Ok((created, Some(Box::pin(Site::publish(federation)).await.map_err(Failure::error)?)))
 }
 
 /// Prints what to try while the nodes run.

@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use comity_cli::{Exit, Output};
-use comity_core::Role;
+use comity_console::{Permission, Records};
+use comity_core::{Role, Tier};
 use comity_import::ofac_csv::sample as sample_files;
 use serde_json::Value;
 
@@ -12,11 +13,8 @@ use crate::federation::{Federation, Host};
 use crate::partner;
 use crate::runner::{CommandRunner, StepError};
 
-/// The policy for Germany in France's node.
-const POLICY_FOR_DE: &str = "// What Germany may see of France's records.\n\
-@id(\"de-reads-proposals\")\n\
-permit (\n  principal == Party::\"DE\",\n  action in [Action::\"discover\", Action::\"read\"],\n  resource\n)\n\
-when { resource.kind == \"proposal\" && resource.tier <= 3 };\n";
+/// The folder with the invented official list.
+pub(crate) const SAMPLE_LIST: &str = "sample-ofac";
 
 /// The reasons, without which nothing can be tabled.
 const CASE: &str = "He signed for the precursors that the Meridan Center turned into the munitions of 4 April 2017.";
@@ -46,14 +44,14 @@ impl<'a> StepPrinter<'a> {
     }
 
     /// Prints the title of the next step.
-    fn step(&mut self, title: &str) {
+    pub(crate) fn step(&mut self, title: &str) {
         self.step += 1;
         self.output.note(&format!("\n{:>2}. {title}", self.step));
         self.begin = Instant::now();
     }
 
     /// Prints one line of a step, with the time since the last line.
-    fn say(&mut self, text: &str) {
+    pub(crate) fn say(&mut self, text: &str) {
         let took = self.begin.elapsed();
         self.output.note(&format!("    {text:<84} {:>6} ms", took.as_millis()));
         self.begin = Instant::now();
@@ -91,7 +89,7 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
     let told_before = partner::pull(&federation.genesis, &canada, &france).await.map_err(StepError::Pull)?;
 
     printer.step("France drafts a proposal from a sanctions list in OFAC's format");
-    let sample = federation.folder.join("sample-ofac");
+    let sample = federation.folder.join(SAMPLE_LIST);
     std::fs::create_dir_all(&sample).map_err(file_error(&sample))?;
     sample_files::write(&sample).map_err(file_error(&sample))?;
     let sample_path = sample.display().to_string();
@@ -114,7 +112,9 @@ pub async fn run(federation: &mut Federation, printer: &mut StepPrinter<'_>) -> 
 
     printer.step("Two people decide what Germany may see");
     let policy_file = federation.folder.join("DE.cedar");
-    std::fs::write(&policy_file, POLICY_FOR_DE).map_err(file_error(&policy_file))?;
+    let (party, records) = (host(federation, "DE")?.member, vec![Records::Proposals]);
+    let permission = Permission { party, records, up_to: Tier::Confidential, has_sources: false, until: None };
+    std::fs::write(&policy_file, permission.to_policy()).map_err(file_error(&policy_file))?;
     let policy_path = policy_file.display().to_string();
     let fr_policy = people("FR", Role::Policy, "legal-1")?;
     let apply = ["policy", "apply", "--party", "DE", &policy_path];

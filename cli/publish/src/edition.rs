@@ -11,7 +11,7 @@ pub(crate) type MemberMeasure<'a> = (MemberId, &'a Measure, Option<PartialDate>)
 /// The version of the rules for writing a folder. The index names it. New folders always use the newest.
 ///
 /// INVARIANT: the data files of a released edition keep their bytes for ever. Write a change to them as
-/// `if edition >= Edition::Sixth`, naming the newest edition. Pages are made in the newest edition only, so their code
+/// `if edition >= Edition::Seventh`, naming the newest edition. Pages are made in the newest edition only, so their code
 /// never asks for the edition. Once the newest is released, the next change to a file or page adds an edition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Edition {
@@ -20,12 +20,14 @@ pub(crate) enum Edition {
     /// A measure is not in force if it begins later, has passed its last day, or imposes nothing. `targets.simple.csv`
     /// has a column for programmes. The feed names former entries.
     Fifth = 5,
-    /// Not released yet. Only members that voted yes are named as agreeing. Forged documents are called so. A text never splits a line.
+    /// Only members that voted yes are named as agreeing. Forged documents are called so. A text never splits a line.
     Sixth = 6,
+    /// Not released yet. The site has the design of the console.
+    Seventh = 7,
 }
 
 impl Edition {
-    pub(crate) const NEWEST: Self = Self::Sixth;
+    pub(crate) const NEWEST: Self = Self::Seventh;
 
     pub(crate) const fn number(self) -> u32 {
         self as u32
@@ -33,7 +35,7 @@ impl Edition {
 
     /// `None` for an edition that this version does not know.
     pub(crate) fn of(number: u32) -> Option<Self> {
-        [Self::First, Self::Fifth, Self::Sixth].into_iter().find(|edition| edition.number() == number)
+        [Self::First, Self::Fifth, Self::Sixth, Self::Seventh].into_iter().find(|edition| edition.number() == number)
     }
 
     /// Whether a document is published as forged.

@@ -278,6 +278,7 @@ mod tests {
         for (edition, sha256) in [
             (Edition::First, "7f6880b483ab9497b74c85a1873e26cacb9cf1b0d89e8a39fd2119b81fdfe76a"),
             (Edition::Fifth, "0966470440e589fd5a895a24c2850dc7b849d7fd461b07913e3b6ee4dcd2b181"),
+            (Edition::Sixth, "68ce198ee7f65dc5da297d35f9cf7111a02c5c1bd705dbeff1d39e7698590767"),
         ] {
             assert_eq!(sha256_in(&home.path().join("list"), edition, Pages::Without, INDEX), sha256, "{edition:?}");
         }
@@ -293,8 +294,8 @@ mod tests {
         assert_eq!(
             hashes,
             [
-                "68ce198ee7f65dc5da297d35f9cf7111a02c5c1bd705dbeff1d39e7698590767",
-                "e8cbd8234f1dee6af694038fb44a3180b9034dba350b96cb46c4196979d08135"
+                "83f3101d82c3938187cec66c58d54e6f136875aad4d192f59d9a2e4118ab1c0c",
+                "c9c43fbe5f8b2656e8acc2985dc1dea45708d64613baffbd59c4287e31566b7b"
             ]
         );
     }

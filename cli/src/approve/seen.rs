@@ -9,6 +9,7 @@ use comity_core::canonical::Hex32;
 use comity_core::reason::Reason;
 
 use super::shown_items::ShownItems;
+use crate::consequences;
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::session::Session;
@@ -31,6 +32,9 @@ fn version(approval: &Approval) -> Option<String> {
 
 /// Stores which version was shown.
 pub(super) fn remember(session: &mut Session<'_>, approval: &Approval) {
+    if let Some(file) = endings_file(session, &approval.id).filter(|_| !approval.consequences.is_empty()) {
+        write(session, &file, &approval.consequences.endings());
+    }
     let Some((file, version)) = file(session, &approval.id).zip(version(approval)) else { return };
     write(session, &file, &version);
 }
@@ -51,7 +55,21 @@ fn write(session: &mut Session<'_>, file: &Path, text: &str) {
 pub(super) fn ensure_shown(session: &Session<'_>, approval: &Approval) -> Result<(), Failure> {
     let id = &approval.id;
     let seen = file(session, id).and_then(|file| fs::read_to_string(file).ok());
-    compare(id, seen, version(approval), approval.has_unknown_details())
+    compare(id, seen, version(approval), approval.has_unknown_details())?;
+    let endings = endings_file(session, id).and_then(|file| fs::read_to_string(file).ok());
+    if endings.is_some_and(|shown| approval.consequences.ends_more_than(&shown)) {
+        let now = consequences::in_words(&approval.consequences);
+        let message =
+            format!("approval {id}: its effect has changed since you looked at it: {now}; nothing was approved");
+        let failure = Failure::new(Exit::Conflict, message).because(Reason::ApprovalChanged);
+        return Err(failure.next(format!("comity approve show {id}")));
+    }
+    Ok(())
+}
+
+/// The file with how many ballots the approval was shown to end.
+fn endings_file(session: &Session<'_>, id: &ApprovalId) -> Option<PathBuf> {
+    Some(file(session, id)?.with_extension("endings"))
 }
 
 /// The file with what was shown of the items of a set.
@@ -120,7 +138,7 @@ fn compare(id: &ApprovalId, seen: Option<String>, now: Option<String>, is_unknow
 
 /// Removes the stored etag of a decided approval.
 pub(super) fn forget(session: &Session<'_>, id: &ApprovalId) {
-    for file in file(session, id).into_iter().chain(items_file(session, id)) {
+    for file in file(session, id).into_iter().chain(items_file(session, id)).chain(endings_file(session, id)) {
         // The file may not exist.
         let _ = fs::remove_file(file);
     }

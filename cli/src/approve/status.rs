@@ -10,7 +10,7 @@ use crate::failure::Failure;
 use crate::output::Format;
 use crate::page::{Page, clean};
 use crate::session::Session;
-use crate::when;
+use crate::{consequences, when};
 
 /// The beginning of an approval's page.
 pub(super) fn show(page: &mut Page, view: &Approval) {
@@ -26,6 +26,7 @@ pub(super) fn show(page: &mut Page, view: &Approval) {
     page.field("decided", when::local(view.decide_time));
     page.field("expires", when::local(view.expire_time));
     page.field("outcome", outcome::in_words(view));
+    page.field("if approved", consequences::in_words(&view.consequences));
     if view.signatures_needed > 0 {
         let who = if view.signed_by.is_empty() { "nobody yet".to_owned() } else { view.signed_by.join(", ") };
         page.field("signatures", format!("{} of {}: {who}", view.signed_by.len(), view.signatures_needed));

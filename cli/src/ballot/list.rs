@@ -9,6 +9,7 @@ use comity_core::list::Choice;
 use comity_core::tabled_together::tabled_together;
 use serde::Serialize;
 
+use super::names;
 use crate::failure::Failure;
 use crate::member_codes::in_cell;
 use crate::output::Format;
@@ -48,6 +49,7 @@ pub(super) async fn list(
         Ballot::list(&node, filter, limit).await
     };
     let (mut ballots, more) = fetched.map_err(|error| Asked::about("ballots", "comity node status").refused(error))?;
+    names::from_proposals(&node, session.output.format(), &mut ballots).await;
     if by_due {
         ballots.sort_by_key(|ballot| ballot.due_time.unwrap_or(jiff::Timestamp::MAX));
     }

@@ -1,7 +1,7 @@
 //! A ballot on one page: its state, who is absent, and what happens next.
 
 use comity_client::Tabled;
-use comity_client::answer::{Ballot, Silence};
+use comity_client::answer::{Ballot, BallotKind, Silence};
 use comity_client::wire::text_or_empty;
 use comity_core::counted;
 use comity_core::list::Choice;
@@ -9,7 +9,7 @@ use comity_core::list::Choice;
 use super::{next, outcome};
 use crate::member_codes::joined;
 use crate::page::{Page, Style};
-use crate::{tabled_page, when};
+use crate::{consequences, tabled_page, when};
 
 pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
     let mut page = Page::new(style);
@@ -17,6 +17,13 @@ pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
     page.field("next", next::in_words(ballot));
     page.field("status", ballot.outcome.as_ref().map_or_else(|| ballot.state.to_string(), outcome::in_words));
     page.field("motion", &ballot.motion);
+    // The tabled text is gone, so nothing below names the subject.
+    if ballot.public_part.is_none() {
+        page.field("about", &ballot.subject);
+    }
+    if ballot.is_open() && ballot.kind == BallotKind::List {
+        page.field("public", "not yet: the name is published only if the ballot is adopted");
+    }
     page.field("kind", ballot.kind.as_str().replace('_', " "));
     page.field("entry", text_or_empty(ballot.entry.as_ref()));
     page.field("proposal", text_or_empty(ballot.proposal));
@@ -56,6 +63,7 @@ pub(super) fn page(style: &Style, ballot: &Ballot, tabled: &Tabled) -> String {
         silence_part(&mut page, silence, ballot.is_open());
     }
     tabled_page::show_rest(&mut page, tabled);
+    consequences::show(&mut page, ballot);
     page.finish()
 }
 

@@ -2,6 +2,7 @@
 
 use comity_core::edtf::DateRange;
 use comity_core::proposal::Proposal;
+use comity_core::subject::CountryCode;
 use comity_core::subject::NameKind;
 use serde_json::{Map, Value};
 
@@ -175,7 +176,8 @@ fn word(text: &str) -> String {
 }
 
 fn country(text: &str) -> Option<String> {
-    text.to_uppercase().parse().ok().or_else(|| comity_import::country(text)).map(|code| code.as_str().to_owned())
+    let named = || comity_import::country(text).or_else(|| CountryCode::of_nationality(text));
+    text.to_uppercase().parse().ok().or_else(named).map(|code| code.as_str().to_owned())
 }
 
 fn date(text: &str, exported: &str, read_date: ReadDate<'_>) -> Option<String> {

@@ -26,12 +26,19 @@ pub(crate) async fn get(node: &Node, id: &EntryId) -> Result<Entry, Failure> {
 }
 
 pub(super) async fn show(session: &mut Session<'_>, id: &EntryId) -> Result<(), Failure> {
-    let view = get(&session.node().await?, id).await?;
+    let node = session.node().await?;
+    let view = get(&node, id).await?;
     session.output.show(&view, |style| page(style, &view))?;
     if !view.agreed {
         session.output.note(
             "this entry is adopted and not yet agreed: too few members have cosigned a position that includes it",
         );
+    }
+    for measure in view.measures_of(node.member()).filter(|_| view.status == EntryStatus::Delisted) {
+        session
+            .output
+            .note(&format!("the delisting has not ended your measure {}: once it is lifted, record that", measure.id));
+        session.output.note(&format!("next:  comity measure end {id} --id {} --ended DATE", measure.id));
     }
     if let Some(into) = &view.merged_into {
         session.output.note(&format!("next:  comity list show {into}"));

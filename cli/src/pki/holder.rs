@@ -15,6 +15,9 @@ use super::passphrase::PassphraseOptions;
 use crate::failure::Failure;
 use crate::session::Session;
 
+/// The folder, within a member's, of the certificates for browsers.
+const BROWSER_FOLDER: &str = "browser";
+
 #[derive(Debug, Clone, Args)]
 pub(crate) struct HolderOptions {
     #[command(flatten)]
@@ -86,6 +89,25 @@ impl HolderOptions {
             pki::write_public(path, certificate_pem.as_bytes(), self.force).map_err(Failure::error)?;
         }
         Ok(own)
+    }
+
+    /// Writes a PKCS#12 file with its certificate beside it, and returns the certificate's path. They have a folder of their own, so that
+    /// they replace no certificate that the person's commands use. The list of issued certificates lets this one be revoked.
+    pub(super) fn save_for_browser(
+        &self,
+        session: &mut Session<'_>,
+        id: &SpiffeId,
+        certificate_pem: &str,
+        pkcs12: &[u8],
+    ) -> Result<PathBuf, Failure> {
+        let folder = self.folder.path();
+        let path = folder.join(BROWSER_FOLDER).join(format!("{}.pem", pki::file_stem(id, &[])));
+        let files = [path.with_extension("p12"), path.clone()];
+        check_overwrite(session, &files, id.name(), Overwrite { force: self.force, yes: self.yes })?;
+        record_issued(&folder, certificate_pem)?;
+        pki::write_private(&path.with_extension("p12"), pkcs12, self.force).map_err(Failure::error)?;
+        pki::write_public(&path, certificate_pem.as_bytes(), self.force).map_err(Failure::error)?;
+        Ok(path)
     }
 
     /// The request may have been made in this folder, or for the key of a node that runs from it.

@@ -1,31 +1,65 @@
 //! `comity pki issue`: a certificate with a new key.
 
+use std::path::PathBuf;
+
+use clap::Args;
 use comity_core::Role;
 use comity_identity::pki;
 use serde::Serialize;
 
+use super::browser;
 use super::clock::now;
 use super::holder::HolderOptions;
+use super::passphrase::new_text;
 use crate::failure::Failure;
 use crate::page::Page;
 use crate::session::Session;
 use crate::when;
 
-pub(super) fn run(session: &mut Session<'_>, holder: &HolderOptions) -> Result<(), Failure> {
+#[derive(Debug, Clone, Args)]
+pub(crate) struct IssueOptions {
+    #[command(flatten)]
+    holder: HolderOptions,
+    /// Write a person's key only into a .p12 file with a password, which their browser imports. It is valid for 90 days unless you give --days
+    #[arg(long, conflicts_with = "dns")]
+    browser: bool,
+    /// A file, mode 0600, whose first line is the password of the .p12 file [default: you are asked]
+    #[arg(long, requires = "browser", value_name = "FILE")]
+    p12_password_file: Option<PathBuf>,
+}
+
+/// Longer than a person's other certificates, because each new one is imported by hand.
+const BROWSER_DAYS: u32 = 90;
+
+pub(super) fn run(session: &mut Session<'_>, options: &IssueOptions) -> Result<(), Failure> {
+    let holder = &options.holder;
     holder.check()?;
+    if options.browser && holder.role == Role::Node {
+        return Err(Failure::usage("--browser: a browser's certificate is for a person, not for a node")
+            .next("repeat this without --browser, or with the person's --role"));
+    }
     let authority = holder.folder.open_authority(session, &holder.passphrase)?;
     let (member, folder) = (holder.folder.member, holder.folder.path());
     let (role, name, dns) = (holder.role, &holder.name, holder.dns.as_slice());
     let issued = match dns {
+        [] if options.browser => authority.issue(role, name, now(), pki::days(holder.days.unwrap_or(BROWSER_DAYS))),
         [] => authority.issue(role, name, now(), holder.validity()),
         dns => authority.issue_with_dns_names(name, dns, now(), holder.validity()),
     };
     let issued = issued.map_err(|error| holder.not_issued(&error))?;
-    let path = holder.save(session, &issued.id, &issued.chain_pem, Some(issued.key_pem.as_str()))?;
+    let (path, key) = if options.browser {
+        let password = new_text(session, options.p12_password_file.as_deref(), "--p12-password-file")?;
+        let path =
+            holder.save_for_browser(session, &issued.id, &issued.chain_pem, &browser::pack(&issued, &password)?)?;
+        (path.clone(), path.with_extension("p12"))
+    } else {
+        let path = holder.save(session, &issued.id, &issued.chain_pem, Some(issued.key_pem.as_str()))?;
+        (path.clone(), path.with_extension("key"))
+    };
     let view = IssueView {
         id: issued.id.to_string(),
         certificate: path.display().to_string(),
-        key: path.with_extension("key").display().to_string(),
+        key: key.display().to_string(),
         valid_until: issued.not_after.to_string(),
         dns_names: dns.iter().map(ToString::to_string).collect(),
     };
@@ -39,6 +73,11 @@ pub(super) fn run(session: &mut Session<'_>, holder: &HolderOptions) -> Result<(
         page.finish()
     })?;
     let next = match role {
+        _ if options.browser => format!(
+            "next:  give {} to {name}, and its password by another route. They import it into their browser, and open the node's console. \
+             `comity pki renew` does not renew it: choose its validity with --days",
+            view.key
+        ),
         Role::Node if !dns.is_empty() => format!(
             "next:  set {} and {} as certificate and key under [operator.dns] in the node's configuration, then  comity-node config \
              check  and a restart. Clients trust {}",

@@ -76,6 +76,11 @@ pub(crate) fn open_signing_key(
 
 /// Reads a new passphrase from a file, or asks for it twice. `option` is the one that names the file.
 pub(super) fn new_passphrase(session: &Session<'_>, file: Option<&Path>, option: &str) -> Result<Passphrase, Failure> {
+    Ok(passphrase_of(&new_text(session, file, option)?))
+}
+
+/// As [`new_passphrase`], for a file that is not encrypted with age.
+pub(super) fn new_text(session: &Session<'_>, file: Option<&Path>, option: &str) -> Result<String, Failure> {
     let text = match file {
         Some(file) => first_line(file)?,
         None if session.output.can_ask() => ask(&format!("New passphrase, at least {MIN_CHARS} characters: "))?,
@@ -93,7 +98,7 @@ pub(super) fn new_passphrase(session: &Session<'_>, file: Option<&Path>, option:
     if file.is_none() && ask("The same again: ")? != text {
         return Err(Failure::error("the two passphrases differ; nothing was changed"));
     }
-    Ok(passphrase_of(&text))
+    Ok(text)
 }
 
 fn passphrase_of(text: &str) -> Passphrase {

@@ -87,6 +87,26 @@ const RENEW: &str = "renew --member FR --keys @";
 const RENEW_NODE: &str = "renew --member FR --keys @ --node-config @/node.toml";
 
 #[tokio::test]
+async fn the_consoles_certificate_is_renewed_unless_another_authority_issued_it() {
+    let safe = Safe::new().await;
+    let authority = Authority::load(&safe.at("fr")).unwrap();
+    let server = authority.issue_with_dns_names("console", &["localhost".parse().unwrap()], days_ago(5), days(7));
+    server.unwrap().save(&safe.at("keys"), false).unwrap();
+    let section =
+        "[console]\nlisten = '127.0.0.1:1'\ncertificate = 'keys/server-console.pem'\nkey = 'keys/server-console.key'";
+    safe.install(&safe.aged(Role::Node, "node-1", 1), section);
+    let before = safe.certificate("keys/server-console.pem");
+    safe.ok(RENEW_NODE).await;
+    assert!(safe.certificate("keys/server-console.pem").not_after > before.not_after);
+
+    // Like a web server's certificate, this one names no node.
+    let other = fs::read(safe.at("fr/ca.pem")).unwrap();
+    fs::write(safe.at("keys/server-console.pem"), &other).unwrap();
+    safe.ok(&format!("{RENEW_NODE} --all")).await;
+    assert_eq!(fs::read(safe.at("keys/server-console.pem")).unwrap(), other);
+}
+
+#[tokio::test]
 async fn what_is_due_is_renewed_in_all_its_places() {
     let safe = Safe::new().await;
     let copy =

@@ -1,10 +1,13 @@
-//! The clearances of this member's own people.
+//! The table of this member's own people.
+
+use std::collections::BTreeSet;
 
 use comity_client::StatusCode;
 use comity_client::answer::Policy;
-use comity_core::SpiffeId;
 use comity_core::clearance::People;
+use comity_core::marking::Compartment;
 use comity_core::reason::Reason;
+use comity_core::{SpiffeId, Tier};
 use serde::Serialize;
 
 use crate::draft_file::Versioned;
@@ -59,17 +62,34 @@ pub(super) async fn show(session: &mut Session<'_>, as_document: bool) -> Result
         page.field("author", view.author.to_string());
         page.field("approver", view.approver.to_string());
         let mut text = page.finish();
-        let row = |name: &str, clearance: &comity_core::clearance::Clearance| {
-            let compartments: Vec<&str> = clearance.compartments.iter().map(|c| c.as_str()).collect();
+        let row = |name: &str, tier: Tier, compartments: &BTreeSet<Compartment>| {
+            let compartments: Vec<&str> = compartments.iter().map(|c| c.as_str()).collect();
             let compartments = if compartments.is_empty() { "-".to_owned() } else { compartments.join(",") };
-            vec![name.to_owned(), clearance.tier.to_string(), compartments]
+            vec![name.to_owned(), tier.to_string(), compartments]
         };
-        let named = view.people.people.iter().map(|(name, clearance)| row(name, clearance));
-        let rows = std::iter::once(row("everybody else", &view.people.default));
+        let named = view.people.people.iter().map(|(name, person)| row(name, person.tier, &person.compartments));
+        let rows = std::iter::once(row("everybody else", view.people.default.tier, &view.people.default.compartments));
         text.push('\n');
         text.push_str(&table(style, &["PERSON", "CLEARED FOR", "COMPARTMENTS"], named.chain(rows).collect()));
+        let details = details(&view.people);
+        if !details.is_empty() {
+            text.push('\n');
+            text.push_str(&table(style, &["PERSON", "DISPLAY NAME", "SEES TITLES"], details));
+        }
         text
     })
+}
+
+/// A row for each person who has more than a clearance.
+fn details(people: &People) -> Vec<Vec<String>> {
+    let rows = people.people.iter().filter_map(|(name, person)| {
+        let cells = [person.display_name.clone(), person.sees_titles.then(|| "yes".to_owned())];
+        let has_any = cells.iter().any(Option::is_some);
+        has_any.then(|| {
+            std::iter::once(name.clone()).chain(cells.map(|cell| cell.unwrap_or_else(|| "-".to_owned()))).collect()
+        })
+    });
+    rows.collect()
 }
 
 #[derive(Debug, Clone, Serialize)]

@@ -7,3 +7,5 @@ people:                       # by the name in the certificate: desk-7 of spiffe
     compartments: [TIGER]     # need to know: a record in two compartments needs both
   desk-8:
     tier: confidential
+    # display_name: Claire Martin   # what colleagues see in the console
+    # sees_titles: true             # as an auditor, the titles of records within this clearance

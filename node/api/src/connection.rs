@@ -11,7 +11,6 @@ use std::task::{Context, Poll};
 use std::time::Duration;
 
 use comity_core::{MemberId, Timestamp};
-use comity_identity::acceptor::Connection;
 use comity_identity::peer::Peer;
 use comity_identity::{SharedTrust, TrustStore};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
@@ -122,24 +121,25 @@ impl ConnectionInfo {
 
 /// An accepted connection with its counts. Reads and writes fail as soon as its peer is no longer trusted.
 #[derive(Debug)]
-pub struct ServedConnection {
-    connection: Connection,
+pub struct ServedConnection<S> {
+    connection: S,
     info: ConnectionInfo,
     ended: CancellationToken,
     ending: Pin<Box<WaitForCancellationFutureOwned>>,
     _registration: Registration,
 }
 
-impl ServedConnection {
+impl<S> ServedConnection<S> {
     /// Takes a connection over; its counts go to the tally when the last request of it is done.
     pub fn new(
-        connection: Connection,
+        connection: S,
+        peer: Peer,
+        remote: SocketAddr,
         tally: Tally,
         live: &LiveConnections,
         trust: &SharedTrust,
         age_max: Duration,
     ) -> Self {
-        let (peer, remote) = (connection.peer.clone(), connection.remote);
         let registration = live.enter(peer.clone());
         let ended = registration.ended.clone();
         // INVARIANT: the peer is checked after it is registered. So a concurrent change of the roster is either seen
@@ -167,7 +167,7 @@ impl ServedConnection {
     }
 }
 
-impl Connected for ServedConnection {
+impl<S> Connected for ServedConnection<S> {
     type ConnectInfo = ConnectionInfo;
 
     fn connect_info(&self) -> ConnectionInfo {
@@ -175,14 +175,14 @@ impl Connected for ServedConnection {
     }
 }
 
-impl AsyncRead for ServedConnection {
+impl<S: AsyncRead + Unpin> AsyncRead for ServedConnection<S> {
     fn poll_read(mut self: Pin<&mut Self>, cx: &mut Context<'_>, buf: &mut ReadBuf<'_>) -> Poll<io::Result<()>> {
         self.ensure_open(cx)?;
         Pin::new(&mut self.connection).poll_read(cx, buf)
     }
 }
 
-impl AsyncWrite for ServedConnection {
+impl<S: AsyncWrite + Unpin> AsyncWrite for ServedConnection<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         self.ensure_open(cx)?;
         Pin::new(&mut self.connection).poll_write(cx, bytes)

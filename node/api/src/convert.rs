@@ -13,7 +13,7 @@ mod policies;
 mod records;
 mod sets;
 
-pub(crate) use self::ballots::{ballot, ballot_state, from_choice};
+pub(crate) use self::ballots::{ballot, ballot_state, consequences, from_choice, with_consequences};
 pub(crate) use self::codes::{code, raw_code};
 pub(crate) use self::fields::{
     access_record, approval, from_time, limit, page_size, parse, parse_optional, policy, policy_version, segment,

@@ -1,20 +1,26 @@
 //! Listeners: the peer port and the operator port, each with its own services and nothing else, behind the access layer.
 
+use std::net::SocketAddr;
 use std::sync::Arc;
 use std::time::Duration;
 
 use comity_app::{Ends, Node};
 use comity_identity::tls::{ServerConfig, TlsSetupError, operator_config, server_config};
-use comity_identity::{Acceptor, AcceptorLimits, Expectation, SharedCredentials, SharedDnsCredentials, SharedTrust};
+use comity_identity::{
+    Acceptor, AcceptorLimits, Expectation, Peer, RefusedHandshakes, SharedCredentials, SharedDnsCredentials,
+    SharedTrust,
+};
 use comity_proto::v1;
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::TcpListener;
 use tokio::task::JoinHandle;
-use tokio_stream::StreamExt as _;
+use tokio_stream::{Stream, StreamExt as _};
 use tokio_util::sync::CancellationToken;
 use tonic::service::Routes;
 use tonic::transport::Server;
 
 use crate::connection::{LiveConnections, ServedConnection};
+use crate::in_process::InProcess;
 use crate::layer::AccessLayer;
 use crate::revocations::Revocations;
 use crate::services;
@@ -100,13 +106,28 @@ impl ListenerParts {
     /// # Errors
     /// TLS cannot be set up.
     pub fn serve_people(&self, listener: TcpListener, limits: ListenerLimits) -> Result<JoinHandle<()>, TlsSetupError> {
+        let (trust, member) = (self.trust.clone(), self.node.members.member());
+        let tls = match &self.dns {
+            Some(dns) => operator_config(&self.credentials, dns, trust, member)?,
+            None => server_config(&self.credentials, trust, Expectation::people_of(member))?,
+        };
+        Ok(self.serve(listener, limits, Listener::Operator, tls, self.services_for_people()))
+    }
+
+    /// Serves the same calls to the console within this process. `refused` are the browsers that its port did not admit.
+    pub fn serve_in_process(&self, limits: ListenerLimits, refused: RefusedHandshakes) -> (InProcess, JoinHandle<()>) {
+        let (in_process, incoming) = InProcess::new();
+        (in_process, self.serve_connections(incoming, refused, limits, Listener::Operator, self.services_for_people()))
+    }
+
+    fn services_for_people(&self) -> Routes {
         let node = || Arc::clone(&self.node);
         let records = v1::record_service_server::RecordServiceServer::new(services::Records::new(node()));
         let policies = v1::policy_service_server::PolicyServiceServer::new(services::Policies::new(node()));
         let imports = v1::import_service_server::ImportServiceServer::new(services::Imports::new(node()));
         let gaps = v1::gap_service_server::GapServiceServer::new(services::Gaps::new(node()));
         let revocations = services::RevocationLists::new(node(), self.revocations.clone());
-        let routes = Routes::new(records.max_decoding_message_size(MESSAGE_MAX_BYTES))
+        Routes::new(records.max_decoding_message_size(MESSAGE_MAX_BYTES))
             .add_service(v1::release_service_server::ReleaseServiceServer::new(services::Releases::new(node())))
             .add_service(v1::recall_service_server::RecallServiceServer::new(services::Recalls::new(node())))
             .add_service(policies.max_decoding_message_size(MESSAGE_MAX_BYTES))
@@ -117,17 +138,12 @@ impl ListenerParts {
             .add_service(v1::set_service_server::SetServiceServer::new(services::Sets::new(node())))
             .add_service(v1::ballot_service_server::BallotServiceServer::new(services::Ballots::new(node())))
             .add_service(v1::list_service_server::ListServiceServer::new(services::Lists::new(node())))
+            .add_service(v1::case_service_server::CaseServiceServer::new(services::Cases::new(node())))
             .add_service(v1::delisting_service_server::DelistingServiceServer::new(services::Delistings::new(node())))
             .add_service(v1::member_service_server::MemberServiceServer::new(services::Members::new(node())))
             .add_service(v1::revocation_service_server::RevocationServiceServer::new(revocations))
             .add_service(v1::audit_service_server::AuditServiceServer::new(services::Audits::new(node())))
-            .add_service(v1::node_service_server::NodeServiceServer::new(services::Nodes::new(node())));
-        let (trust, member) = (self.trust.clone(), self.node.members.member());
-        let tls = match &self.dns {
-            Some(dns) => operator_config(&self.credentials, dns, trust, member)?,
-            None => server_config(&self.credentials, trust, Expectation::people_of(member))?,
-        };
-        Ok(self.serve(listener, limits, Listener::Operator, tls, routes))
+            .add_service(v1::node_service_server::NodeServiceServer::new(services::Nodes::new(node())))
     }
 
     fn serve(
@@ -140,19 +156,39 @@ impl ListenerParts {
     ) -> JoinHandle<()> {
         let (acceptor, refused) =
             Acceptor::start(listener, tls, self.trust.clone(), limits.acceptor, self.shutdown.clone());
+        let incoming = acceptor.map(|connection| (connection.peer.clone(), connection.remote, connection));
+        self.serve_connections(incoming, refused, limits, name, routes)
+    }
+
+    fn serve_connections<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
+        &self,
+        incoming: impl Stream<Item = (Peer, SocketAddr, S)> + Send + 'static,
+        refused: RefusedHandshakes,
+        limits: ListenerLimits,
+        name: Listener,
+        routes: Routes,
+    ) -> JoinHandle<()> {
         let (tally, to_write) = Tally::new();
         let records = [
             tokio::spawn(record_connections(Arc::clone(&self.node), to_write, self.counts_interval)),
             tokio::spawn(record_refused(Arc::clone(&self.node), name, refused, self.strangers.clone())),
         ];
         let (live, trust, node) = (self.live.clone(), self.trust.clone(), Arc::clone(&self.node));
-        let incoming = acceptor.map(move |connection| {
+        let incoming = incoming.map(move |(peer, remote, connection)| {
             if name == Listener::Peer {
                 // Older nodes do not report the expiry in their greeting, so take it from the handshake.
-                node.upkeep.note_end(Ends::PartnerCertificate(connection.peer.member), connection.peer.not_after);
+                node.upkeep.note_end(Ends::PartnerCertificate(peer.member), peer.not_after);
             }
             let age_max = limits.connection_age_max;
-            Ok::<_, std::io::Error>(ServedConnection::new(connection, tally.clone(), &live, &trust, age_max))
+            Ok::<_, std::io::Error>(ServedConnection::new(
+                connection,
+                peer,
+                remote,
+                tally.clone(),
+                &live,
+                &trust,
+                age_max,
+            ))
         });
         let revocations = self.revocations.clone();
         let access = AccessLayer::new(Arc::clone(&self.node), self.trust.clone(), revocations, name, limits.max_calls);

@@ -4,6 +4,7 @@
 mod approvals;
 mod audits;
 mod ballots;
+mod cases;
 mod checkpoints;
 mod chunks;
 mod delistings;
@@ -19,15 +20,18 @@ mod peers;
 mod policies;
 mod recalls;
 mod records;
+mod refused_pages;
 mod releases;
 mod revocations;
 mod service;
 mod sets;
+mod titles;
 mod witnesses;
 
 pub(crate) use approvals::Approvals;
 pub(crate) use audits::Audits;
 pub(crate) use ballots::Ballots;
+pub(crate) use cases::Cases;
 pub(crate) use checkpoints::Checkpoints;
 pub(crate) use delistings::Delistings;
 pub(crate) use gaps::Gaps;

@@ -100,6 +100,19 @@ impl std::fmt::Debug for AgreedList {
     }
 }
 
+/// A choice of entries that needs none of their texts.
+#[derive(Debug, Clone)]
+pub struct EntriesAmong {
+    /// Whether those on the list are wanted.
+    pub listed: bool,
+    /// Whether those that were delisted or merged are wanted.
+    pub unlisted: bool,
+    /// Empty for all.
+    pub ids: std::collections::BTreeSet<EntryId>,
+    /// Only those on which this member has a measure that is not over.
+    pub with_own_measure: bool,
+}
+
 impl AgreedList {
     pub(crate) fn new(members: Members, consensus: Consensus, cosigner: KnownSync<Cosigner>, readers: Readers) -> Self {
         let names = SubjectNames::default();
@@ -182,6 +195,32 @@ impl AgreedList {
             let entries = list.entries_after(after.as_ref()).filter(|entry| all || entry.is_listed());
             entries.take(limit).cloned().collect()
         });
+        self.entry_views(entries).await
+    }
+
+    /// As [`Self::entries`], but only those that are wanted. The texts of the others are not read.
+    ///
+    /// # Errors
+    /// The texts cannot be read.
+    #[boxed]
+    pub async fn entries_among(
+        &self,
+        among: &EntriesAmong,
+        after: Option<EntryId>,
+        limit: usize,
+    ) -> Result<Vec<EntryView>, AppError> {
+        let (own, now) = (self.members.member(), crate::fresh::now());
+        let has_own_measure = |entry: &Entry| {
+            entry.measures.iter().any(|it| it.member == own && !it.measure.standing(it.ended, now).is_over())
+        };
+        let is_wanted = |entry: &&Entry| {
+            (if entry.is_listed() { among.listed } else { among.unlisted })
+                && (among.ids.is_empty() || among.ids.contains(&entry.id))
+                && (!among.with_own_measure || has_own_measure(entry))
+        };
+        let entries: Vec<Entry> = self
+            .consensus
+            .read(|list| list.entries_after(after.as_ref()).filter(is_wanted).take(limit).cloned().collect());
         self.entry_views(entries).await
     }
 

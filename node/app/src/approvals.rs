@@ -15,7 +15,7 @@ use std::ops::Deref;
 
 use comity_core::action::{Action, CommandAction, PolicyAction, RecallAction};
 use comity_core::dsse::EnvelopeSignature;
-use comity_core::list::Refusal;
+use comity_core::list::{Consequence, Refusal};
 use comity_core::outcome::Outcome;
 use comity_core::reason::Reason;
 use comity_core::{FieldProblem, KnownSync, Role, SpiffeId, Timestamp, Violations};
@@ -251,6 +251,15 @@ impl Approvals {
         Ok(view)
     }
 
+    /// What the rules would do now with the answer or motion of a pending approval.
+    #[boxed]
+    pub async fn consequences(&self, view: &ApprovalView) -> Vec<Consequence> {
+        if view.approval.state != ApprovalState::Pending {
+            return Vec::new();
+        }
+        self.ballots.consequences_of_action(&view.action).await
+    }
+
     /// For a proposal that waits to be tabled as a new entry: the entries and ballots that seem to be about the same
     /// subject. A colleague may have tabled one since the request.
     ///
@@ -308,6 +317,12 @@ impl Approvals {
         // INVARIANT: the author cannot approve. This is checked before a signature is stored.
         if waiting.approval.author.is_same_person(approver) {
             return Err(ApprovalError::SamePerson { id: id.to_owned() }.into());
+        }
+        // Checked before the approval is claimed, so that it stays pending for another approver.
+        if let (ApprovalState::Pending, Action::Policy(PolicyAction::People { document, .. })) =
+            (waiting.approval.state, &waiting.action)
+        {
+            self.policies.ensure_not_own_rights(approver, document)?;
         }
         // INVARIANT: the approver approves exactly the details that they saw.
         if waiting.approval.state == ApprovalState::Pending

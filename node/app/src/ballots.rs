@@ -4,8 +4,10 @@
 
 pub(crate) mod acknowledgements;
 mod carried_out;
+pub(crate) mod cases;
 pub(crate) mod commands;
 mod concurrent;
+pub(crate) mod consequences;
 mod duplicates;
 mod keys;
 mod left_out;

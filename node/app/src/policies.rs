@@ -1,5 +1,6 @@
 //! Policies for partners and clearances of this member's people: checked, applied by two people, in force.
 
+pub(crate) mod blocked;
 mod clearances;
 pub(crate) mod files;
 mod groups;
@@ -13,7 +14,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use arc_swap::ArcSwap;
 use comity_core::action::{PolicyAction, SharedPolicy};
-use comity_core::clearance::{Clearance, People};
+use comity_core::clearance::People;
 use comity_core::counted;
 use comity_core::marking::equivalence::Equivalences;
 use comity_core::outcome::Outcome;
@@ -238,10 +239,9 @@ impl Policies {
     ) -> Result<Asked, AppError> {
         let people = People::from_json(document).map_err(|violations| AppError::from(violations).within("document"))?;
         let ceiling = self.members.roster_row().ceiling;
-        let above = |clearance: &Clearance| clearance.tier > ceiling;
         let mut violations = comity_core::Violations::default();
         for (name, clearance) in &people.people {
-            if above(clearance) {
+            if clearance.tier > ceiling {
                 violations.push(
                     format!("people.{name}.tier"),
                     FieldProblem::AboveAccreditation { ceiling }
@@ -249,7 +249,7 @@ impl Policies {
                 );
             }
         }
-        if above(&people.default) {
+        if people.default.tier > ceiling {
             violations.push("default.tier", FieldProblem::AboveAccreditation { ceiling });
         }
         violations.within("document").into_result()?;
@@ -267,6 +267,7 @@ impl Policies {
         author: &SpiffeId,
         approver: &SpiffeId,
     ) -> Result<Outcome, AppError> {
+        self.ensure_not_own_rights(approver, &document)?;
         let people = People::from_json(document.as_bytes())?;
         let new = NewPolicy {
             party: self.members.member(),

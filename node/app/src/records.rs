@@ -3,6 +3,7 @@
 #![allow(missing_docs, reason = "a name that says everything needs no comment")]
 
 mod amended;
+mod arrivals;
 mod clearances;
 pub(crate) mod custody;
 pub(crate) mod delistings;
@@ -13,6 +14,7 @@ mod opinions;
 mod questions;
 mod sets;
 pub(crate) mod sharing;
+pub(crate) mod titles;
 pub(crate) mod view;
 
 use comity_consensus::Consensus;
@@ -127,7 +129,7 @@ impl Records {
     /// Replaces the document of an own record.
     ///
     /// # Errors
-    /// There is none, it has changed meanwhile, or it is tabled, withdrawn or recalled.
+    /// There is none, it has changed meanwhile, it is withdrawn or recalled, or its ballot is open or adopted it.
     #[boxed]
     pub async fn update_record(
         &self,
@@ -146,9 +148,21 @@ impl Records {
             at: fresh::now(),
             salts: [fresh::salt()?, fresh::salt()?],
         };
-        let mut row = self.store.records().revise(id, expected, revision).await?;
+        let mut row = match self.unsuccessful_ballot(&before) {
+            Some(closed) => self.store.records().revise_after_ballot(id, expected, revision, closed).await?,
+            None => self.store.records().revise(id, expected, revision).await?,
+        };
         self.hide_links(author, &mut row.document).await?;
         self.own(row).await
+    }
+
+    /// The latest ballot of a tabled proposal, if it was rejected or withdrawn. A node that is behind does not know that yet.
+    fn unsuccessful_ballot(&self, row: &StoredRecord) -> Option<BallotId> {
+        let ballot = row.ballot.filter(|_| row.state == RecordState::Tabled)?;
+        self.consensus.read(|list| {
+            let has_failed = matches!(list.ballot(&ballot)?.state, BallotState::Rejected(_) | BallotState::Withdrawn);
+            (has_failed && list.ballot_of(row.id).is_none()).then_some(ballot)
+        })
     }
 
     async fn read_document(&self, author: &SpiffeId, kind: RecordKind, document: &[u8]) -> Result<Document, AppError> {
@@ -269,8 +283,10 @@ impl Records {
             match (last, place.received) {
                 (false, _) if records.len() >= size => return Ok(RecordPage { records, next: next(place) }),
                 (false, _) => {}
-                (true, false) => place = Position::RECEIVED,
-                (true, true) => return Ok(RecordPage { records, next: String::new() }),
+                (true, false) if filter.standing.is_none_or(|it| it == view::RecordStanding::Received) => {
+                    place = Position::RECEIVED;
+                }
+                (true, _) => return Ok(RecordPage { records, next: String::new() }),
             }
         }
     }

@@ -2,6 +2,7 @@
 
 mod access_log;
 mod backup;
+mod console;
 mod error;
 mod list;
 mod listeners;
@@ -19,6 +20,7 @@ use serde::Deserialize;
 
 pub use access_log::AccessLog;
 pub use backup::Backup;
+pub use console::Console;
 pub use error::ConfigError;
 use error::Problem;
 pub use list::{Consensus, List};
@@ -62,6 +64,9 @@ pub struct Config {
     pub peer: Listen,
     /// Where this member's people connect.
     pub operator: Listen,
+    /// Where their browsers connect.
+    #[serde(default)]
+    pub console: Option<Console>,
     /// grpc.health.v1, without TLS: loopback only.
     #[serde(default)]
     pub health: Option<Health>,
@@ -133,6 +138,9 @@ impl Config {
             tls.certificate = folder.join(&tls.certificate);
             tls.key = folder.join(&tls.key);
         }
+        if let Some(console) = &mut self.console {
+            console.under(folder);
+        }
         if let Some(metrics) = &mut self.metrics {
             metrics.under(folder);
         }
@@ -171,6 +179,7 @@ impl Config {
         }
         self.peer.check_proxy()?;
         self.renewal.as_ref().map_or(Ok(()), |renewal| renewal.check(&self.tls))?;
+        self.console.as_ref().map_or(Ok(()), Console::check)?;
         self.health.as_ref().map_or(Ok(()), Health::check)?;
         self.metrics.as_ref().map_or(Ok(()), Metrics::check)?;
         self.log.check()?;

@@ -1,6 +1,7 @@
 //! `comity-node doctor`: checks a node and its surroundings, whether it runs or not, and says what fixes each problem. It repairs nothing.
 
 mod backup;
+mod console;
 mod credentials;
 mod database;
 mod disk;
@@ -95,6 +96,7 @@ fn examine(installation: &Installation<'_>, runtime: &tokio::runtime::Runtime) -
     let has_access = findings.iter().all(|finding| finding.verdict != Verdict::Failed);
     let (materials, of_files) = credentials::check(installation, has_access);
     findings.extend(of_files);
+    findings.extend(console::check(installation));
     findings.extend(permissions::stray_keys(installation));
     findings.extend(disk::check(installation));
     let status = runtime.block_on(ask(installation.config));

@@ -9,6 +9,8 @@ mod bootstrap;
 mod certificate_files;
 pub mod config;
 mod config_file;
+mod console_files;
+mod console_port;
 mod destroying;
 mod disk_space;
 mod disk_usage;
@@ -49,6 +51,7 @@ use config::Config;
 use config_file::ConfigFile;
 use tokio_util::sync::CancellationToken;
 
+pub use console_files::ConsoleFileError;
 pub use local_status::ask::AskError;
 pub use materials::{DnsMaterials, Materials};
 pub use metrics::tls::MetricsTlsError;
@@ -208,6 +211,7 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
         return Err(config::ConfigError::Value { path: path.to_owned(), key: "renewal.command", problem }.into());
     }
     metrics::tls::of_config(&config)?;
+    let console = console_files::ConsoleFiles::load(&config)?;
     let dns = match (&materials.dns, &config.operator.dns) {
         (Some(DnsMaterials { refused: Some(refused), .. }), Some(files)) => {
             return Err(StartError::DnsCertificate { path: files.certificate.clone(), source: refused.clone() });
@@ -229,6 +233,9 @@ fn check(path: &std::path::Path) -> Result<(), StartError> {
         ("policies", config.policy_dir.display().to_string()),
     ] {
         print_line(&mut out, &format!("  {what:<14} {value}"));
+    }
+    if let Some(console) = console {
+        print_line(&mut out, &format!("  {:<14} {}", "console", console.summary()));
     }
     if let Some(dns) = dns {
         print_line(&mut out, &format!("  {:<14} {dns}", "DNS names"));

@@ -11,6 +11,7 @@ use comity_app::{Ends, Node, PolicyFilesError};
 use comity_consensus::RosterRefused;
 use comity_core::warning::Warning;
 use comity_core::{SpiffeId, Timestamp};
+use comity_identity::browser::PortCertificateError;
 use comity_identity::{
     ChainError, CredentialsError, DnsCredentials, SharedCredentials, SharedDnsCredentials, SharedTrust, with_causes,
 };
@@ -20,6 +21,7 @@ use tokio_util::sync::CancellationToken;
 use crate::bootstrap::Bootstrap;
 use crate::certificate_files;
 use crate::config::Config;
+use crate::console_files::ConsoleFiles;
 use crate::start_error::StartError;
 
 /// How often the files are checked. A changed file is read when it was the same in two checks, because it may be half copied.
@@ -32,18 +34,21 @@ const POLICY_FILES_MAX: usize = 1_024;
 enum Part {
     Certificate,
     DnsCertificate,
+    ConsoleCertificate,
     /// Of a recipient, which knows the members from a file.
     Roster,
     Policies,
 }
 
 impl Part {
-    const ALL: [Self; 4] = [Self::Certificate, Self::DnsCertificate, Self::Roster, Self::Policies];
+    const ALL: [Self; 5] =
+        [Self::Certificate, Self::DnsCertificate, Self::ConsoleCertificate, Self::Roster, Self::Policies];
 
     fn setting(self) -> &'static str {
         match self {
             Self::Certificate => "tls",
             Self::DnsCertificate => "operator.dns",
+            Self::ConsoleCertificate => "console.certificate",
             Self::Roster => "bootstrap",
             Self::Policies => "policy_dir",
         }
@@ -64,6 +69,8 @@ enum NotReloaded {
     #[error("{}: {source}", path.display())]
     Certificate { path: PathBuf, source: ChainError },
     #[error(transparent)]
+    ConsoleCertificate(#[from] PortCertificateError),
+    #[error(transparent)]
     File(#[from] StartError),
     #[error("{}: {source}", path.display())]
     Roster { path: PathBuf, source: RosterRefused },
@@ -79,6 +86,7 @@ pub(crate) struct InForce {
     pub(crate) config: Arc<Config>,
     pub(crate) credentials: SharedCredentials,
     pub(crate) dns: Option<SharedDnsCredentials>,
+    pub(crate) console: Option<ConsoleFiles>,
     pub(crate) trust: SharedTrust,
     pub(crate) bootstrap: Bootstrap,
     pub(crate) node: Arc<Node>,
@@ -127,6 +135,10 @@ impl InForce {
         let reloaded = match part {
             Part::Certificate => self.reading(Self::certificate).await,
             Part::DnsCertificate => self.reading(Self::dns_certificate).await,
+            Part::ConsoleCertificate if self.console.is_none() => return None,
+            Part::ConsoleCertificate => {
+                self.reading(|all| Ok(all.console.as_ref().map_or(Ok(None), ConsoleFiles::reload_certificate)?)).await
+            }
             Part::Roster => self.reading(Self::roster).await,
             Part::Policies => self.node.policies.check_policy_files().await.map(|()| None).map_err(NotReloaded::from),
         };
@@ -243,6 +255,9 @@ fn state_of(part: Part, config: &Config) -> State {
         Part::DnsCertificate => {
             let files = config.operator.dns.iter();
             files.flat_map(|files| [files.certificate.clone(), files.key.clone()]).collect()
+        }
+        Part::ConsoleCertificate => {
+            config.console.iter().flat_map(|console| [console.certificate.clone(), console.key.clone()]).collect()
         }
         Part::Roster => config.bootstrap.iter().cloned().collect(),
         Part::Policies => policy_files(&config.policy_dir),

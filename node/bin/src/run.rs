@@ -24,13 +24,16 @@ use tonic::service::Routes;
 use tonic_health::ServingStatus;
 
 use crate::config::{Config, Listen};
+use crate::console_files::ConsoleFiles;
 use crate::local_status::serve::{Phase, serve as serve_local_status};
 use crate::metrics::MetricsPort;
 use crate::open::{Opened, create_private, open_with_progress};
 use crate::reload::{self, InForce};
 use crate::start_error::StartError;
 use crate::warnings::{STORE_ROLLED_BACK_ADVICE, WarningLog, follow_serving_state};
-use crate::{backup, destroying, disk_usage, health, kept_roster, notify, renewal, retention, signing_keys};
+use crate::{
+    backup, console_port, destroying, disk_usage, health, kept_roster, notify, renewal, retention, signing_keys,
+};
 
 /// The time limit for recording the last requests for the local status.
 const LAST_COUNTS: Duration = Duration::from_secs(2);
@@ -63,6 +66,11 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     // Ports are opened before any partner is contacted, so that a port in use ends the start.
     let peer_port = bind("peer.listen", &config.peer.listen).await?;
     let operator_port = bind("operator.listen", &config.operator.listen).await?;
+    let console_files = console_files(&config).await?;
+    let console_listener = match &config.console {
+        Some(console) => Some(bind("console.listen", &console.listen).await?),
+        None => None,
+    };
     let health_port = match &config.health {
         Some(health) => Some(bind("health.listen", &health.listen).await?),
         None => None,
@@ -101,6 +109,16 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     let ordering = consensus.service().map_or_else(Routes::default, |service| Routes::new(service.into_server()));
     let peers = listeners.serve_peers(peer_port, limits(&config.peer), ordering)?;
     let people = listeners.serve_people(operator_port, limits(&config.operator))?;
+    let console = console_listener.zip(console_files.as_ref());
+    let console = console
+        .map(|(port, files)| console_port::serve(port, files, &listeners, limits(&config.operator)))
+        .transpose()?;
+    let people = async {
+        let _ = people.await;
+        if let Some(console) = console {
+            let _ = console.await;
+        }
+    };
     let (reporter, health_service) = tonic_health::server::health_reporter();
     // The default is Serving.
     reporter.set_service_status(health::NODE, ServingStatus::NotServing).await;
@@ -126,6 +144,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         config: Arc::clone(&config),
         credentials: listeners.credentials.clone(),
         dns: listeners.dns.clone(),
+        console: console_files,
         trust: listeners.trust.clone(),
         node: Arc::clone(&node),
     };
@@ -184,7 +203,7 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
         shutdown.cancel();
         phase.send_replace(Phase::Stopping);
         let _ = peers.await;
-        let _ = people.await;
+        people.await;
         if let Some(port) = health_port {
             let _ = port.await;
         }
@@ -211,6 +230,12 @@ pub async fn run(config: Config, stop: impl Future<Output = ()>) -> Result<(), S
     }
     tracing::info!("stopped");
     result
+}
+
+async fn console_files(config: &Arc<Config>) -> Result<Option<ConsoleFiles>, StartError> {
+    let config = Arc::clone(config);
+    let loaded = tokio::task::spawn_blocking(move || ConsoleFiles::load(&config)).await;
+    Ok(loaded.map_err(|error| StartError::Runtime(error.into()))??)
 }
 
 /// Puts the revocation lists in the data folder in force.

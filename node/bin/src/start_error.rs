@@ -80,6 +80,8 @@ pub enum StartError {
     Tls(#[from] TlsSetupError),
     #[error(transparent)]
     MetricsTls(#[from] crate::metrics::tls::MetricsTlsError),
+    #[error(transparent)]
+    Console(#[from] crate::console_files::ConsoleFileError),
     #[error("equivalences {path}: {problem}")]
     Equivalences { path: PathBuf, problem: String },
     #[error("{setting} {path}: {problem}")]

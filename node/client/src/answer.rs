@@ -8,7 +8,10 @@ mod access_log;
 mod acknowledged;
 mod approval;
 mod ballot;
+mod case;
+mod consequences;
 mod delisting;
+mod display_names;
 mod entry;
 mod gap_drafts;
 mod gaps;
@@ -19,6 +22,7 @@ mod maintenance;
 mod matching;
 mod measure;
 mod member;
+mod news;
 mod node_status;
 mod official_list;
 mod open_ballots;
@@ -31,20 +35,25 @@ mod quorum;
 mod reached;
 mod recall;
 mod record;
+mod refused_page;
 mod release;
 mod revocations;
 mod set;
 mod set_item;
+mod titles;
 
 pub use self::access_level::AccessLevel;
 pub use self::access_log::{ArchivedSegment, ConflictKind, WitnessConflict};
 pub use self::acknowledged::{AcknowledgeError, Acknowledged, AcknowledgedBallot};
 pub use self::approval::{Approval, ApprovalFilter, ApprovalSet, ApprovalState, ListedAlready};
 pub use self::ballot::{
-    Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Notice, Silence, Vote,
-    WrongBallot,
+    Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Next, Notice, Silence,
+    Vote, WrongBallot,
 };
+pub use self::case::CaseOutline;
+pub use self::consequences::Consequences;
 pub use self::delisting::{DelistingAnswer, DelistingRequest, DelistingState, NewDelistingRequest, PendingDelivery};
+pub use self::display_names::DisplayNames;
 pub use self::entry::{Entry, EntryFilter, EntryStatus};
 pub use self::gap_drafts::{DraftedMeasure, GapDraft, GapDrafts, IncompleteMeasure, NewDraft};
 pub use self::gaps::{Drafted, Gap, GapFilter, GapJudgement, Gaps, ScopeVersion};
@@ -58,12 +67,13 @@ pub use self::matching::{
 };
 pub use self::measure::Measure;
 pub use self::member::{KindRule, Member, MemberStatus, Person, Roster};
+pub use self::news::{News, NewsLine};
 pub use self::node_status::{
     CommandHistory, ConnectionState, LostLeaves, NodeStatus, NodeWarning, Partner, ServingState, Witness, WitnessedLog,
 };
 pub use self::official_list::{ChangedRecord, ImportedRecord, ListChanges, NamedRecord, RecordVersion, Snapshot};
 pub use self::open_ballots::OpenBallots;
-pub use self::policy::{Policy, PolicyCheck};
+pub use self::policy::{BlockedAnswer, Policy, PolicyCheck};
 pub use self::policy_groups::{PartyGroups, PoliciesRequest};
 pub use self::policy_trial::{
     ActionDecision, CaseOutcome, Condition, Conjunct, Explanation, HardRule, PolicyState, PolicyTest, SimulatedChange,
@@ -77,7 +87,9 @@ pub use self::recall::{ListedRecall, Recall, RecallAnswer, RecallParty, RecallPa
 pub use self::record::calls::{RecordChange, RecordFilter};
 pub use self::record::drafts::{Draft, DraftWrite, DraftWritten};
 pub use self::record::{Record, RecordState, Released, Share, ViewDocument};
+pub use self::refused_page::PageRefusal;
 pub use self::release::{NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};
 pub use self::revocations::{RevocationListInfo, RevocationStatus, SubmittedRevocationList};
 pub use self::set::{LeftOut, RequestedSet};
 pub use self::set_item::{ItemState, SetItem};
+pub use self::titles::{RecordTitle, Titles};

@@ -6,17 +6,18 @@ use std::time::Duration;
 
 use comity_core::canonical::Hex32;
 use comity_core::genesis::{Genesis, RosterMember};
+use comity_core::rpc::Rpc;
 use comity_core::{MemberId, SpiffeId, Timestamp};
 use comity_identity::tls::TlsSetupError;
 use comity_identity::{
-    ConnectorLimits, Credentials, CredentialsError, Expectation, InvalidTrust, MemberConnector, SharedTrust,
-    TrustStore, with_causes,
+    ConnectorLimits, Credentials, CredentialsError, Expectation, FirstFailure, InvalidTrust, MemberConnector,
+    SharedTrust, TrustStore, with_causes,
 };
 use comity_proto::v1;
 use tonic::metadata::MetadataValue;
 use tonic::service::interceptor::InterceptedService;
 use tonic::transport::{Channel, Endpoint};
-use tonic::{Request, Status};
+use tonic::{GrpcMethod, Request, Status};
 
 use crate::contexts::Context;
 use crate::ending::{CertificateEnding, ends_soon};
@@ -51,11 +52,22 @@ pub struct Calling {
     pub timeout: Duration,
     /// Whether the answer may be old.
     pub stale_ok: bool,
+    /// Whether a call for which the node allows more than `timeout`, such as an import or a set, gets that time.
+    pub long_calls_ok: bool,
+}
+
+impl Calling {
+    fn timeout_of(&self, method: Option<&GrpcMethod<'_>>) -> Duration {
+        let rpc = method
+            .filter(|_| self.long_calls_ok)
+            .and_then(|method| Rpc::find(&format!("{}/{}", method.service().rsplit('.').next()?, method.method())));
+        rpc.map_or(self.timeout, |rpc| rpc.deadline().max(self.timeout))
+    }
 }
 
 impl tonic::service::Interceptor for Calling {
     fn call(&mut self, mut request: Request<()>) -> Result<Request<()>, Status> {
-        request.set_timeout(self.timeout);
+        request.set_timeout(self.timeout_of(request.extensions().get::<GrpcMethod<'static>>()));
         Ok(if self.stale_ok { stale(request) } else { request })
     }
 }
@@ -126,9 +138,9 @@ impl Node {
         let connector =
             MemberConnector::new(&credentials, SharedTrust::new(trust), Expectation::node_of(row.member), limits)?;
         let first_failure = connector.first_failure();
+        // The channel enforces the time limit that `Calling` sets on each request.
         let endpoint = Endpoint::from_shared(format!("http://{}", context.endpoint))
-            .map_err(|_| NotConnected::Endpoint { endpoint: context.endpoint.clone() })?
-            .timeout(calling.timeout);
+            .map_err(|_| NotConnected::Endpoint { endpoint: context.endpoint.clone() })?;
         let channel =
             endpoint.connect_with_connector(connector).await.map_err(|source| {
                 match Unreachable::from_error(&source) {
@@ -139,6 +151,28 @@ impl Node {
         let calls = Observed::new(InterceptedService::new(channel, calling), freshness, first_failure);
         let signing_key = context.signing_key.clone();
         Ok(Self { calls, genesis: Arc::new(genesis), row, caller, ending, signing_key, request_id: None })
+    }
+
+    /// Uses a channel within the node's own process, whose other end knows the caller already. `validity` is the beginning and the end
+    /// of the caller's certificate. There is no signing key.
+    pub fn in_process(
+        channel: Channel,
+        calling: Calling,
+        genesis: Arc<Genesis>,
+        row: RosterMember,
+        caller: SpiffeId,
+        validity: [Timestamp; 2],
+    ) -> Self {
+        let ([begins, ends], now) = (validity, Timestamp::from_jiff(jiff::Timestamp::now()));
+        let ending = ends_soon([begins, now, ends]).map(|left_s| CertificateEnding {
+            left_s,
+            ends,
+            holder: caller.clone(),
+            member: Some(row.member),
+        });
+        let calls =
+            Observed::new(InterceptedService::new(channel, calling), Freshness::default(), FirstFailure::default());
+        Self { calls, genesis, row, caller, ending, signing_key: None, request_id: None }
     }
 
     /// The same connection, whose calls carry this request id. The node carries out a repeated request once.
@@ -250,6 +284,10 @@ impl Node {
             .max_decoding_message_size(ANSWER_MAX_BYTES)
     }
 
+    pub(crate) fn cases(&self) -> v1::case_service_client::CaseServiceClient<Calls> {
+        v1::case_service_client::CaseServiceClient::new(self.calls.clone()).max_decoding_message_size(ANSWER_MAX_BYTES)
+    }
+
     /// Requests to remove an entry from the list.
     pub fn delistings(&self) -> v1::delisting_service_client::DelistingServiceClient<Calls> {
         v1::delisting_service_client::DelistingServiceClient::new(self.calls.clone())
@@ -269,5 +307,22 @@ impl Node {
     /// The state of the node.
     pub fn node(&self) -> v1::node_service_client::NodeServiceClient<Calls> {
         v1::node_service_client::NodeServiceClient::new(self.calls.clone()).max_decoding_message_size(ANSWER_MAX_BYTES)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_call_gets_the_time_that_the_node_allows() {
+        let seconds = |long_calls_ok, service: &str, method: &str| {
+            let calling = Calling { timeout: Duration::from_secs(30), stale_ok: false, long_calls_ok };
+            calling.timeout_of(Some(&GrpcMethod::new(service, method))).as_secs()
+        };
+        assert_eq!(seconds(true, "comity.v1.SetService", "CastVotes"), 120);
+        assert_eq!(seconds(true, "comity.v1.ImportService", "ImportList"), 600);
+        assert_eq!(seconds(true, "comity.v1.ListService", "ListEntries"), 30);
+        assert_eq!(seconds(false, "comity.v1.SetService", "CastVotes"), 30);
     }
 }

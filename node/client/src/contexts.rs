@@ -15,7 +15,7 @@ use crate::file::write_whole;
 const FILE_MAX_BYTES: u64 = 1024 * 1024;
 
 /// A node and an identity. Relative paths are relative to the contexts file.
-#[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Context {
     /// The node's operator port, `host:port`.

@@ -22,6 +22,7 @@ pub mod heads;
 pub mod invitation;
 pub mod list_export;
 pub mod list_file;
+pub mod log_check;
 pub mod log_proof;
 pub mod log_trust;
 mod pages;

@@ -122,7 +122,7 @@ pub async fn cosigned_checkpoint(node: &Node) -> Result<Cosigned, NotProven> {
 }
 
 /// Too few cosignatures are accepted, because the caller shows how many there are.
-async fn verified_heads(node: &Node) -> Result<VerifiedHeads, NotProven> {
+pub(crate) async fn verified_heads(node: &Node) -> Result<VerifiedHeads, NotProven> {
     let heads = Heads::fetch(node).await.map_err(|error| match error {
         NoHeads::Call(error) => NotProven::Call(error),
         NoHeads::Invalid(error) => NotProven::Checkpoint(error),

@@ -2,14 +2,14 @@
 
 mod keys;
 
-use comity_client::answer::{Approval, Record};
+use comity_client::answer::{Approval, Titles};
 use comity_client::signing::ToSign;
 use comity_client::{Node, TabledText};
 use comity_core::action::{Act, ActKind, SetKind};
 use comity_core::approval::ApprovalWarning;
 use comity_core::document::{GrantDecision, Stance, Title};
 use comity_core::list::{Choice, Command, Measure, Motion};
-use comity_core::{MemberId, RecordId, RecordKind, Role};
+use comity_core::{MemberId, RecordId, RecordKind};
 
 use crate::language::Language;
 use crate::motion;
@@ -17,53 +17,53 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    share: "Share “{}” with {}", "Partager « {} » avec : {}";
-    share_many: "Share {} records with {}", "Partager {} dossiers avec : {}";
+    share: "Share “{}” with {}", "Partager « {} » avec {}";
+    share_many: "Share {} records with {}", "Partager {} documents avec {}";
     question: "a question about {}", "une question sur {}";
     opinion: "an opinion or an answer on {}", "un avis ou une réponse sur {}";
-    grant: "Release to {}: “{}”", "Communiquer à {} : « {} »";
-    refuse_grant: "Refuse to release to {}: “{}”", "Refuser de communiquer à {} : « {} »";
-    custody: "Record a handover of the material of “{}”, which stays shared with {}", "Consigner une remise du matériel de « {} », qui reste partagé avec : {}";
-    use_not_named: "The record may never be used in court, and nobody has said how it will be used.", "Le document ne peut jamais être utilisé en justice, et personne n’a dit quel usage en sera fait.";
-    lose_earlier: "These have the record for longer now, and would lose it on the new expiry date: {}.", "Ceux-ci ont actuellement le document pour plus longtemps, et le perdraient à la nouvelle date d’expiration : {}.";
+    grant: "Release {}: “{}”", "Communiquer {} : « {} »";
+    refuse_grant: "Refuse to release {}: “{}”", "Refuser de communiquer {} : « {} »";
+    custody: "Record a handover of “{}”, whose reference stays shared with {}", "Consigner une remise de la pièce « {} », dont la référence reste partagée avec {}";
+    use_not_named: "The record must never be used in court, and the request does not state its intended use.", "Le document ne peut jamais être utilisé en justice, et la demande n’en précise pas l’usage prévu.";
+    lose_earlier: "The new expiry date would shorten the access that these partners already have: {}.", "La nouvelle date d’expiration abrégerait l’accès dont disposent déjà ces partenaires : {}.";
     table: "Table the proposal to designate {}", "Déposer la proposition de désigner {}";
-    amend: "Table an amendment on {}, entry {} of the agreed list", "Déposer une modification concernant {}, inscription {} de la liste commune";
+    amend: "Table an amendment concerning {}, entry {} of the agreed list", "Déposer une modification concernant {}, inscription {} de la liste commune";
     motion: "Table a motion: {}", "Déposer une motion : {}";
     vote_yes: "Vote yes: {}", "Voter oui : {}";
     vote_no: "Vote no: {}", "Voter non : {}";
     abstain: "Abstain: {}", "S’abstenir : {}";
-    withdraw: "Withdraw what your state tabled: {}", "Retirer ce que votre État a déposé : {}";
+    withdraw: "Withdraw your state’s motion: {}", "Retirer la proposition de votre État : {}";
     hold: "Place a hold: {}", "Mettre en attente : {}";
-    extend_hold: "Agree to extend the hold of {}: {}", "Accepter de prolonger la mise en attente par cet État : {}. Scrutin : {}";
+    extend_hold: "Agree to extend the hold {}: {}", "Accepter de prolonger la mise en attente {} : {}";
     lift_hold: "Lift your state’s hold: {}", "Lever la mise en attente par votre État : {}";
     object: "Object, which ends the ballot: {}", "S’opposer, ce qui met fin au scrutin : {}";
     notice: "Acknowledge: {}", "Accuser réception : {}";
-    attach_measure: "Impose a measure of your state on {}: {}", "Imposer une mesure de votre État à {} : {}";
-    end_measure: "End a measure of your state against {}", "Lever une mesure de votre État visant {}";
-    signed_end: "End the measure {} of your state against {}, as of {}", "Lever la mesure {} de votre État visant {}, avec effet au {}";
+    attach_measure: "Impose a national measure on {}: {}", "Imposer une mesure nationale à {} : {}";
+    end_measure: "End a national measure against {}", "Lever une mesure nationale visant {}";
+    signed_end: "End national measure {} against {}, with effect from {}", "Lever la mesure nationale {} visant {}, avec effet au {}";
     from: "from {}", "à partir du {}";
     until: "until {}", "jusqu’au {}";
-    review: "Record that the entry on {} was reviewed and stays", "Consigner que l’inscription de {} a été réexaminée et est maintenue";
-    keys: "Change the keys of your state’s node, or who may sign for your ministry", "Modifier les clés du nœud de votre État, ou qui peut signer pour votre ministère";
-    recall: "Recall “{}” from everybody who has it", "Rappeler « {} » auprès de tous ceux qui l’ont reçu";
-    recall_lost: "Recall records that your node has lost", "Rappeler des dossiers que votre nœud a perdus";
-    retain: "Retain the copy of {} in spite of its recall", "Conserver la copie de {} malgré son rappel";
+    review: "Record that the entry on {} has been reviewed and is maintained", "Consigner que l’inscription de {} a été réexaminée et est maintenue";
+    keys: "Change the keys of your state’s node, or who may sign for your ministry", "Modifier les clés du nœud de votre État, ou les signataires de votre ministère";
+    recall: "Recall “{}” from everyone who has received it", "Rappeler « {} » auprès de tous ceux qui l’ont reçu";
+    recall_lost: "Recall records that your node has lost", "Rappeler des documents que votre nœud a perdus";
+    retain: "Retain the copy of {} even if it is recalled", "Conserver la copie de {} même en cas de rappel";
     stop_retaining: "Stop retaining the copy of {}", "Cesser de conserver la copie de {}";
-    cannot_comply: "Answer that the recall of {} cannot be complied with", "Répondre que le rappel de {} ne peut pas être exécuté";
-    policy: "Change what {} may see", "Modifier ce que ce partenaire peut voir : {}";
+    cannot_comply: "Reply that the recall of {} cannot be complied with", "Répondre que le rappel de {} ne peut pas être exécuté";
+    policy: "Change what {} may see", "Modifier la politique de partage pour {}";
     policies: "Apply one policy to these partners ({}): {}", "Appliquer une même politique à ces partenaires ({}) : {}";
     set_table: "Table a set of proposals ({})", "Déposer un lot de propositions ({})";
     set_yes: "Vote yes on a set of ballots ({})", "Voter oui sur un lot de scrutins ({})";
     set_no: "Vote no on a set of ballots ({})", "Voter non sur un lot de scrutins ({})";
     set_abstain: "Abstain on a set of ballots ({})", "S’abstenir sur un lot de scrutins ({})";
-    set_measures: "Impose a set of measures of your state ({})", "Imposer un lot de mesures de votre État ({})";
-    people: "Change what your colleagues are cleared for", "Modifier les habilitations de vos collègues";
-    declare_loss: "Declare a part of your access log as lost", "Déclarer une partie de votre journal des accès comme perdue";
+    set_measures: "Impose a set of national measures ({})", "Imposer un lot de mesures nationales ({})";
+    people: "Change staff details and rights", "Modifier les fiches et les droits du personnel";
+    declare_loss: "Declare part of your access log lost", "Déclarer la perte d’une partie de votre journal des accès";
     because: "{} Reason: {}", "{} Motif : {}";
     some_opinion: "an opinion, a delisting request or an answer ({})", "un avis, une demande de radiation ou une réponse ({})";
-    some_request: "a request for an onward release ({})", "une demande de transmission à un tiers ({})";
-    send_delisting: "Send a request to delist {} to {}", "Transmettre une demande de radiation de {} à : {}";
-    refuse_delisting: "Refuse delisting request {}, and send this answer to {}", "Rejeter la demande de radiation {}, et envoyer cette réponse à : {}";
+    some_request: "a request for onward release ({})", "une demande de transmission à un tiers ({})";
+    send_delisting: "Send a request to delist {} {}", "Transmettre une demande de radiation de {} {}";
+    refuse_delisting: "Refuse delisting request {}, and send this answer {}", "Rejeter la demande de radiation {} et envoyer cette réponse {}";
 } }
 
 impl Language {
@@ -135,18 +135,31 @@ impl Visit {
     pub(crate) async fn approval(&self, approval: &Approval) -> String {
         named(self.language, self.node(), approval).await
     }
+
+    /// Describes each of many approvals, with at most one call.
+    pub(crate) async fn approval_sentences(&self, approvals: &[Approval]) -> Vec<String> {
+        let titles = Titles::get(self.node(), approvals.iter().filter_map(proposal_of)).await.unwrap_or_default();
+        approvals.iter().map(|approval| with_titles(self.language, approval, &titles)).collect()
+    }
 }
 
-/// Describes an approval. If an older node does not give its parts, this is the summary of the node, in English.
+/// Describes an approval.
 pub(crate) async fn named(language: Language, node: &Node, approval: &Approval) -> String {
-    let Some(act) = &approval.act else { return language.in_english(&approval.summary) };
-    // The title of an opinion has only the id of its proposal. Other roles may not read records, so they do not ask for the name.
-    let proposal = match (&act.title, node.caller().role()) {
-        (Some(Title::Opinion { proposal, .. }), Role::Operator | Role::Approver) => {
-            Box::pin(Record::get(node, *proposal)).await.ok().map(|proposal| proposal.title.english)
-        }
+    with_titles(language, approval, &Titles::get(node, proposal_of(approval)).await.unwrap_or_default())
+}
+
+/// The title of an opinion has only the id of its proposal.
+fn proposal_of(approval: &Approval) -> Option<RecordId> {
+    match approval.act.as_ref()?.title.as_ref()? {
+        Title::Opinion { proposal, .. } => Some(*proposal),
         _ => None,
-    };
+    }
+}
+
+/// If an older node does not give the parts of an approval, this is the summary of the node, in English.
+fn with_titles(language: Language, approval: &Approval, titles: &Titles) -> String {
+    let Some(act) = &approval.act else { return language.in_english(&approval.summary) };
+    let proposal = proposal_of(approval).and_then(|id| titles.of(id)).map(|found| language.title(&found.title));
     sentence(language, act, &approval.resource, proposal.filter(|name| !name.is_empty()))
 }
 
@@ -183,16 +196,17 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
     let words = Words::of(language);
     let name = &name(language, act, resource, proposal);
     let ballot = &ballot(language, act.motion.as_ref(), &act.subject, name);
-    let parties = &party_names(language, &act.parties);
+    let codes = || act.parties.iter().map(MemberId::as_str);
+    let (parties, to) = (&language.the_states(codes()), &language.to_states(codes()));
     let sentence = match &act.kind {
         ActKind::Share if act.records > 1 => fill(words.share_many, &[&act.records.to_string(), parties]),
         ActKind::Share => match &act.title {
-            Some(Title::DelistingRequest { entry }) => fill(words.send_delisting, &[&entry.to_string(), parties]),
-            Some(Title::DelistingRefusal { request }) => fill(words.refuse_delisting, &[&request.to_string(), parties]),
+            Some(Title::DelistingRequest { entry }) => fill(words.send_delisting, &[&entry.to_string(), to]),
+            Some(Title::DelistingRefusal { request }) => fill(words.refuse_delisting, &[&request.to_string(), to]),
             _ => fill(words.share, &[name, parties]),
         },
-        ActKind::Grant(GrantDecision::Granted) => fill(words.grant, &[parties, name]),
-        ActKind::Grant(GrantDecision::Refused) => fill(words.refuse_grant, &[parties, name]),
+        ActKind::Grant(GrantDecision::Granted) => fill(words.grant, &[to, name]),
+        ActKind::Grant(GrantDecision::Refused) => fill(words.refuse_grant, &[to, name]),
         ActKind::Custody => fill(words.custody, &[name, parties]),
         ActKind::Table => match &act.entry {
             None => fill(words.table, &[name]),
@@ -204,7 +218,7 @@ fn sentence(language: Language, act: &Act, resource: &str, proposal: Option<Stri
         ActKind::Vote(Choice::Abstain) => fill(words.abstain, &[ballot]),
         ActKind::Withdraw => fill(words.withdraw, &[ballot]),
         ActKind::Hold => fill(words.hold, &[ballot]),
-        ActKind::ExtendHold => fill(words.extend_hold, &[parties, ballot]),
+        ActKind::ExtendHold => fill(words.extend_hold, &[&language.of_states(codes()), ballot]),
         ActKind::LiftHold => fill(words.lift_hold, &[ballot]),
         ActKind::Object => fill(words.object, &[ballot]),
         ActKind::AttachMeasure { legal_act } => fill(words.attach_measure, &[name, legal_act]),
@@ -268,12 +282,21 @@ mod tests {
         let (record, to) = (PROPOSAL.parse().unwrap(), "CA".parse().unwrap());
         assert_eq!(
             french(Title::Opinion { stance: Stance::Question, proposal: record }, "question on"),
-            "Partager « une question sur DOE » avec : Allemagne"
+            "Partager «\u{a0}une question sur DOE\u{a0}» avec l’Allemagne"
         );
         let request = french(Title::ReleaseRequest { record, to }, "for CA");
         assert!(request.contains("Canada") && !request.contains("for CA"), "{request}");
         let text = format!("question on {PROPOSAL}");
         assert!(french(Title::Text { text: text.clone() }, "").contains(&text));
+    }
+
+    #[test]
+    fn states_have_their_articles_in_a_request() {
+        let parties = ["GB", "US"].map(|code| code.parse().unwrap()).to_vec();
+        let act = Act { kind: ActKind::Grant(GrantDecision::Granted), parties, ..share(None, "X") };
+        let [english, french] = Language::ALL.map(|language| sentence(language, &act, PROPOSAL, None));
+        assert_eq!(english, "Release to the United Kingdom and the United States: “X”");
+        assert!(french.starts_with("Communiquer au Royaume-Uni et aux États-Unis"), "{french}");
     }
 
     #[test]

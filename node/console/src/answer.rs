@@ -6,12 +6,15 @@ use std::sync::{Arc, Mutex};
 
 use axum::http::header;
 use axum::response::{IntoResponse as _, Redirect, Response};
+use comity_client::Node;
+use comity_client::answer::DisplayNames;
 
 use crate::frame::Frame;
 use crate::guard::CheckedRequest;
-use crate::page::{File, Page, PageContent};
+use crate::page::{Done, File, Page, PageContent};
 use crate::person::Person;
 use crate::problem::Problem;
+use crate::refused_page;
 use crate::shared::Shared;
 use crate::sign_in::Session;
 use crate::visit::{REQUEST_ID, Visit};
@@ -25,17 +28,71 @@ pub(crate) async fn answer(
 ) -> Response {
     let Some((session, person)) = who(&shared, &asked) else { return Redirect::to("/people").into_response() };
     let frame = Frame::of(&shared, &asked, Some(&person));
-    let node = match shared.connections.of(&person).await {
+    let node = match connection(&shared, &asked, &person).await {
         Ok(node) => node,
         Err(problem) => return frame.problem(&problem, asked.form.as_ref()),
     };
+    let is_sent = asked.form.is_some();
+    let mut visit = visit(shared, asked, session, person, node, ids);
+    // A released node has none.
+    visit.display_names = Box::pin(DisplayNames::get(visit.node())).await.unwrap_or_default();
+    if is_sent {
+        let sent = match page.send {
+            // After a new sign-in, the person sees the text again before it is sent.
+            Some(_) if !visit.is_own_form() => Err(Problem::OldForm),
+            Some(send) => send(&visit).await,
+            None => Err(Problem::Missing),
+        };
+        match sent {
+            Ok(Done { page: Some(shown), .. }) => return Box::pin(frame.page(*shown, &visit)).await,
+            Ok(done) => {
+                if !done.message.is_empty() {
+                    visit.shared.sign_in.set_result(&visit.session.id, done.message, done.marking);
+                }
+                return Redirect::to(&done.to).into_response();
+            }
+            Err(problem) => {
+                refused_page::record(&visit, page.path, &problem).await;
+                visit.problem = Some(problem);
+            }
+        }
+    }
+    show(page, visit, frame).await
+}
+
+/// The session and the person. `None` if no person of the demonstration was chosen yet.
+fn who(shared: &Shared, asked: &CheckedRequest) -> Option<(Session, Person)> {
+    let session = asked.session.clone()?;
+    let person = match &asked.admitted {
+        Some(admitted) => admitted.person.clone(),
+        None => shared.person(session.person.as_deref()?)?.clone(),
+    };
+    Some((session, person))
+}
+
+async fn connection(shared: &Shared, asked: &CheckedRequest, person: &Person) -> Result<Arc<Node>, Problem> {
+    let node = match &asked.admitted {
+        Some(admitted) => Arc::clone(&admitted.node),
+        None => shared.connections.of(person).await?,
+    };
+    shared.branding.remember(&node);
+    Ok(node)
+}
+
+fn visit(
+    shared: Arc<Shared>,
+    asked: CheckedRequest,
+    session: Session,
+    person: Person,
+    node: Arc<Node>,
+    ids: HashMap<String, String>,
+) -> Visit {
     let CheckedRequest { language, path, query, form, .. } = asked;
-    let is_sent = form.is_some();
     let node = match &form {
         Some(form) => Arc::new(node.with_request_id(form.get(REQUEST_ID))),
         None => node,
     };
-    let mut visit = Visit {
+    Visit {
         language,
         person,
         shared,
@@ -45,34 +102,10 @@ pub(crate) async fn answer(
         ids,
         query,
         typed: form.unwrap_or_default(),
+        display_names: DisplayNames::default(),
         problem: None,
         labels: Mutex::default(),
-    };
-    if is_sent {
-        let sent = match page.send {
-            // After a new sign-in, the person sees the text again before it is sent.
-            Some(_) if !visit.is_own_form() => Err(Problem::OldForm),
-            Some(send) => send(&visit).await,
-            None => Err(Problem::Missing),
-        };
-        match sent {
-            Ok(done) => {
-                if !done.message.is_empty() {
-                    visit.shared.sign_in.set_result(&visit.session.id, done.message, done.marking);
-                }
-                return Redirect::to(&done.to).into_response();
-            }
-            Err(problem) => visit.problem = Some(problem),
-        }
     }
-    show(page, visit, frame).await
-}
-
-/// The session and the person. `None` if no person of the demonstration was chosen yet.
-fn who(shared: &Shared, asked: &CheckedRequest) -> Option<(Session, Person)> {
-    let session = asked.session.clone()?;
-    let person = shared.person(session.person.as_deref()?)?.clone();
-    Some((session, person))
 }
 
 async fn show(page: &'static Page, visit: Visit, frame: Frame) -> Response {
@@ -90,6 +123,10 @@ async fn show(page: &'static Page, visit: Visit, frame: Frame) -> Response {
         Ok(PageContent { file: Some(file), .. }) => saved(file),
         Ok(shown) => frame.page(shown, &visit).await,
         Err(problem) => {
+            // The refusal of a form was recorded already.
+            if !matches!(visit.problem, Some(Problem::OtherRole | Problem::Missing | Problem::OldForm)) {
+                refused_page::record(&visit, page.path, &problem).await;
+            }
             let typed = Some(&visit.typed).filter(|typed| !typed.is_empty());
             frame.problem(visit.problem.as_ref().filter(|_| typed.is_none()).unwrap_or(&problem), typed)
         }

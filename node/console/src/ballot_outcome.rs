@@ -2,22 +2,23 @@
 
 use comity_client::Coded;
 use comity_client::answer::{Ballot, BallotState};
+use comity_core::MemberId;
 use comity_core::list::{BallotOutcome, MootReason};
 
-use crate::language::Language;
+use crate::language::{Language, capitalised};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    adopted: "It was adopted.", "La décision a été adoptée.";
-    adopted_as: "It was adopted as {}.", "La décision a été adoptée sous le numéro {}.";
+    adopted: "It was adopted.", "La proposition a été adoptée.";
+    adopted_as: "It was adopted as {}.", "La proposition a été adoptée sous le numéro {}.";
     by_votes: "Too few states voted yes.", "Trop peu d’États ont voté pour.";
-    objected: "{} objected.", "Opposition d’un État : {}.";
-    objected_because: "{} objected: {}", "Opposition d’un État ({}) : {}";
-    somebody_objected: "A state objected: {}", "Un État s’est opposé : {}";
+    objected: "{} objected.", "Objection {}.";
+    objected_because: "{} objected: {}", "Objection {} : {}";
+    somebody_objected: "A state objected: {}", "Un État a fait objection : {}";
     too_few_present: "Too few states acknowledged it in time.", "Trop peu d’États en ont accusé réception à temps.";
     entry_kept: "All other states voted to keep the entry.", "Tous les autres États ont voté pour maintenir l’inscription.";
-    nobody_agreed: "No other state that could be reached agreed.", "Aucun autre État joignable ne l’a acceptée.";
-    withdrawn: "The state that tabled it withdrew it.", "L’État qui l’avait déposée l’a retirée.";
+    nobody_agreed: "None of the other states that could be reached agreed.", "Aucun des autres États joignables n’a donné son accord.";
+    withdrawn: "It was withdrawn by the state that tabled it.", "L’État qui avait déposé la proposition l’a retirée.";
     moot: "The states agreed, but it could no longer be carried out: {}.", "Les États l’ont acceptée, mais elle ne pouvait plus être exécutée : {}.";
     already_adopted: "the proposal had already been adopted", "la proposition avait déjà été adoptée";
     not_listed: "the entry was no longer listed", "l’inscription ne figurait plus sur la liste";
@@ -37,11 +38,11 @@ pub(crate) fn sentence(language: Language, outcome: &BallotOutcome) -> String {
         BallotOutcome::Adopted => words.adopted.to_owned(),
         BallotOutcome::AdoptedAs { entry } => fill(words.adopted_as, &[&entry.to_string()]),
         BallotOutcome::RejectedByVotes => words.by_votes.to_owned(),
-        BallotOutcome::Objected { member } => fill(words.objected, &[language.member(member.as_str())]),
+        BallotOutcome::Objected { member } => fill(words.objected, &[&objector(language, *member)]),
         BallotOutcome::TooFewPresent => words.too_few_present.to_owned(),
         BallotOutcome::EntryKept => words.entry_kept.to_owned(),
         BallotOutcome::NobodyAgreed => words.nobody_agreed.to_owned(),
-        BallotOutcome::Moot { reason } => fill(words.moot, &[why_moot(words, reason)]),
+        BallotOutcome::Moot { reason } => fill(words.moot, &[why_moot(language, reason)]),
         BallotOutcome::Withdrawn => words.withdrawn.to_owned(),
     }
 }
@@ -60,14 +61,23 @@ pub(crate) fn why_rejected(language: Language, ballot: &Ballot) -> Vec<String> {
     let objection = ballot.silence.as_ref().map(|silence| silence.objection.as_str()).filter(|text| !text.is_empty());
     vec![match (objection, &outcome.code) {
         (Some(objection), Some(BallotOutcome::Objected { member })) => {
-            fill(words.objected_because, &[language.member(member.as_str()), objection])
+            fill(words.objected_because, &[&objector(language, *member), objection])
         }
         (Some(objection), _) => fill(words.somebody_objected, &[objection]),
         (None, _) => of_coded(language, outcome),
     }]
 }
 
-fn why_moot(words: &Words, reason: &MootReason) -> &'static str {
+/// It begins the English sentence, and follows a noun in the French one.
+fn objector(language: Language, member: MemberId) -> String {
+    match language {
+        Language::English => capitalised(&language.the(member.as_str())),
+        Language::French => language.of_state(member.as_str()),
+    }
+}
+
+pub(crate) fn why_moot(language: Language, reason: &MootReason) -> &'static str {
+    let words = Words::of(language);
     match reason {
         MootReason::AlreadyAdopted => words.already_adopted,
         MootReason::NotListed => words.not_listed,
@@ -93,7 +103,7 @@ mod tests {
     #[test]
     fn an_outcome_with_a_code_is_french_on_a_french_page() {
         let member = "DE".parse().unwrap();
-        assert_eq!(in_french(Some(BallotOutcome::Objected { member })), "Opposition d’un État : Allemagne.");
+        assert_eq!(in_french(Some(BallotOutcome::Objected { member })), "Objection de l’Allemagne.");
         let moot = |reason: &str| in_french(Some(BallotOutcome::Moot { reason: reason.to_owned().into() }));
         assert!(moot("ENTRY_OFF_THE_LIST").ends_with("l’inscription ne figurait plus sur la liste."));
         assert!(moot("NEWER_REASON").ends_with("les règles ne le permettaient plus."));

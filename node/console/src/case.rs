@@ -9,31 +9,31 @@ use crate::parts::{Cell, Change, Fact, Row, Run};
 use crate::texts::{fill, texts};
 
 texts! { pub(crate) struct Words {
-    who: "Who it is", "De qui il s’agit";
+    who: "Subject", "Personne ou entité visée";
     why: "Statement of case", "Exposé des motifs";
     to_be_completed: "To be completed before tabling:", "À compléter avant le dépôt :";
-    kind: "Kind", "Catégorie";
+    kind: "Type", "Catégorie";
     names: "Names", "Noms";
-    born: "Born", "Naissance";
-    founded: "Founded or built", "Création ou construction";
+    born: "Date of birth", "Date de naissance";
+    founded: "Date founded or built", "Date de création ou de construction";
     birth_place: "Place of birth", "Lieu de naissance";
     nationality: "Nationality", "Nationalité";
     gender: "Gender", "Sexe";
-    position: "Function", "Fonction";
-    identifiers: "Numbers and documents", "Numéros et documents";
+    position: "Position or rank", "Fonction ou grade";
+    identifiers: "Identity documents and numbers", "Documents et numéros d’identification";
     address: "Address", "Adresse";
-    contact: "Contact", "Contact";
-    programme: "Sanctioned already by", "Déjà sanctionné par";
-    link: "Linked with", "Liens";
-    other_lists: "On other lists", "Sur d’autres listes";
+    contact: "Contact details", "Coordonnées";
+    programme: "Existing sanctions", "Sanctions existantes";
+    link: "Associations", "Liens";
+    other_lists: "Other listings", "Inscriptions sur d’autres listes";
     notes: "Remarks", "Remarques";
     involvement: "Involvement with chemical weapons", "Implication en matière d’armes chimiques";
-    measures: "What the states are asked to impose", "Mesures demandées aux États";
+    measures: "Measures sought", "Mesures demandées";
     assessment: "Assessment, never published", "Évaluation, jamais publiée";
     sources: "Sources, never published", "Sources, jamais publiées";
     reliability: "reliability {}", "fiabilité {}";
     credibility: "credibility {}", "crédibilité {}";
-    kept: "kept at: {}", "conservé : {}";
+    kept: "held at: {}", "lieu de conservation : {}";
     incidents: "Incidents", "Incidents";
     labelled: "{}: {}", "{} : {}";
     record: "{}, no. {}", "{}, nº {}";
@@ -146,7 +146,7 @@ impl Case {
     }
 }
 
-fn source_cell(language: Language, source: &Source) -> Cell {
+pub(crate) fn source_cell(language: Language, source: &Source) -> Cell {
     let words = Words::of(language);
     let graded = |group: &str, grade: String| format!("{grade} ({})", language.term(group, &grade));
     let details = [
@@ -165,7 +165,7 @@ fn incident_cell(language: Language, incident: &IncidentMention) -> Cell {
 }
 
 /// The fields of a subject that have a value.
-fn subject_facts(language: Language, subject: &Subject) -> Vec<Fact> {
+pub(crate) fn subject_facts(language: Language, subject: &Subject) -> Vec<Fact> {
     let words = Words::of(language);
     let born = if subject.kind == SubjectKind::Person { words.born } else { words.founded };
     let craft = subject.craft.iter().flat_map(|craft| {

@@ -8,34 +8,34 @@ use crate::texts::{fill, texts};
 
 texts! { struct Words {
     invalid: "This value is invalid.", "Cette valeur n’est pas valide.";
-    empty: "Fill this in.", "Remplissez ce champ.";
-    not_allowed: "Leave this empty.", "Laissez ce champ vide.";
-    long: "This is too long: at most {} characters.", "C’est trop long : {} caractères au plus.";
-    large: "This is too large: at most {} bytes.", "C’est trop volumineux : {} octets au plus.";
-    too_many: "These are too many: at most {}.", "Il y en a trop : {} au plus.";
-    range: "Write a number from {} to {}.", "Indiquez un nombre de {} à {}.";
-    duplicate: "This appears twice.", "Ceci figure deux fois.";
-    not_found: "Nothing with this name or id exists.", "Rien n’existe sous ce nom ou cet identifiant.";
-    ambiguous: "Several match this. Write more of it.", "Plusieurs éléments correspondent. Précisez.";
-    invisible: "There is an invisible character in it that changes how the text reads. Type it again instead of pasting it.", "Un caractère invisible y modifie la lecture du texte. Saisissez-le de nouveau au lieu de le coller.";
+    empty: "Complete this field.", "Remplissez ce champ.";
+    not_allowed: "Leave this field blank.", "Laissez ce champ vide.";
+    long: "Enter no more than {} characters.", "Saisissez {} caractères au plus.";
+    large: "This exceeds the limit of {} bytes. Shorten it.", "Ce contenu dépasse la limite de {} octets. Raccourcissez-le.";
+    too_many: "Enter no more than {} items.", "Saisissez {} éléments au plus.";
+    range: "Enter a number between {} and {}.", "Saisissez un nombre compris entre {} et {}.";
+    duplicate: "This appears twice. Remove the duplicate.", "Cet élément figure deux fois. Supprimez le doublon.";
+    not_found: "Nothing was found under this name or number. Check it and try again.", "Aucun élément ne correspond à ce nom ou à ce numéro. Vérifiez votre saisie.";
+    ambiguous: "More than one item matches. Be more specific.", "Plusieurs éléments correspondent. Précisez votre saisie.";
+    invisible: "This contains an invisible character that changes how the text reads. Retype it instead of pasting it.", "Ce texte contient un caractère invisible qui en modifie la lecture. Saisissez-le de nouveau au lieu de le coller.";
     page_token: "This link to a page of the list is no longer valid. Open its first page.", "Ce lien vers une page de la liste n’est plus valide. Ouvrez la première page.";
     signature: "The signature is invalid, or its key is not enrolled for you.", "La signature n’est pas valide, ou sa clé n’est pas enregistrée à votre nom.";
     before: "{} is before {}.", "Le {} est avant le {}.";
     after: "{} is after {}.", "Le {} est après le {}.";
-    out_of_order: "This is earlier than the event before it.", "Ceci est antérieur à l’événement précédent.";
-    future: "This day is in the future. Write the day on which it happened.", "Ce jour est dans le futur. Indiquez le jour où cela a eu lieu.";
-    past: "This time is in the past. Write one in the future.", "Ce moment est passé. Indiquez-en un à venir.";
-    primary_name: "Exactly one name must be the primary name.", "Un seul nom doit être le nom d’inscription.";
-    no_case: "State the subject’s involvement with chemical weapons, or name an incident.", "Indiquez l’implication de la personne ou de l’entité en matière d’armes chimiques, ou désignez un incident.";
-    unfinished: "The statement of case is not finished: it still says that something is to be written.", "L’exposé des motifs n’est pas terminé : il dit encore que quelque chose reste à écrire.";
-    clearance: "This is more secret than you are cleared for.", "C’est plus secret que ce que permet votre habilitation.";
-    accreditation: "Your ministry’s node may not hold anything above this tier: {}.", "Le nœud de votre ministère ne peut rien détenir au-dessus de ce niveau : {}.";
-    tier: "This national marking needs a higher tier: {}.", "Ce marquage national exige un niveau supérieur : {}.";
-    weak_marking: "The marking must be at least as strict as that of the record that this answers.", "Le marquage doit être au moins aussi strict que celui du document auquel ceci répond.";
-    not_releasable: "The record’s marking does not name this partner: {}. Edit the marking first.", "Le marquage du document ne nomme pas ce partenaire : {}. Modifiez d’abord le marquage.";
+    out_of_order: "This is earlier than the previous event. Enter events in order.", "Cette date est antérieure à l’événement précédent. Saisissez les événements dans l’ordre.";
+    future: "This date is in the future. Enter the date on which it happened.", "Cette date est dans le futur. Saisissez la date à laquelle l’événement a eu lieu.";
+    past: "This date has passed. Enter a date in the future.", "Cette date est passée. Saisissez une date à venir.";
+    primary_name: "There must be exactly one primary name.", "Il doit y avoir un nom principal, et un seul.";
+    no_case: "State the subject’s involvement with chemical weapons, or cite an incident.", "Indiquez l’implication de la personne ou de l’entité en matière d’armes chimiques, ou citez un incident.";
+    unfinished: "The statement of case is not finished. Edit the draft to complete it.", "L’exposé des motifs n’est pas terminé. Modifiez le projet pour le compléter.";
+    clearance: "This marking is above your clearance.", "Ce marquage dépasse votre niveau d’habilitation.";
+    accreditation: "Your ministry’s node is not accredited above this tier: {}.", "Le nœud de votre ministère n’est pas homologué au-delà de ce niveau : {}.";
+    tier: "This national marking requires a higher tier: {}.", "Ce marquage national exige un niveau supérieur : {}.";
+    weak_marking: "The marking must be at least as restrictive as that of the record to which you are replying.", "Le marquage doit être au moins aussi restrictif que celui du document auquel vous répondez.";
+    not_releasable: "The record is not marked as releasable to this partner: {}. Edit the marking first.", "Le marquage du document n’autorise pas sa communication à ce partenaire : {}. Modifiez d’abord le marquage.";
     no_partner: "This is not a partner in the coalition: {}.", "Ce n’est pas un partenaire de la coalition : {}.";
-    own_member: "This is your own state. Choose another.", "C’est votre propre État. Choisissez-en un autre.";
-    own_record: "This is a record of your own state. Choose a partner’s.", "C’est un document de votre propre État. Choisissez celui d’un partenaire.";
+    own_member: "This is your own state. Select another.", "Il s’agit de votre propre État. Sélectionnez-en un autre.";
+    own_record: "This is one of your own state’s records. Select a partner’s record.", "Ce document émane de votre propre État. Sélectionnez celui d’un partenaire.";
     not_listed: "Entry {} is not on the list.", "L’inscription {} n’est pas sur la liste.";
 } }
 
@@ -108,7 +108,7 @@ mod tests {
         );
         assert_eq!(
             words(Some(FieldProblem::TooMany { max: 10 })),
-            ["These are too many: at most 10.", "Il y en a trop : 10 au plus."]
+            ["Enter no more than 10 items.", "Saisissez 10 éléments au plus."]
         );
         assert_eq!(
             words(Some(FieldProblem::Invalid)),

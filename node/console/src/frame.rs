@@ -5,11 +5,12 @@ use std::sync::{Arc, PoisonError};
 use askama::Template;
 use axum::http::StatusCode;
 use axum::response::{Html, IntoResponse as _, Response};
+use comity_core::marking::Tier;
 
 use crate::fields::{Fields, address};
 use crate::guard::CheckedRequest;
 use crate::language::Language;
-use crate::page::PageContent;
+use crate::page::{Heading, PageContent};
 use crate::pages;
 use crate::parts::{Cell, Form, field_id};
 use crate::person::Person;
@@ -21,21 +22,27 @@ use crate::texts::texts;
 use crate::visit::{Visit, is_within};
 
 texts! { pub(crate) struct Words {
-    skip: "Skip to the content", "Aller au contenu";
+    service: "Sanctions casework", "Instruction des dossiers de sanctions";
+    logged: "Access to records is logged by your ministry.", "Les accès aux documents sont journalisés par votre ministère.";
+    menu: "Menu", "Menu";
+    breadcrumbs: "Breadcrumbs", "Fil d’Ariane";
+    home: "Home", "Accueil";
+    tour: "Tour", "Visite guidée";
+    skip: "Skip to main content", "Aller au contenu";
     marking: "Highest marking on this page:", "Marquage le plus élevé de cette page :";
-    no_marking: "Nothing on this page is marked", "Rien de marqué sur cette page";
-    you_are: "You act as", "Vous agissez en tant que";
-    change: "Act as somebody else", "Agir au nom d’une autre personne";
+    no_marking: "Nothing on this page is marked", "Page sans marquage";
+    you_are: "Signed in as", "Session ouverte au nom de";
+    change: "Switch person", "Changer de personne";
     sign_out: "Sign out", "Se déconnecter";
     pages: "Pages", "Pages";
     languages: "Languages", "Langues";
-    wrong: "This did not work", "Cela n’a pas fonctionné";
+    wrong: "Your request could not be completed", "Votre demande n’a pas abouti";
     error: "Error:", "Erreur :";
-    done: "Done:", "Fait :";
-    kept: "What you typed is kept here.", "Ce que vous avez saisi est conservé ici.";
-    again: "Try again with what I typed", "Réessayer avec ce que j’ai saisi";
-    undecided: "A second person still has to decide", "Une seconde personne doit encore décider";
-    next_step: "The next step of the story", "La prochaine étape de l’histoire";
+    done: "Done:", "Confirmation :";
+    kept: "Your answers have been kept.", "Votre saisie a été conservée.";
+    again: "Submit my answers again", "Envoyer de nouveau ma saisie";
+    undecided: "Awaiting approval by a second person", "En attente d’approbation par une seconde personne";
+    next_step: "The next step of the story", "Prochaine étape du scénario";
     act_as: "Continue as", "Continuer en tant que";
 } }
 
@@ -108,8 +115,12 @@ struct Page<'a> {
     /// The title in the browser's tab.
     tab: String,
     title: &'a str,
+    heading: &'a Heading,
     waiting: usize,
     marking: String,
+    tier: Option<Tier>,
+    coalition: &'a str,
+    breadcrumbs: Vec<(String, String)>,
     person: Option<Who>,
     is_demonstration: bool,
     navigation: Vec<Link>,
@@ -120,7 +131,8 @@ struct Page<'a> {
     undecided: &'a [Cell],
     /// The form with which a person of the demonstration is chosen.
     people_form: Form,
-    sign_out: Form,
+    /// `None` on a node, where the certificate signs the person in again at once.
+    sign_out: Option<Form>,
     kept: Option<(&'a str, &'a Fields)>,
     content: &'a str,
 }
@@ -141,14 +153,18 @@ impl Frame {
     pub(crate) async fn page(&self, shown: PageContent, visit: &Visit) -> Response {
         let status = visit.problem.as_ref().map_or(StatusCode::OK, Problem::status);
         let wrong = visit.problem.as_ref().map(|problem| self.wrong(problem, visit));
+        self.shared.branding.remember(visit.node());
         let mut page = self.empty(&shown);
+        if let Some(person) = &mut page.person {
+            person.name = visit.display_name(&person.name);
+        }
         // INVARIANT: the title names only listed people, because browsers keep titles in their history and send it to their vendors.
         if let Some(id) = visit.ids.values().next()
             && !PUBLIC_TITLES.iter().any(|public| self.path.starts_with(public))
         {
             let id: String = id.chars().take(TAB_ID_CHARS).collect();
-            let subject = page.navigation.iter().find(|link| link.is_here);
-            page.tab = self.tab(&subject.map_or_else(|| id.clone(), |link| format!("{} – {id}", link.text)));
+
+            page.tab = self.tab(&self.section().map_or_else(|| id.clone(), |(name, _)| format!("{name} – {id}")));
         }
         // After a request, the story goes on with another person.
         let has_asked = page.done.is_some() && !shown.undecided.is_empty();
@@ -158,8 +174,12 @@ impl Frame {
 
     /// A page that is not in the table of pages.
     pub(crate) async fn plain_page(&self, shown: PageContent) -> Response {
-        let step = self.step().await;
-        self.render(StatusCode::OK, Page { step, ..self.empty(&shown) })
+        if let Some(person) = self.shared.people.first()
+            && let Ok(node) = self.shared.connections.of(person).await
+        {
+            self.shared.branding.remember(&node);
+        }
+        self.render(StatusCode::OK, self.empty(&shown))
     }
 
     async fn step(&self) -> Option<Step> {
@@ -173,9 +193,8 @@ impl Frame {
     pub(crate) fn problem(&self, problem: &Problem, typed: Option<&Fields>) -> Response {
         let words = Words::of(self.language);
         let [what, next] = problem.explain(self.language);
-        let (title, marking) = (words.wrong.to_owned(), Default::default());
-        let shown =
-            PageContent { title, marking, content: String::new(), waiting: 0, undecided: Vec::new(), file: None };
+
+        let shown = PageContent { title: words.wrong.to_owned(), ..PageContent::default() };
         let kept = typed.map(|typed| (self.path.as_str(), typed));
         // This page has no form, so the fields have no labels.
         let fields = problem.fields(self.language).into_iter().map(|(field, description)| WrongField {
@@ -225,6 +244,31 @@ impl Frame {
         Form { action: action.to_owned(), token, request_id }
     }
 
+    fn is_at_or_below(&self, path: &str) -> bool {
+        self.path.strip_prefix(path).is_some_and(|rest| rest.is_empty() || (path != "/" && rest.starts_with('/')))
+    }
+
+    /// The name and address of the list that this page belongs to, if the person may open it.
+    fn section(&self) -> Option<(&'static str, &'static str)> {
+        let role = self.person.as_ref()?.role;
+        let above = pages::all().filter(|page| page.call.roles.contains(&role) && self.is_at_or_below(page.path));
+        above
+            .filter_map(|page| Some((page.in_navigation?(self.language), page.path)))
+            .min_by_key(|(_, path)| path.len())
+    }
+
+    /// The pages above this one. Without any from the page itself, that is its section.
+    fn breadcrumbs(&self, heading: &Heading) -> Vec<(String, String)> {
+        if self.path == "/" || self.person.is_none() {
+            return Vec::new();
+        }
+        let mut breadcrumbs = vec![(Words::of(self.language).home.to_owned(), "/".to_owned())];
+        let section = self.section().filter(|(_, path)| heading.breadcrumbs.is_empty() && *path != self.path);
+        breadcrumbs.extend(section.map(|(name, path)| (name.to_owned(), path.to_owned())));
+        breadcrumbs.extend_from_slice(&heading.breadcrumbs);
+        breadcrumbs
+    }
+
     fn tab(&self, title: &str) -> String {
         let whose = self.person.as_ref().map(|person| format!(" – {}", self.language.member(person.member.as_str())));
         format!("{title}{} – comity", whose.unwrap_or_default())
@@ -233,10 +277,10 @@ impl Frame {
     fn empty<'a>(&'a self, shown: &'a PageContent) -> Page<'a> {
         let (language, words) = (self.language, Words::of(self.language));
         let role = self.person.as_ref().map(|person| person.role);
-        let in_navigation = pages::all().filter(|page| role.is_some_and(|role| page.call.roles.contains(&role)));
+        let in_navigation = pages::all()
+            .filter(|page| role.is_some_and(|role| page.call.roles.contains(&role) && pages::is_in_header(page, role)));
         let navigation = in_navigation.filter_map(|page| {
-            let is_here =
-                self.path == page.path || (page.path != "/" && self.path.starts_with(&format!("{}/", page.path)));
+            let is_here = self.is_at_or_below(page.path);
             Some(Link { text: page.in_navigation?(language).to_owned(), to: page.path.to_owned(), is_here })
         });
         let languages = Language::ALL.into_iter().map(|other| {
@@ -259,6 +303,10 @@ impl Frame {
             title: &shown.title,
             waiting: shown.waiting,
             marking: marking.line(),
+            tier: marking.tier(),
+            coalition: self.shared.branding.coalition(),
+            heading: &shown.heading,
+            breadcrumbs: self.breadcrumbs(&shown.heading),
             person,
             is_demonstration: self.shared.is_demonstration(),
             navigation: navigation.collect(),
@@ -268,7 +316,7 @@ impl Frame {
             step: None,
             undecided: &shown.undecided,
             people_form: self.people_form(),
-            sign_out: self.session_form(SIGN_OUT),
+            sign_out: (!self.shared.is_served_by_node()).then(|| self.session_form(SIGN_OUT)),
             kept: None,
             content: &shown.content,
         }

@@ -2,34 +2,40 @@
 //! security headers to every answer.
 
 use std::sync::Arc;
-use std::time::Instant;
+use std::time::Duration;
 
 use axum::Router;
+use axum::body::Body;
 use axum::extract::{Request, State};
 use axum::http::header::{self, HeaderMap, HeaderName, HeaderValue};
 use axum::http::{Method, StatusCode};
 use axum::middleware::{self, Next};
 use axum::response::{IntoResponse as _, Response};
 
-use crate::fields::Fields;
-use crate::hashed_files::{self, Unread};
+use crate::admission::{Admission, Admitted, NotAdmitted};
+use crate::fields::{Fields, is_own};
 use crate::language::Language;
+use crate::moment::Moment;
 use crate::notices::Notice;
 use crate::shared::Shared;
 use crate::sign_in::Session;
 
 /// The largest accepted form. A proposal with its text has 512 KiB, and encoding makes it larger.
 const FORM_MAX_BYTES: usize = 4 * 1024 * 1024;
+/// How long a form may take to arrive.
+const FORM_TIMEOUT: Duration = Duration::from_secs(120);
 /// The name of the cookie for the language.
 pub(crate) const LANGUAGE: &str = "comity-language";
 
 /// The addresses that work without signing in.
-const OPEN: [&str; 4] = ["/enter", "/sign-in", "/language", "/console.css"];
+const OPEN: [&str; 5] = ["/enter", "/sign-in", "/language", "/console.css", "/emblem"];
+/// The addresses that a node serves without a certificate, because its refusal needs them.
+const OPEN_ON_NODE: [&str; 2] = ["/console.css", "/emblem"];
 
 const HEADERS: [(HeaderName, &str); 8] = [
     (
         header::CONTENT_SECURITY_POLICY,
-        "default-src 'none'; style-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
+        "default-src 'none'; style-src 'self'; img-src 'self'; script-src 'self'; form-action 'self'; base-uri 'none'; frame-ancestors 'none'",
     ),
     (header::CACHE_CONTROL, "no-store"),
     (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
@@ -51,6 +57,8 @@ pub(crate) struct CheckedRequest {
     pub(crate) query: Fields,
     /// The fields of the form. `None` if no form was sent.
     pub(crate) form: Option<Fields>,
+    /// On a node, the person behind the certificate.
+    pub(crate) admitted: Option<Admitted>,
 }
 
 /// Adds the checks to all routes.
@@ -64,7 +72,8 @@ async fn guard(State(shared): State<Arc<Shared>>, request: Request, next: Next) 
         Err(notice) => notice,
     };
     for (name, value) in HEADERS {
-        answer.headers_mut().insert(name, HeaderValue::from_static(value));
+        // The emblem has a stricter policy of its own.
+        answer.headers_mut().entry(name).or_insert(HeaderValue::from_static(value));
     }
     answer
 }
@@ -81,44 +90,53 @@ async fn admit(shared: &Shared, request: Request) -> Result<Request, Response> {
     let path = parts.uri.path().to_owned();
 
     // INVARIANT: requests for another host name, from another site or from another port of this machine are refused.
-    let is_own_host = text(header::HOST).is_some_and(|host| host == shared.address);
     let is_form = parts.method == Method::POST;
-    let is_own_origin = text(header::ORIGIN).map_or(!is_form, |origin| origin == format!("http://{}", shared.address));
-    let is_own_site = match text(HeaderName::from_static("sec-fetch-site")) {
-        Some("cross-site" | "same-site") => path == "/enter",
-        _ => true,
-    };
-    if !(is_own_host && is_own_origin && is_own_site) {
+    let own_origin = text(header::HOST).and_then(|host| shared.origin_for(host));
+    if !own_origin.is_some_and(|own| text(header::ORIGIN).map_or(!is_form, |origin| origin == own)) {
         return Err(Notice::Foreign.answer(language));
+    }
+    if matches!(text(HeaderName::from_static("sec-fetch-site")), Some("cross-site" | "same-site")) {
+        let is_link = !is_form && text(HeaderName::from_static("sec-fetch-dest")) == Some("document");
+        let to = parts.uri.path_and_query().map(|to| to.as_str()).filter(|to| is_own(to));
+        match (shared.is_served_by_node(), to) {
+            (false, _) if path == "/enter" => {}
+            // Intranets and webmail link to a node. Opening a record is logged under the person's name, so they confirm it.
+            (true, Some("/")) if is_link => {}
+            (true, Some(to)) if is_link => return Err(Notice::FromElsewhere { to: to.to_owned() }.answer(language)),
+            _ => return Err(Notice::Foreign.answer(language)),
+        }
     }
     if !is_form && parts.method != Method::GET {
         return Err(StatusCode::METHOD_NOT_ALLOWED.into_response());
     }
-    let session = cookie(&shared.cookie_name()).and_then(|id| shared.sign_in.session(id, Instant::now()));
-    // INVARIANT: a file never leaves the machine on which it is.
-    let boundary = hashed_files::boundary(headers).filter(|_| shared.is_on_this_machine());
-    let form = match (is_form, boundary) {
-        (false, _) => None,
-        (true, Some(boundary)) => {
-            // One at a time, and only for signed-in people, because hashing needs a whole processor.
-            let _turn = shared.reading_file.lock().await;
-            match hashed_files::read(body, &boundary, session.is_some()).await {
-                Ok(form) => Some(form),
-                Err(Unread::TooLong) => return Err(Notice::TooLong.answer(language)),
-                Err(Unread::Broken) => return Err(StatusCode::BAD_REQUEST.into_response()),
+    // INVARIANT: on a node only the handshake says who the person is. No cookie or header does.
+    let (session, admitted) = if shared.is_served_by_node() {
+        match parts.extensions.get::<Admission>().map_or(Err(NotAdmitted::NoCertificate), |it| it.0.clone()) {
+            Ok(admitted) => {
+                let session = shared.sign_in.of_certificate(&admitted.session_id, &admitted.person.id, Moment::now());
+                (Some(session), Some(admitted))
             }
+            Err(_) if !is_form && OPEN_ON_NODE.contains(&path.as_str()) => (None, None),
+            Err(reason) => return Err(Notice::NotAdmitted { reason, is_form }.answer(language)),
         }
-        (true, None) => match axum::body::to_bytes(body, FORM_MAX_BYTES).await {
-            Ok(body) => Some(Fields::read(&body)),
-            Err(_) => return Err(Notice::TooLong.answer(language)),
-        },
+    } else {
+        (cookie(&shared.cookie_name()).and_then(|id| shared.sign_in.session(id, Moment::now())), None)
     };
+    let form = if is_form { Some(read_form(body, language).await?) } else { None };
     if session.is_none() && !OPEN.contains(&path.as_str()) {
         return Err(Notice::SignedOut { is_demonstration: shared.is_demonstration(), path, form }.answer(language));
     }
     let query = Fields::read(parts.uri.query().unwrap_or_default().as_bytes());
-    parts.extensions.insert(CheckedRequest { language, session, path, query, form });
-    Ok(Request::from_parts(parts, axum::body::Body::empty()))
+    parts.extensions.insert(CheckedRequest { language, session, path, query, form, admitted });
+    Ok(Request::from_parts(parts, Body::empty()))
+}
+
+async fn read_form(body: Body, language: Language) -> Result<Fields, Response> {
+    match tokio::time::timeout(FORM_TIMEOUT, axum::body::to_bytes(body, FORM_MAX_BYTES)).await {
+        Ok(Ok(body)) => Ok(Fields::read(&body)),
+        Ok(Err(_)) => Err(Notice::TooLong.answer(language)),
+        Err(_) => Err(Notice::Incomplete.answer(language)),
+    }
 }
 
 /// The value of a cookie.

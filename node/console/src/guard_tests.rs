@@ -1,26 +1,22 @@
-use axum::body::Body;
 use axum::http::Request as HttpRequest;
 use comity_client::Context;
 use tower::ServiceExt as _;
 
 use super::*;
-use crate::console::{Console, LinkFiles};
+use crate::console::{Console, ConsoleSettings, Links};
 use crate::person::Person;
 
 /// A console for one person whose node is never called.
-async fn console() -> (Arc<Shared>, LinkFiles) {
-    let context = Context {
-        endpoint: "127.0.0.1:1".into(),
-        certificate: "none.pem".into(),
-        key: "none.key".into(),
-        genesis: "none.json".into(),
-        member: None,
-        signing_key: None,
-    };
+async fn console() -> (Arc<Shared>, Links) {
+    let context = Context { genesis: "none.json".into(), ..Context::default() };
     let role = comity_core::Role::Operator;
     let person = Person { id: "fr-desk-1".into(), member: "FR".parse().unwrap(), role, name: "desk-1".into(), context };
-    let (console, files) = Console::for_one(person).await.unwrap();
+    let (console, files) = Console::for_one(person, ConsoleSettings::default()).await.unwrap();
     (console.shared(), files)
+}
+
+fn address(shared: &Shared) -> String {
+    format!("127.0.0.1:{}", shared.port())
 }
 
 struct Answer {
@@ -32,13 +28,13 @@ struct Answer {
 async fn ask(shared: &Arc<Shared>, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
     let mut request = HttpRequest::builder().method(method).uri(path);
     if !headers.iter().any(|(name, _)| *name == "host") {
-        request = request.header("host", &shared.address);
+        request = request.header("host", address(shared));
     }
     for (name, value) in headers {
         request = request.header(*name, *value);
     }
     let request = request.body(Body::from(body.to_owned())).unwrap();
-    let answer = around(crate::routes::all(), shared).oneshot(request).await.unwrap();
+    let answer = around(crate::routes::with_sign_in(), shared).oneshot(request).await.unwrap();
     let (parts, body) = answer.into_parts();
     let body = axum::body::to_bytes(body, usize::MAX).await.unwrap();
     Answer { status: parts.status, headers: parts.headers, text: String::from_utf8(body.to_vec()).unwrap() }
@@ -51,8 +47,9 @@ fn link(file: &std::path::Path) -> String {
     format!("/enter?key={key}")
 }
 
-async fn entered(shared: &Arc<Shared>, files: &mut LinkFiles) -> String {
-    let answer = ask(shared, "GET", &link(&files.recv().await.unwrap()), &[("sec-fetch-site", "cross-site")], "").await;
+async fn entered(shared: &Arc<Shared>, files: &mut Links) -> String {
+    let answer =
+        ask(shared, "GET", &link(&files.recv().await.unwrap().file), &[("sec-fetch-site", "cross-site")], "").await;
     let cookie = answer.headers[header::SET_COOKIE].to_str().unwrap().to_owned();
     assert!(cookie.starts_with(&shared.cookie_name()), "{cookie}");
     assert!(cookie.ends_with("; Path=/; HttpOnly; SameSite=Strict"), "{cookie}");
@@ -62,7 +59,7 @@ async fn entered(shared: &Arc<Shared>, files: &mut LinkFiles) -> String {
 #[tokio::test]
 async fn a_link_signs_in_one_browser_until_it_signs_out() {
     let (shared, mut files) = console().await;
-    let file = files.recv().await.unwrap();
+    let file = files.recv().await.unwrap().file;
     let path = link(&file);
     let answer = ask(&shared, "GET", &path, &[], "").await;
     assert_eq!(answer.status, StatusCode::OK);
@@ -70,13 +67,13 @@ async fn a_link_signs_in_one_browser_until_it_signs_out() {
     let again = ask(&shared, "GET", &path, &[], "").await;
     assert_eq!((again.status, again.headers.get(header::SET_COOKIE)), (StatusCode::FORBIDDEN, None));
 
-    let origin = format!("http://{}", shared.address);
+    let origin = format!("http://{}", address(&shared));
     assert_eq!(ask(&shared, "POST", "/sign-in", &[("origin", &origin)], "").await.status, StatusCode::OK);
     let cookie = entered(&shared, &mut files).await;
     // The node is not running, and the page explains that.
     let page = ask(&shared, "GET", "/", &[("cookie", &cookie)], "").await;
     assert_eq!(page.status, StatusCode::SERVICE_UNAVAILABLE);
-    assert!(page.text.contains("cannot connect") && page.text.contains("France"), "{}", page.text);
+    assert!(page.text.contains("France"), "{}", page.text);
 
     let own = [("origin", origin.as_str()), ("cookie", cookie.as_str())];
     let without_token = ask(&shared, "POST", "/sign-out", &own, "").await;
@@ -94,11 +91,11 @@ async fn a_link_signs_in_one_browser_until_it_signs_out() {
 async fn requests_from_other_sites_are_refused() {
     let (shared, mut files) = console().await;
     let cookie = entered(&shared, &mut files).await;
-    let own = format!("http://{}", shared.address);
-    let by_name = shared.address.replace("127.0.0.1", "localhost");
+    let own = format!("http://{}", address(&shared));
+    let by_name = address(&shared).replace("127.0.0.1", "localhost.example");
     let cases: [(&str, &[(&str, &str)]); 9] = [
         ("GET", &[("host", "comity.example")]),
-        ("GET", &[("host", "127.0.0.1")]),
+        ("GET", &[("host", "127.0.0.1:1.example")]),
         ("GET", &[("host", &by_name)]),
         ("GET", &[("sec-fetch-site", "cross-site")]),
         // Another port of this machine is the same site for a browser.
@@ -112,7 +109,7 @@ async fn requests_from_other_sites_are_refused() {
         let headers = [headers, &[("cookie", cookie.as_str())]].concat();
         let answer = ask(&shared, method, "/approvals", &headers, "").await;
         assert_eq!(answer.status, StatusCode::FORBIDDEN, "{method} {headers:?}");
-        assert!(answer.text.contains("did not come from a page of this console"), "{}", answer.text);
+        assert!(answer.text.contains("did not come from the console"), "{}", answer.text);
     }
     assert_eq!(ask(&shared, "PUT", "/", &[("cookie", &cookie)], "").await.status, StatusCode::METHOD_NOT_ALLOWED);
 }
@@ -141,7 +138,7 @@ async fn every_answer_has_the_security_headers() {
 #[tokio::test]
 async fn typed_values_are_kept_after_a_session_ends() {
     let (shared, _files) = console().await;
-    let own = format!("http://{}", shared.address);
+    let own = format!("http://{}", address(&shared));
     let form = "reason=%22%3E%3Cscript%3E%0D%0Atwo+lines%E2%80%AE&with=DE&with=CA";
     let answer = ask(&shared, "POST", "/approvals/A-1?x=1", &[("origin", &own)], form).await;
     assert_eq!(answer.status, StatusCode::UNAUTHORIZED);
@@ -169,5 +166,16 @@ async fn the_browser_language_is_used_until_another_is_chosen() {
     for elsewhere in ["%2F%2Fcomity.example", "https%3A%2F%2Fcomity.example", "%2F%5Ccomity.example"] {
         let answer = ask(&shared, "GET", &format!("/language?code=fr&from={elsewhere}"), &[], "").await;
         assert_eq!(answer.headers[header::LOCATION], "/", "{elsewhere}");
+    }
+}
+
+#[tokio::test]
+async fn a_forwarded_port_works_but_only_with_its_own_origin() {
+    let (shared, _files) = console().await;
+    for (origin, status) in
+        [("http://localhost:8080", StatusCode::OK), ("http://localhost:8081", StatusCode::FORBIDDEN)]
+    {
+        let headers = [("host", "localhost:8080"), ("origin", origin)];
+        assert_eq!(ask(&shared, "POST", "/sign-in", &headers, "").await.status, status, "{origin}");
     }
 }

@@ -11,6 +11,7 @@ use jiff::tz::TimeZone;
 
 pub use crate::texts::Language;
 use crate::texts::{fill, texts};
+use crate::time_zone;
 
 texts! { struct Words {
     operator: "operator", "opérateur";
@@ -21,7 +22,7 @@ texts! { struct Words {
     node: "node", "nœud";
     zone: "{} time", "heure de {}";
     zone_of_vowel: "{} time", "heure d’{}";
-    unknown_time: "at no known time", "à une date inconnue";
+    unknown_time: "at an unknown time", "à une date inconnue";
     in_english: "{}", "« {} » (en anglais)";
 } }
 
@@ -187,14 +188,14 @@ impl Language {
         names.and_then(|names| names.get(self as usize)).copied().unwrap_or_default()
     }
 
-    /// `4 March 2027, 14:05 (Paris time)`, in the zone of this machine.
+    /// `4 March 2027, 14:05 (Paris time)`, in the console's time zone.
     pub(crate) fn time(self, at: Option<Timestamp>) -> String {
-        self.time_in(at, &TimeZone::system(), false)
+        self.time_in(at, &time_zone::local(), false)
     }
 
     /// Like [`Self::time`], for the end of something: midnight is written as `24:00` of the day that ends.
     pub(crate) fn end(self, at: Option<Timestamp>) -> String {
-        self.time_in(at, &TimeZone::system(), true)
+        self.time_in(at, &time_zone::local(), true)
     }
 
     fn time_in(self, at: Option<Timestamp>, zone: &TimeZone, is_end: bool) -> String {
@@ -217,6 +218,12 @@ impl Language {
         };
         format!("{}, {clock} ({zone})", self.day(day))
     }
+}
+
+/// A text as it begins a sentence.
+pub(crate) fn capitalised(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
 }
 
 /// A text without capitals, accents and hyphens, which people type in many ways.

@@ -12,7 +12,8 @@
 //!    words. Return `PageContent::new(title, marking, &template)`. The template only has the content; `frame.rs` adds the rest.
 //! 3. Put texts into `texts!` in the same file, English and French on one line. `{{ }}` escapes everything and makes invisible characters
 //!    visible. Never use `|safe`. Texts that several pages of a subject share are in its `words.rs`.
-//! 4. Use the parts in `parts.rs`: `{% let table = &approvals %}{% include "parts/table.html" %}`.
+//! 4. Use the parts in `parts.rs`, which `node/design/README.md` lists with the classes. A list is `visit.listing(table)`:
+//!    `{% let listing = &approvals %}{% include "parts/listing.html" %}`.
 //! 5. A form begins with `{% include "parts/form.html" %}` and ends with `</form>`. Make its fields with `visit.field(…)` and
 //!    `visit.choices(…)`, and give them the names of the request's fields. Then typed text and errors are shown again without further code.
 //! 6. `send` reads `visit.typed(…)`, makes its call on `visit.node()`, which carries the form's request id, and returns `Done::new(address, sentence)`. It only runs for a
@@ -23,20 +24,27 @@
 //! `cargo test -p comity-tests --test interfaces console::` visits every page of the table as every role, and checks it in a browser.
 
 mod act;
+mod admission;
 mod answer;
+mod articles;
 mod ballot_outcome;
+mod branding;
 mod case;
+mod colleagues;
+mod consequences;
 mod console;
 mod dates;
+mod emblem_file;
 mod escape;
 mod field_problem;
 mod fields;
 mod frame;
 mod guard;
-mod hashed_files;
 mod language;
 mod link_file;
+mod listings;
 mod marking;
+mod moment;
 mod motion;
 mod node_warning;
 mod notices;
@@ -53,22 +61,34 @@ mod problem;
 mod read_date;
 mod record_words;
 mod refusals;
+mod refused_page;
 mod reviews;
 mod roster;
 mod routes;
 mod saved_table;
 mod secrets;
+mod set_signatures;
 mod shared;
 mod sign_in;
 mod signatures;
 mod story;
 mod terms;
 mod texts;
+mod time_zone;
+mod tour;
+mod tour_stops;
 mod unverified;
 mod visit;
 
-pub use crate::console::{Console, LinkFiles};
+pub use comity_design::Emblem;
+
+pub use crate::admission::{Admission, NotAdmitted};
+pub use crate::console::{Console, ConsoleSettings, Links, pages_for_node};
+pub use crate::emblem_file::read_emblem;
 pub use crate::language::Language;
+pub use crate::link_file::Link;
 pub use crate::page::Page;
 pub use crate::pages::all as pages;
-pub use crate::person::Person;
+pub use crate::permission::{Permission, Records};
+pub use crate::person::{CALLING, Person};
+pub use crate::tour_stops::Tour;

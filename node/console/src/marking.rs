@@ -32,6 +32,11 @@ impl HighestMarking {
         })
     }
 
+    /// `None` if nothing on the page is marked.
+    pub(crate) fn tier(&self) -> Option<Tier> {
+        self.0.as_ref().map(|marking| marking.tier)
+    }
+
     /// The marking as one line. Empty if nothing on the page is marked.
     pub(crate) fn line(&self) -> String {
         self.0.as_ref().map(ToString::to_string).unwrap_or_default()

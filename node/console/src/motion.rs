@@ -17,13 +17,15 @@ texts! { struct Words {
     suspend: "Suspend {} from the coalition", "Suspendre {} de la coalition";
     readmit: "Readmit {}", "Réadmettre {}";
     expel: "Expel {} from the coalition", "Exclure {} de la coalition";
-    replace_keys: "Replace the lost keys of {}", "Remplacer les clés perdues de {}";
-    change_rule: "Decide ballots of the kind “{}” by another rule: {}", "Décider les scrutins du type « {} » selon une autre règle : {}";
-    unanimity: "all states must vote yes", "tous les États doivent voter pour";
-    quorum: "{} of the states must vote yes", "{} des États doivent voter pour";
+    replace_keys: "Replace the lost keys {}", "Remplacer les clés perdues {}";
+    change_rule: "Change the decision rule for “{}” ballots: {}", "Modifier la règle de décision des scrutins « {} » : {}";
+    unanimity: "unanimity", "unanimité";
+    quorum: "{} of the states must vote in favour", "{} des États doivent voter pour";
     silence: "silence period of {} working days; {} of the states must acknowledge within {} working days; days end at {}:00 UTC; a hold lasts {} months and can be extended by {}", "délai d’opposition de {} jours ouvrables ; {} des États doivent accuser réception sous {} jours ouvrables ; les jours finissent à {} h UTC ; une mise en attente dure {} mois, prolongeable de {}";
     days_off: "{}; days off: {}", "{} ; jours chômés : {}";
     raise_version: "Raise the version of the rules to {}", "Relever la version des règles à {}";
+    list_unnamed: "Proposed designation (name not available)", "Proposition de désignation (nom non disponible)";
+    amend_unnamed: "Amend entry {} of the agreed list", "Modifier l’inscription {} de la liste commune";
 } }
 
 texts! { struct Kinds {
@@ -35,7 +37,7 @@ texts! { struct Kinds {
     suspend: "Suspend from the coalition", "Suspendre de la coalition";
     expel: "Expel from the coalition", "Exclure de la coalition";
     replace_keys: "Replace lost keys", "Remplacer des clés perdues";
-    change_rule: "Change a rule of decision", "Modifier une règle de décision";
+    change_rule: "Change a decision rule", "Modifier une règle de décision";
     raise_version: "Raise the version of the rules", "Relever la version des règles";
     unknown: "A kind of ballot that this version does not know", "Type de scrutin inconnu de cette version";
 } }
@@ -57,11 +59,18 @@ pub(crate) fn kind_name(language: Language, kind: BallotKind) -> &'static str {
     }
 }
 
+/// The title of a designation whose text is erased.
+pub(crate) fn unnamed(language: Language) -> &'static str {
+    Words::of(language).list_unnamed
+}
+
 /// `subject` is the name of the person or body. It may be empty.
 pub(crate) fn in_words(language: Language, motion: &Motion, subject: &str) -> String {
     let words = Words::of(language);
-    let member = |code: &str| language.member(code).to_owned();
+    let member = |code: &str| language.the(code);
     match motion {
+        Motion::List { .. } if subject.is_empty() => unnamed(language).to_owned(),
+        Motion::Amend { entry, .. } if subject.is_empty() => fill(words.amend_unnamed, &[&entry.to_string()]),
         Motion::List { .. } => fill(words.list, &[subject]),
         Motion::Amend { entry, .. } => fill(words.amend, &[&entry.to_string(), subject]),
         Motion::Delist { entry, ground } => {
@@ -76,7 +85,7 @@ pub(crate) fn in_words(language: Language, motion: &Motion, subject: &str) -> St
         Motion::Suspend { target } => fill(words.suspend, &[&member(target.as_str())]),
         Motion::Readmit { target } => fill(words.readmit, &[&member(target.as_str())]),
         Motion::Expel { target } => fill(words.expel, &[&member(target.as_str())]),
-        Motion::ReplaceKeys { target, .. } => fill(words.replace_keys, &[&member(target.as_str())]),
+        Motion::ReplaceKeys { target, .. } => fill(words.replace_keys, &[&language.of_state(target.as_str())]),
         Motion::ChangeRule { kind, rule } => fill(
             words.change_rule,
             &[kind_name(language, BallotKind::from_word(kind.as_str())), &rule_in_words(language, rule)],

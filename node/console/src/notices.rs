@@ -1,32 +1,51 @@
 //! Pages for people who are not signed in, and for requests that are refused.
 
 use askama::Template;
-use axum::http::StatusCode;
+use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse as _, Response};
 
+use crate::admission::NotAdmitted;
 use crate::fields::Fields;
 use crate::language::Language;
 use crate::texts::texts;
 
 texts! { pub(crate) struct Words {
-    foreign: "This did not come from a page of this console, so nothing was done.", "Cette demande ne vient pas d’une page de cette console ; rien n’a été fait.";
-    foreign_next: "Use the window that comity opened for you.", "Utilisez la fenêtre que comity a ouverte pour vous.";
-    too_long: "This form is longer than the console accepts, so nothing was done.", "Ce formulaire est plus long que ce que la console accepte ; rien n’a été fait.";
-    too_long_next: "Open the form again and write less. Long documents are added as evidence.", "Rouvrez le formulaire et écrivez moins. Les longs documents s’ajoutent comme preuves.";
+    foreign: "This request did not come from the console", "Cette demande ne provient pas de la console";
+    foreign_next: "Nothing was done. Open the console at its usual address and try again.", "Rien n’a été fait. Ouvrez la console à son adresse habituelle et réessayez.";
+    from_elsewhere: "You followed a link from another site", "Vous avez suivi un lien depuis un autre site";
+    from_elsewhere_next: "Nothing has been opened yet. If you continue, the access log will record it under your name.", "Rien n’a encore été ouvert. Si vous continuez, le journal des accès l’enregistrera sous votre nom.";
+    open_page: "Continue to the page", "Continuer vers la page";
+    too_long: "This form is too long", "Ce formulaire est trop long";
+    too_long_next: "Nothing was saved. Go back and shorten the text. Register long documents as evidence instead.", "Rien n’a été enregistré. Revenez en arrière et raccourcissez le texte. Enregistrez plutôt les documents longs comme éléments de preuve.";
+    incomplete: "The form did not arrive in full", "Le formulaire n’est pas arrivé en entier";
+    incomplete_next: "Nothing was saved. Go back and submit it again.", "Rien n’a été enregistré. Revenez en arrière et envoyez-le de nouveau.";
     signed_out: "You are signed out", "Vous êtes déconnecté";
-    signed_out_next: "That happens after half an hour without use, after twelve hours, and when you sign out.", "Cela arrive après une demi-heure sans activité, après douze heures, et quand vous vous déconnectez.";
-    kept: "Nothing that you typed is lost, and nothing of it was sent.", "Rien de ce que vous avez saisi n’est perdu, et rien n’en a été envoyé.";
-    kept_next: "Keep this page open. Sign in again in another one, then come back here and continue.", "Gardez cette page ouverte. Reconnectez-vous dans une autre, puis revenez ici et continuez.";
-    go_on: "I have signed in: show me what I typed", "Je me suis reconnecté : afficher ce que j’ai saisi";
+    signed_out_next: "A session ends after 30 minutes of inactivity, after 12 hours, or when you sign out.", "Une session prend fin après 30 minutes d’inactivité, au bout de 12 heures ou lorsque vous vous déconnectez.";
+    kept: "Your answers have been kept, but not submitted.", "Votre saisie a été conservée, mais n’a pas été envoyée.";
+    kept_next: "Keep this page open, sign in again in a new tab, then come back here to continue.", "Gardez cette page ouverte, reconnectez-vous dans un nouvel onglet, puis revenez ici pour continuer.";
+    go_on: "I have signed in: show my answers", "Je me suis reconnecté : afficher ma saisie";
     sign_in: "Sign in again", "Se reconnecter";
-    sign_in_note: "A new page opens in your browser. Where none can be opened, its file is named where you started the console.", "Une nouvelle page s’ouvre dans votre navigateur. Si c’est impossible, son fichier est indiqué là où vous avez lancé la console.";
-    demonstration: "Open the link again that the demonstration printed.", "Ouvrez de nouveau le lien que la démonstration a affiché.";
-    invited: "A new page opens in your browser", "Une nouvelle page s’ouvre dans votre navigateur";
-    invited_next: "You can close this one. If no page opens, look where you started the console: it names a file to open.", "Vous pouvez fermer celle-ci. Si aucune page ne s’ouvre, regardez là où vous avez lancé la console : un fichier à ouvrir y est indiqué.";
+    sign_in_note: "A new tab will open. If it does not, use the link in the window where you started the console.", "Un nouvel onglet va s’ouvrir. À défaut, utilisez le lien affiché dans la fenêtre où vous avez lancé la console.";
+    demonstration: "Open the link that the demonstration printed.", "Ouvrez le lien affiché par la démonstration.";
+    invited: "A new tab is opening", "Un nouvel onglet s’ouvre";
+    invited_next: "You can close this one. If no tab opens, use the link in the window where you started the console.", "Vous pouvez fermer celui-ci. Si aucun onglet ne s’ouvre, utilisez le lien affiché dans la fenêtre où vous avez lancé la console.";
     old_link: "This link no longer works", "Ce lien ne fonctionne plus";
-    old_link_next: "It works once, and within a minute.", "Il fonctionne une seule fois, dans la minute.";
+    old_link_next: "A sign-in link can be used once, within one minute.", "Un lien de connexion ne sert qu’une fois, dans un délai d’une minute.";
     entered: "You are signed in", "Vous êtes connecté";
     go_to_start: "Go to the start page", "Aller à la page d’accueil";
+    no_certificate: "You need a certificate to use this service", "Un certificat est nécessaire pour utiliser ce service";
+    no_certificate_next: "Your browser did not present one. Install the certificate that your administrator gave you. Then close the browser, open it again and choose that certificate.", "Votre navigateur n’en a présenté aucun. Installez le certificat remis par votre administrateur. Fermez ensuite le navigateur, rouvrez-le et choisissez ce certificat.";
+    not_saved: "Your form has not been saved. Go back and copy what you typed before you close the browser.", "Votre formulaire n’a pas été enregistré. Revenez en arrière et copiez votre saisie avant de fermer le navigateur.";
+    untrusted: "This certificate is not accepted here", "Ce certificat n’est pas accepté ici";
+    untrusted_next: "It is not a sign-in certificate from an authority that this service trusts. Close the browser, open it again and choose another one, or contact your administrator.", "Ce n’est pas un certificat d’authentification délivré par une autorité reconnue par ce service. Fermez le navigateur, rouvrez-le et choisissez-en un autre, ou contactez votre administrateur.";
+    other_member: "This certificate belongs to another member of the coalition", "Ce certificat appartient à un autre membre de la coalition";
+    other_member_next: "Each ministry has its own console. Ask your administrator for the address of yours.", "Chaque ministère a sa propre console. Demandez l’adresse de la vôtre à votre administrateur.";
+    not_a_person: "This certificate was issued to a server, not to a person", "Ce certificat a été délivré à un serveur, et non à une personne";
+    expired: "Your certificate has expired", "Votre certificat a expiré";
+    revoked: "Your certificate has been revoked", "Votre certificat a été révoqué";
+    new_certificate_next: "Ask your administrator for a new certificate. Once it is installed, close the browser, open it again and choose the new one.", "Demandez un nouveau certificat à votre administrateur. Une fois celui-ci installé, fermez le navigateur, rouvrez-le et choisissez-le.";
+    not_yet_valid: "Your certificate is not valid yet", "Votre certificat n’est pas encore valide";
+    not_yet_valid_next: "Try again on its start date. If that has passed, ask your administrator to check the server’s clock.", "Réessayez à sa date de début de validité. Si elle est passée, demandez à votre administrateur de vérifier l’horloge du serveur.";
 } }
 
 /// A message on a page of its own.
@@ -34,6 +53,12 @@ texts! { pub(crate) struct Words {
 pub(crate) enum Notice {
     /// The request comes from another site or port, or uses another host name.
     Foreign,
+    /// A link on another site leads to this address of a node's console.
+    FromElsewhere { to: String },
+    /// The node refuses the browser's certificate.
+    NotAdmitted { reason: NotAdmitted, is_form: bool },
+    /// The form is invalid, or arrives too slowly.
+    Incomplete,
     /// The form is too large.
     TooLong,
     /// The person is signed out. With the address and the fields of the form that was sent.
@@ -54,8 +79,10 @@ struct Page<'a> {
     title: &'a str,
     next: &'a str,
     kept: Option<(&'a str, &'a Fields)>,
+    continue_to: Option<&'a str>,
     can_sign_in: bool,
     goes_on: bool,
+    is_form_lost: bool,
 }
 
 impl Notice {
@@ -63,6 +90,12 @@ impl Notice {
         let words = Words::of(language);
         let (status, title, next) = match self {
             Self::Foreign => (StatusCode::FORBIDDEN, words.foreign, words.foreign_next),
+            Self::FromElsewhere { .. } => (StatusCode::FORBIDDEN, words.from_elsewhere, words.from_elsewhere_next),
+            Self::NotAdmitted { reason, .. } => {
+                let (title, next) = not_admitted(words, *reason);
+                (StatusCode::FORBIDDEN, title, next)
+            }
+            Self::Incomplete => (StatusCode::BAD_REQUEST, words.incomplete, words.incomplete_next),
             Self::TooLong => (StatusCode::PAYLOAD_TOO_LARGE, words.too_long, words.too_long_next),
             Self::SignedOut { is_demonstration: true, .. } => {
                 (StatusCode::UNAUTHORIZED, words.signed_out, words.demonstration)
@@ -80,10 +113,27 @@ impl Notice {
         let can_sign_in =
             matches!(self, Self::SignedOut { is_demonstration: false, .. } | Self::OldLink { is_demonstration: false });
         let goes_on = matches!(self, Self::Entered);
-        let page = Page { words, language, title, next, kept, can_sign_in, goes_on };
-        match page.render() {
-            Ok(page) => (status, Html(page)).into_response(),
-            Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
+        let continue_to = if let Self::FromElsewhere { to } = self { Some(to.as_str()) } else { None };
+        let is_form_lost = matches!(self, Self::NotAdmitted { is_form: true, .. });
+        let page = Page { words, language, title, next, kept, continue_to, can_sign_in, goes_on, is_form_lost };
+        let Ok(page) = page.render() else { return StatusCode::INTERNAL_SERVER_ERROR.into_response() };
+        let mut response = (status, Html(page)).into_response();
+        if matches!(self, Self::NotAdmitted { .. }) {
+            // Only a new connection can have another certificate.
+            response.headers_mut().insert(header::CONNECTION, HeaderValue::from_static("close"));
         }
+        response
+    }
+}
+
+fn not_admitted(words: &Words, reason: NotAdmitted) -> (&'static str, &'static str) {
+    match reason {
+        NotAdmitted::NoCertificate => (words.no_certificate, words.no_certificate_next),
+        NotAdmitted::Untrusted => (words.untrusted, words.untrusted_next),
+        NotAdmitted::OtherMember => (words.other_member, words.other_member_next),
+        NotAdmitted::NotAPerson => (words.not_a_person, words.new_certificate_next),
+        NotAdmitted::Expired => (words.expired, words.new_certificate_next),
+        NotAdmitted::NotYetValid => (words.not_yet_valid, words.not_yet_valid_next),
+        NotAdmitted::Revoked => (words.revoked, words.new_certificate_next),
     }
 }

@@ -7,20 +7,20 @@ use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    not_originator: "Only its originator may share it: {}.", "Seul son auteur peut le partager : {}.";
+    not_originator: "Only its originator, {}, may share it.", "Le partage est réservé à son auteur, {}.";
     suspended: "This partner is suspended.", "Ce partenaire est suspendu.";
     expelled: "This partner was expelled.", "Ce partenaire a été exclu.";
     above_ceiling: "Its tier ({}) is above this partner’s ceiling ({}).", "Son niveau ({}) dépasse le plafond de ce partenaire ({}).";
-    addressed: "It may go only to its addressee: {}.", "Seul son destinataire peut le recevoir : {}.";
+    addressed: "It may be sent only {}.", "Il ne peut être adressé qu’{}.";
     not_releasable: "Its marking does not name this partner.", "Son marquage ne nomme pas ce partenaire.";
     not_shared: "It is not shared with this partner.", "Il n’est pas partagé avec ce partenaire.";
-    share_expired: "The share expired on {}.", "Le partage a expiré le {}.";
+    share_expired: "Access expired on {}.", "Le partage a expiré le {}.";
     old_node: "This partner’s node is too old to read it. It is sent once that node is upgraded.", "Le nœud de ce partenaire est trop ancien pour le lire. Il sera envoyé après la mise à niveau de ce nœud.";
     withdrawn: "It was withdrawn or recalled.", "Il a été retiré ou rappelé.";
-    no_policy: "Your ministry has no policy for this partner. Your policy officer can add one.", "Votre ministère n’a pas de politique de partage pour ce partenaire. Votre responsable des politiques de partage peut en ajouter une.";
-    policy_error: "Your ministry’s policy for this partner has an error. Your policy officer can correct it.", "La politique de partage de votre ministère pour ce partenaire contient une erreur. Votre responsable des politiques de partage peut la corriger.";
-    not_permitted: "Your ministry’s policy for this partner does not allow it. Your policy officer can change it.", "La politique de partage de votre ministère pour ce partenaire ne le permet pas. Votre responsable des politiques de partage peut la modifier.";
-    new_policy: "The new policy ends this share.", "La nouvelle politique de partage met fin à ce partage.";
+    no_policy: "Your ministry has no sharing policy for this partner. Ask your policy officer to set one.", "Votre ministère n’a pas de politique de partage pour ce partenaire. Demandez à votre responsable des politiques de partage d’en définir une.";
+    policy_error: "Your ministry’s sharing policy for this partner contains an error. Ask your policy officer to correct it.", "La politique de partage de votre ministère pour ce partenaire contient une erreur. Demandez à votre responsable des politiques de partage de la corriger.";
+    not_permitted: "Your ministry’s sharing policy for this partner does not allow it. Ask your policy officer to review the policy.", "La politique de partage de votre ministère pour ce partenaire ne le permet pas. Demandez à votre responsable des politiques de partage de la réexaminer.";
+    new_policy: "The new policy ends this access.", "La nouvelle politique de partage met fin à ce partage.";
 } }
 
 impl Language {
@@ -29,13 +29,13 @@ impl Language {
         let words = Words::of(self);
         let Some(code) = &obstacle.code else { return self.in_english(&obstacle.english) };
         match code {
-            Obstacle::NotOriginator { originator } => fill(words.not_originator, &[self.member(originator.as_str())]),
+            Obstacle::NotOriginator { originator } => fill(words.not_originator, &[&self.the(originator.as_str())]),
             Obstacle::Suspended { .. } => words.suspended.to_owned(),
             Obstacle::Expelled { .. } => words.expelled.to_owned(),
             Obstacle::AboveCeiling { tier, ceiling, .. } => {
                 fill(words.above_ceiling, &[&self.term("tier", tier.as_str()), &self.term("tier", ceiling.as_str())])
             }
-            Obstacle::Addressed { addressee } => fill(words.addressed, &[self.member(addressee.as_str())]),
+            Obstacle::Addressed { addressee } => fill(words.addressed, &[&self.to_state(addressee.as_str())]),
             Obstacle::NotReleasable { .. } => words.not_releasable.to_owned(),
             Obstacle::NotShared { .. } => words.not_shared.to_owned(),
             Obstacle::ShareExpired { until, .. } => fill(words.share_expired, &[&self.end(Some(until.to_jiff()))]),

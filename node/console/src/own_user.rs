@@ -6,7 +6,6 @@
 use std::fs;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
-use std::os::unix::fs::MetadataExt as _;
 use std::time::Duration;
 
 use axum::serve::Listener;
@@ -34,7 +33,7 @@ pub(crate) struct OwnUserListener {
 impl OwnUserListener {
     /// For the user of this process, and for root, who can read that user's keys anyway.
     pub(crate) fn new(listener: TcpListener) -> Self {
-        let users = fs::metadata("/proc/self").ok().map(|process| [process.uid(), ROOT]);
+        let users = own_user().map(|own| [own, ROOT]);
         Self { listener, users }
     }
 
@@ -66,6 +65,17 @@ impl Listener for OwnUserListener {
     fn local_addr(&self) -> io::Result<SocketAddr> {
         self.listener.local_addr()
     }
+}
+
+#[cfg(unix)]
+fn own_user() -> Option<u32> {
+    use std::os::unix::fs::MetadataExt as _;
+    fs::metadata("/proc/self").ok().map(|process| process.uid())
+}
+
+#[cfg(not(unix))]
+fn own_user() -> Option<u32> {
+    None
 }
 
 async fn refuse(mut stream: TcpStream) -> io::Result<()> {

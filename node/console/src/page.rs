@@ -30,7 +30,7 @@ pub struct Page {
 pub(crate) type PageFuture<'a, T> = Pin<Box<dyn Future<Output = Result<T, Problem>> + Send + 'a>>;
 
 /// The content of a page. `frame.rs` adds the parts around it.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(crate) struct PageContent {
     pub(crate) title: String,
     pub(crate) marking: HighestMarking,
@@ -40,6 +40,16 @@ pub(crate) struct PageContent {
     pub(crate) undecided: Vec<Cell>,
     /// A file instead of a page.
     pub(crate) file: Option<File>,
+    pub(crate) heading: Box<Heading>,
+}
+
+/// What is shown around the title.
+#[derive(Debug, Default)]
+pub(crate) struct Heading {
+    /// The text and address of each page between the start page and this one.
+    pub(crate) breadcrumbs: Vec<(String, String)>,
+    pub(crate) caption: String,
+    pub(crate) status: Option<Cell>,
 }
 
 /// A file that the browser saves.
@@ -61,20 +71,33 @@ impl PageContent {
         marking: HighestMarking,
         content: &impl Template,
     ) -> Result<Self, Problem> {
-        Ok(Self {
-            title: title.into(),
-            marking,
-            content: content.render()?,
-            waiting: 0,
-            undecided: Vec::new(),
-            file: None,
-        })
+        Ok(Self { title: title.into(), marking, content: content.render()?, ..Self::default() })
     }
 
     /// A file instead of a page.
     pub(crate) fn file(file: File) -> Self {
-        let (title, marking) = (String::new(), HighestMarking::default());
-        Self { title, marking, content: String::new(), waiting: 0, undecided: Vec::new(), file: Some(file) }
+        Self { file: Some(file), ..Self::default() }
+    }
+
+    /// Sets the text and address of each page between the start page and this one.
+    #[must_use]
+    pub(crate) fn breadcrumbs(mut self, breadcrumbs: Vec<(String, String)>) -> Self {
+        self.heading.breadcrumbs = breadcrumbs;
+        self
+    }
+
+    /// Sets the small line above the title.
+    #[must_use]
+    pub(crate) fn caption(mut self, caption: impl Into<String>) -> Self {
+        self.heading.caption = caption.into();
+        self
+    }
+
+    /// Sets the tag beside the title.
+    #[must_use]
+    pub(crate) fn status(mut self, status: Cell) -> Self {
+        self.heading.status = Some(status);
+        self
     }
 
     /// Sets the number of tasks for the person, which the browser's tab shows.
@@ -91,12 +114,19 @@ pub(crate) struct Done {
     pub(crate) message: String,
     /// The marking of the record that the sentence names.
     pub(crate) marking: HighestMarking,
+    /// The page that answers the form, instead of `to`.
+    pub(crate) page: Option<Box<PageContent>>,
 }
 
 impl Done {
+    /// Answers the form with a page that has no address of its own: the next step, or a result that the node does not keep.
+    pub(crate) fn show(page: PageContent) -> Self {
+        Self { page: Some(Box::new(page)), ..Self::go_on("") }
+    }
+
     /// `to` is an address of the console.
     pub(crate) fn new(to: impl Into<String>, message: impl Into<String>) -> Self {
-        Self { to: to.into(), message: message.into(), marking: HighestMarking::default() }
+        Self { to: to.into(), message: message.into(), marking: HighestMarking::default(), page: None }
     }
 
     /// Sets the marking of the record that the sentence names.

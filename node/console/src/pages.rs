@@ -4,22 +4,39 @@ mod approvals;
 mod asked;
 mod audit;
 mod ballots;
+mod cases;
+mod editor;
+mod handover;
+mod incidents;
 mod list;
+mod more;
 mod navigation;
+mod news;
 mod partners;
 mod proposals;
 mod recalls;
+mod record_actions;
+mod record_page;
 mod releases;
 mod requests;
+mod sets;
+mod staff;
 mod start;
 mod subject;
+
+use comity_core::Role;
 
 use self::navigation::SUBJECTS;
 use crate::page::Page;
 
 /// Every page.
 pub fn all() -> impl Iterator<Item = &'static Page> {
-    start::SUBJECT.pages.iter().chain(SUBJECTS.iter().flat_map(|subject| subject.pages))
+    start::SUBJECT.pages.iter().chain(SUBJECTS.iter().flat_map(|subject| subject.pages)).chain(more::PAGES)
+}
+
+/// Whether the header has a link to this page of the navigation.
+pub(crate) fn is_in_header(page: &Page, role: Role) -> bool {
+    navigation::is_in_header(page, role)
 }
 
 /// Whether there is a page with this address pattern.

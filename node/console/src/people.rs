@@ -1,4 +1,4 @@
-//! For a demonstration: shows all people by ministry, and lets the visitor act as one of them.
+//! For a demonstration: says what comity is, and lets the visitor act as one of its people.
 
 use std::sync::Arc;
 
@@ -6,6 +6,7 @@ use askama::Template;
 use axum::extract::{Extension, State};
 use axum::http::StatusCode;
 use axum::response::{IntoResponse as _, Redirect, Response};
+use comity_client::answer::DisplayNames;
 use comity_core::Role;
 
 use crate::fields::is_own;
@@ -23,8 +24,13 @@ use crate::texts::texts;
 use crate::visit::{REQUEST_ID, TOKEN};
 
 texts! { struct Words {
-    title: "Whom do you want to be?", "Qui voulez-vous être ?";
-    intro: "This is a demonstration: ministries of invented people, each with a node of its own on this machine. Act as one of them, then as another: what one person requests, a second one approves.", "Ceci est une démonstration : des ministères aux personnes fictives, chacun avec son propre nœud sur cette machine. Agissez au nom de l’une d’elles, puis d’une autre : ce que l’une demande, une seconde l’approuve.";
+    title: "Agree on sanctions and keep your secrets", "Des sanctions décidées ensemble, des secrets préservés";
+    what: "comity lets the members of a sanctions coalition share cases and evidence with the partners they choose, vote on who is designated, and publish one list that anybody can verify.", "comity permet aux membres d’une coalition de sanctions de partager dossiers et preuves avec les partenaires de leur choix, de voter les désignations et de publier une liste unique, vérifiable par tous.";
+    intro: "This is a demonstration. Four ministries run on this machine, and every person, company and attack is invented.", "Ceci est une démonstration. Quatre ministères fonctionnent sur cette machine ; les personnes, les sociétés et les attaques sont fictives.";
+    tour: "Take the three-minute tour", "Suivre la visite de trois minutes";
+    site: "Open the public site", "Ouvrir le site public";
+    choose: "Choose an official", "Choisissez un agent";
+    two_people: "One official makes a request and a second approves it. You can switch at any time.", "Un agent fait la demande, un second l’approuve. Vous pouvez changer de rôle à tout moment.";
     operator: "writes proposals, shares them with partners, and votes", "rédige des propositions, les partage avec des partenaires et vote";
     approver: "approves or refuses what another person requested", "approuve ou refuse ce qu’une autre personne a demandé";
     policy: "sets the sharing policy for each partner", "définit la politique de partage de chaque partenaire";
@@ -37,6 +43,8 @@ texts! { struct Words {
 struct Page {
     words: &'static Words,
     form: Form,
+    /// Set if there is a tour.
+    public_site: Option<String>,
     /// Each ministry with its people.
     ministries: Vec<(String, Vec<Entry>)>,
 }
@@ -51,7 +59,7 @@ struct Entry {
 }
 
 impl Entry {
-    fn of(person: &Person, language: Language) -> Self {
+    fn of(person: &Person, names: &DisplayNames, language: Language) -> Self {
         let words = Words::of(language);
         let does = match person.role {
             Role::Operator => words.operator,
@@ -60,7 +68,8 @@ impl Entry {
             Role::Auditor => words.auditor,
             Role::Admin | Role::Node => words.admin,
         };
-        Self { id: person.id.clone(), name: format!("{}, {}", person.name, language.role(person.role)), does }
+        let name = names.of(&person.name).unwrap_or(&person.name);
+        Self { id: person.id.clone(), name: format!("{name}, {}", language.role(person.role)), does }
     }
 }
 
@@ -70,17 +79,16 @@ pub(crate) async fn show(State(shared): State<Arc<Shared>>, Extension(asked): Ex
     if !shared.is_demonstration() {
         return frame.problem(&Problem::Missing, None);
     }
-    let mut ministries: Vec<(String, Vec<Entry>)> = Vec::new();
-    for person in &shared.people {
-        let name = asked.language.member(person.member.as_str());
-        let entry = Entry::of(person, asked.language);
-        match ministries.iter_mut().find(|(known, _)| known == name) {
-            Some((_, people)) => people.push(entry),
-            None => ministries.push((name.to_owned(), vec![entry])),
-        }
+    let mut ministries = Vec::new();
+    for people in shared.people.chunk_by(|one, other| one.member == other.member) {
+        let Some(first) = people.first() else { continue };
+        let names = shared.display_names(first).await;
+        let entries = people.iter().map(|person| Entry::of(person, &names, asked.language)).collect();
+        ministries.push((asked.language.member(first.member.as_str()).to_owned(), entries));
     }
     let words = Words::of(asked.language);
-    let page = Page { words, form: frame.people_form(), ministries };
+    let public_site = shared.tour.get().map(|tour| tour.public_site.clone());
+    let page = Page { words, public_site, form: frame.people_form(), ministries };
     match PageContent::new(words.title, HighestMarking::default(), &page) {
         Ok(shown) => frame.plain_page(shown).await,
         Err(problem) => frame.problem(&problem, None),

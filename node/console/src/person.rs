@@ -10,13 +10,13 @@ use tokio::sync::Mutex;
 
 use crate::problem::Problem;
 
-/// How long a call may take. People do not wait longer.
-const CALL: Duration = Duration::from_secs(30);
+/// People do not wait longer for a call, except for imports and sets.
+pub const CALLING: Calling = Calling { timeout: Duration::from_secs(30), stale_ok: false, long_calls_ok: true };
 
 /// A person, and how to reach their node.
 #[derive(Debug, Clone)]
 pub struct Person {
-    /// The name of the context.
+    /// The name of the context. On a node, the SPIFFE id.
     pub id: String,
     /// Their member state or body.
     pub member: MemberId,
@@ -24,7 +24,7 @@ pub struct Person {
     pub role: Role,
     /// The name in their certificate.
     pub name: String,
-    /// The address of the node, and the certificate.
+    /// The address of the node, and the certificate. Empty on a node, which makes the connection itself.
     pub context: Context,
 }
 
@@ -37,8 +37,7 @@ impl Connections {
         if let Some(node) = self.0.lock().await.get(&person.id) {
             return Ok(Arc::clone(node));
         }
-        let calling = Calling { timeout: CALL, stale_ok: false };
-        let node = Arc::new(Box::pin(Node::connect(&person.context, calling, Freshness::default())).await?);
+        let node = Arc::new(Box::pin(Node::connect(&person.context, CALLING, Freshness::default())).await?);
         self.0.lock().await.insert(person.id.clone(), Arc::clone(&node));
         Ok(node)
     }

@@ -41,6 +41,8 @@ pub(crate) enum Problem {
     NotProvedToClient([String; 2]),
     /// The person's signing key cannot be used.
     Key(String),
+    /// A personal signature is needed, and the node serves this console.
+    SignElsewhere,
     /// The page could not be made.
     NotMade,
 }
@@ -58,32 +60,34 @@ pub(crate) fn invalid_field(field: impl Into<String>, description: impl Into<Str
 }
 
 texts! { struct Words {
-    other_role_next: "Whoever has that role in your ministry can open it. Your administrator gives out roles.", "Quelqu’un de votre ministère qui a ce rôle peut l’ouvrir. Votre administrateur attribue les rôles.";
-    missing_next: "Go back to where you came from, or look on the start page.", "Revenez à la page précédente ou consultez la page d’accueil.";
-    fields_next: "Correct what is named here, then send it again.", "Corrigez ce qui est indiqué ici, puis envoyez de nouveau.";
-    old_form: "Nothing was done yet: this page was opened before you last signed in, or as somebody else.", "Rien n’a encore été fait : cette page a été ouverte avant votre dernière connexion, ou au nom d’une autre personne.";
-    old_form_next: "All that you typed is still here. Look at it, and at whom you act as, then send it again.", "Tout ce que vous avez saisi est encore ici. Vérifiez-le, ainsi que la personne au nom de laquelle vous agissez, puis envoyez de nouveau.";
+    other_role_next: "Ask a colleague who has the role, or ask your administrator to assign it to you.", "Adressez-vous à un collègue qui a le rôle requis, ou demandez à votre administrateur de vous l’attribuer.";
+    missing_next: "Go back to the previous page, or to the home page.", "Revenez à la page précédente ou consultez la page d’accueil.";
+    fields_next: "Correct the following, then submit the form again.", "Corrigez les points suivants, puis envoyez de nouveau le formulaire.";
+    old_form: "Nothing was done yet: this page was opened before you last signed in, or under another name.", "Rien n’a encore été fait : cette page a été ouverte avant votre dernière connexion, ou au nom d’une autre personne.";
+    old_form_next: "What you typed is still here. Check it, and check who you are signed in as, then submit it again.", "Tout ce que vous avez saisi est encore ici. Vérifiez-le, ainsi que la personne au nom de laquelle vous agissez, puis envoyez de nouveau.";
     unreachable: "Your ministry’s node cannot be reached.", "Le nœud de votre ministère est injoignable.";
     node_expired: "The certificate of your ministry’s node has expired.", "Le certificat du nœud de votre ministère a expiré.";
     not_connected: "The console cannot connect to your ministry’s node.", "La console ne peut pas se connecter au nœud de votre ministère.";
-    unreachable_next: "Try again in a minute. If it stays like this, tell your administrator. Sending the same form again does nothing twice.", "Réessayez dans une minute. Si cela persiste, prévenez votre administrateur. Envoyer de nouveau le même formulaire ne fait rien deux fois.";
+    unreachable_next: "Try again in a minute. If the problem persists, tell your administrator. It is safe to submit the same form again.", "Réessayez dans une minute. Si le problème persiste, prévenez votre administrateur. Vous pouvez renvoyer le même formulaire sans risque de doublon.";
     revoked: "Your certificate was revoked.", "Votre certificat a été révoqué.";
-    untrusted: "This machine and your ministry’s node do not trust each other’s certificate.", "Cette machine et le nœud de votre ministère ne se font pas mutuellement confiance.";
+    untrusted: "This machine and your ministry’s node do not trust each other’s certificate.", "Cet ordinateur et le nœud de votre ministère ne reconnaissent pas leurs certificats respectifs.";
     untrusted_next: "Tell your administrator. A new certificate may be needed.", "Prévenez votre administrateur. Un nouveau certificat est peut-être nécessaire.";
-    ended: "Your own certificate has expired, so your ministry’s node does not let you in.", "Votre propre certificat a expiré : le nœud de votre ministère ne vous laisse pas entrer.";
+    ended: "Your own certificate has expired, so your ministry’s node refuses access.", "Votre propre certificat a expiré : le nœud de votre ministère vous refuse l’accès.";
     ended_next: "Ask your administrator for a new one.", "Demandez-en un nouveau à votre administrateur.";
-    no_quorum_next: "Try again in a minute: nothing is done twice.", "Réessayez dans une minute : rien n’est fait deux fois.";
-    log_next: "Tell your administrator now: nobody can work until it is fixed.", "Prévenez votre administrateur maintenant : personne ne peut travailler avant la réparation.";
-    changed_next: "Look at its status now. Nothing was done.", "Consultez son statut actuel. Rien n’a été fait.";
-    forbidden_next: "Ask a colleague who may.", "Demandez à un collègue qui y est autorisé.";
-    refused: "Your ministry’s node could not do it: {}", "Le nœud de votre ministère n’a pas pu le faire : {}";
-    refused_next: "Try again. If it stays like this, tell your administrator.", "Réessayez. Si cela persiste, prévenez votre administrateur.";
+    no_quorum_next: "Try again in a minute. Nothing will be done twice.", "Réessayez dans une minute, sans risque de doublon.";
+    log_next: "Tell your administrator now: the service is unavailable until this is fixed.", "Prévenez immédiatement votre administrateur : le service est indisponible tant que le problème n’est pas résolu.";
+    changed_next: "Nothing was done. Check its current status.", "Rien n’a été fait. Vérifiez son statut actuel.";
+    forbidden_next: "Ask a colleague who is authorised to do this.", "Demandez à un collègue qui y est autorisé.";
+    refused: "Your ministry’s node could not complete the request: {}", "Le nœud de votre ministère n’a pas pu traiter la demande : {}";
+    refused_next: "Try again. If the problem persists, tell your administrator.", "Réessayez. Si le problème persiste, prévenez votre administrateur.";
     not_proved: "The node’s answer cannot be verified, so it is not shown: {}.", "La réponse du nœud ne peut pas être vérifiée ; elle n’est donc pas affichée : {}.";
     invalid_command: "the command to sign is not valid for your state", "la commande à signer n’est pas valide pour votre État";
     invalid_answer: "its field {} is invalid", "son champ {} n’est pas valide";
     key: "Nothing was signed, since your signing key cannot be used.", "Rien n’a été signé : votre clé de signature est inutilisable.";
-    key_next: "Your administrator can make you one and name it where the console finds it.", "Votre administrateur peut vous en créer une et indiquer à la console où la trouver.";
-    not_made: "This page could not be made.", "Cette page n’a pas pu être produite.";
+    key_next: "Ask your administrator to create one for you and to set it up for the console.", "Demandez à votre administrateur de vous en créer une et de la configurer pour la console.";
+    sign_elsewhere: "This needs your personal signature, which the node cannot make for you. Nothing was done.", "Cette action exige votre signature personnelle, que le nœud ne peut pas apposer à votre place. Rien n’a été fait.";
+    sign_elsewhere_next: "Open the same page in comity console on your own computer, which holds your signing key.", "Ouvrez la même page dans comity console, sur votre propre ordinateur, qui détient votre clé de signature.";
+    not_made: "This page could not be displayed.", "Cette page n’a pas pu être affichée.";
 } }
 
 impl Problem {
@@ -128,6 +132,7 @@ impl Problem {
                 Language::French => french,
             }),
             Self::Key(error) => detailed(words.key, error, words.key_next),
+            Self::SignElsewhere => plain(words.sign_elsewhere, words.sign_elsewhere_next),
             Self::NotMade => plain(words.not_made, words.refused_next),
         }
     }
@@ -150,7 +155,7 @@ impl Problem {
                 refusal.code,
                 Code::Unavailable | Code::DeadlineExceeded | Code::Internal | Code::Unknown | Code::Cancelled
             ),
-            Self::Fields(_) | Self::Document(_) | Self::Key(_) => true,
+            Self::Fields(_) | Self::Document(_) | Self::Key(_) | Self::SignElsewhere => true,
             _ => false,
         }
     }
@@ -167,7 +172,7 @@ impl Problem {
             },
             Self::Call(CallError::Unreachable(_)) | Self::NotConnected(_) => StatusCode::SERVICE_UNAVAILABLE,
             Self::Fields(_) | Self::Document(_) => StatusCode::UNPROCESSABLE_ENTITY,
-            Self::OldForm | Self::Key(_) => StatusCode::CONFLICT,
+            Self::OldForm | Self::Key(_) | Self::SignElsewhere => StatusCode::CONFLICT,
             Self::Missing => StatusCode::NOT_FOUND,
             Self::OtherRole | Self::CertificateEnded => StatusCode::FORBIDDEN,
             Self::Call(CallError::InvalidAnswer { .. }) | Self::NotProved(_) | Self::NotProvedToClient(_) => {

@@ -7,9 +7,9 @@ use crate::language::{Language, plain};
 use crate::texts::texts;
 
 texts! { struct Words {
-    unknown: "Write a date such as 1962, February 1962 or 7 February 1962.", "Écrivez une date telle que 1962, février 1962 ou 7 février 1962.";
-    no_day: "Write a day such as 7 February 2027.", "Écrivez un jour tel que 7 février 2027.";
-    ambiguous: "This can be two dates. Write the month as a word, such as 7 February 1962.", "Cela peut désigner deux dates. Écrivez le mois en lettres, par exemple 7 février 1962.";
+    unknown: "Enter a date such as 1962, February 1962 or 7 February 1962.", "Saisissez une date, par exemple 1962, février 1962 ou 7 février 1962.";
+    no_day: "Enter a full date, such as 7 February 2027.", "Saisissez une date complète, par exemple 7 février 2027.";
+    ambiguous: "This could be read as two different dates. Spell out the month, as in 7 February 1962.", "Cette date peut se lire de deux façons. Écrivez le mois en toutes lettres, par exemple 7 février 1962.";
 } }
 
 /// The shortest abbreviation of a month.

@@ -12,11 +12,11 @@ texts! { struct Words {
     opinion: "an opinion or an answer on {}", "un avis ou une réponse sur {}";
     delisting_request: "a request to delist {}", "une demande de radiation de {}";
     delisting_refusal: "the refusal of the delisting request {}", "le rejet de la demande de radiation {}";
-    release_request: "a request to release {} onward to {}", "une demande de transmettre {} à ce tiers : {}";
-    release_granted: "the consent to release {} onward to {}", "l’accord pour transmettre {} à ce tiers : {}";
-    release_refused: "the refusal to release {} onward to {}", "le refus de transmettre {} à ce tiers : {}";
+    release_request: "a request to release {} onward {}", "une demande de transmission de {} {}";
+    release_granted: "the consent to release {} onward {}", "l’accord pour transmettre {} {}";
+    release_refused: "the refusal to release {} onward {}", "le refus de transmettre {} {}";
     recall: "the recall of {}", "le rappel de {}";
-    request_text: "Somebody requests the delisting of {}. The request was received on {}; an answer is due by {}.", "Quelqu’un demande la radiation de {}. La demande est parvenue le {} ; une réponse est attendue pour le {}.";
+    request_text: "A request to delist {} was received on {}; an answer is due by {}.", "Une demande de radiation de {} a été reçue le {} ; une réponse est attendue pour le {}.";
     refusal_text: "The delisting request is refused. Reason: {}", "La demande de radiation est rejetée. Motif : {}";
 } }
 
@@ -46,7 +46,7 @@ impl Language {
             Title::ReleaseRefused { record, to } => (words.release_refused, record.to_string(), Some(to)),
             Title::Recall { record } => (words.recall, record.to_string(), None),
         };
-        fill(text, &[&id, party.map(|party| self.member(party.as_str())).unwrap_or_default()])
+        fill(text, &[&id, &party.map(|party| self.to_state(party.as_str())).unwrap_or_default()])
     }
 
     /// The text of an opinion, a delisting request or its refusal. `None` for other kinds.

@@ -6,7 +6,7 @@ use std::sync::{Mutex, PoisonError};
 use comity_core::approval::ApprovalId;
 
 /// How many reviews are kept. A new one replaces the one that was not used for the longest time.
-const REVIEWS_MAX: usize = 256;
+const REVIEWS_MAX: usize = 1_024;
 
 /// By person and approval, the one that was used last at the end.
 #[derive(Default)]

@@ -19,19 +19,27 @@ use crate::problem::Problem;
 use crate::secrets::FormOf;
 use crate::shared::Shared;
 use crate::visit::{REQUEST_ID, TOKEN};
-use crate::{pages, people};
+use crate::{branding, pages, people, tour};
 
 /// How long a browser remembers the language, in seconds.
 const LANGUAGE_S: u32 = 365 * 86_400;
 
-pub(crate) fn all() -> Router<Arc<Shared>> {
-    let mut router = Router::new()
-        .route("/console.css", get(style))
+/// For a console on loopback, where a link signs people in.
+pub(crate) fn with_sign_in() -> Router<Arc<Shared>> {
+    all()
         .route("/enter", get(enter))
         .route("/sign-in", post(invite))
         .route(SIGN_OUT, post(leave))
-        .route("/language", get(choose_language))
         .route("/people", get(people::show).post(people::choose))
+        .route("/tour", get(tour::show))
+}
+
+pub(crate) fn all() -> Router<Arc<Shared>> {
+    let mut router = Router::new()
+        .route("/console.css", get(|| async { branding::style() }))
+        .route("/emblem", get(emblem))
+        .route("/evidence.js", get(script))
+        .route("/language", get(choose_language))
         .fallback(nowhere);
     for page in pages::all() {
         let answered =
@@ -47,8 +55,16 @@ async fn nowhere(State(shared): State<Arc<Shared>>, Extension(asked): Extension<
     missing(&shared, &asked)
 }
 
-async fn style() -> impl axum::response::IntoResponse {
-    ([(header::CONTENT_TYPE, "text/css; charset=utf-8")], include_str!("../assets/console.css"))
+async fn emblem(State(shared): State<Arc<Shared>>) -> Response {
+    shared.branding.emblem()
+}
+
+async fn script() -> impl axum::response::IntoResponse {
+    ([(header::CONTENT_TYPE, "text/javascript; charset=utf-8")], include_str!("../assets/evidence.js"))
+}
+
+pub(crate) async fn write_link(shared: Arc<Shared>) -> std::io::Result<()> {
+    tokio::task::spawn_blocking(move || shared.invite()).await?
 }
 
 /// Signs a browser in. The answer is a page with a link instead of a redirect: browsers do not send a `SameSite=Strict` cookie with a
@@ -76,7 +92,7 @@ fn with_cookie(mut response: Response, cookie: &str) -> Response {
 
 /// Opens a new link in the person's own browser. Another browser that asks for it sees nothing of the link.
 async fn invite(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
-    match shared.invite() {
+    match write_link(shared).await {
         Ok(()) => Notice::Invited.answer(asked.language),
         Err(_) => StatusCode::INTERNAL_SERVER_ERROR.into_response(),
     }
@@ -98,9 +114,10 @@ async fn leave(State(shared): State<Arc<Shared>>, Extension(asked): Extension<Ch
 }
 
 /// `/language?code=fr&from=/approvals`
-async fn choose_language(Extension(asked): Extension<CheckedRequest>) -> Response {
+async fn choose_language(State(shared): State<Arc<Shared>>, Extension(asked): Extension<CheckedRequest>) -> Response {
     let language = Language::of_code(asked.query.get("code")).unwrap_or(asked.language);
     let back = Some(asked.query.get("from")).filter(|from| is_own(from)).unwrap_or("/");
-    let cookie = format!("{LANGUAGE}={}; Max-Age={LANGUAGE_S}; {COOKIE}", language.code());
+    let secure = if shared.is_served_by_node() { "; Secure" } else { "" };
+    let cookie = format!("{LANGUAGE}={}; Max-Age={LANGUAGE_S}; {COOKIE}{secure}", language.code());
     with_cookie(Redirect::to(back).into_response(), &cookie)
 }

@@ -1,9 +1,10 @@
 //! Sessions, and the links that open them.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use crate::marking::HighestMarking;
+use crate::moment::Moment;
 use crate::secrets::Secrets;
 
 /// How long a link for one use is valid.
@@ -12,11 +13,11 @@ const LINK: Duration = Duration::from_secs(60);
 pub(crate) const IDLE: Duration = Duration::from_secs(30 * 60);
 /// A session ends after this time in any case: a working day.
 const LONGEST: Duration = Duration::from_secs(12 * 3600);
-/// How many sessions there can be. A new one replaces the one that was not used for the longest time.
-const SESSIONS_MAX: usize = 16;
 
 /// Links and sessions, only in memory. The caller passes the time.
 pub(crate) struct SignIn {
+    /// Beyond this, a new session replaces the one that was not used for the longest time.
+    sessions_max: usize,
     state: Mutex<State>,
 }
 
@@ -28,7 +29,13 @@ struct State {
 struct Link {
     key: String,
     /// `None` for a link that works until the console ends.
-    until: Option<Instant>,
+    made: Option<Moment>,
+}
+
+impl Link {
+    fn has_expired(&self, now: Moment) -> bool {
+        self.made.is_some_and(|made| now.since(made) >= LINK)
+    }
 }
 
 /// A signed-in browser.
@@ -38,21 +45,30 @@ pub(crate) struct Session {
     pub(crate) id: String,
     /// The context name of the person. `None` until a person of the demonstration is chosen.
     pub(crate) person: Option<String>,
-    begun: Instant,
-    used: Instant,
+    begun: Moment,
+    used: Moment,
     /// The result of a form, for the next page.
     done: Option<(String, HighestMarking)>,
 }
 
 impl Session {
-    fn is_over(&self, now: Instant) -> bool {
-        now.duration_since(self.used) >= IDLE || now.duration_since(self.begun) >= LONGEST
+    fn is_over(&self, now: Moment) -> bool {
+        now.since(self.used) >= IDLE || now.since(self.begun) >= LONGEST
+    }
+}
+
+impl State {
+    fn resume(&mut self, id: &str, now: Moment) -> Option<Session> {
+        self.sessions.retain(|session| !session.is_over(now));
+        let session = self.sessions.iter_mut().find(|session| session.id == id)?;
+        session.used = now;
+        Some(session.clone())
     }
 }
 
 impl SignIn {
-    pub(crate) fn new() -> Self {
-        Self { state: Mutex::new(State { link: None, sessions: Vec::new() }) }
+    pub(crate) fn new(sessions_max: usize) -> Self {
+        Self { sessions_max, state: Mutex::new(State { link: None, sessions: Vec::new() }) }
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -60,51 +76,58 @@ impl SignIn {
     }
 
     /// A key that opens one session within a minute. `None` while an earlier key is unused and valid.
-    pub(crate) fn link_once(&self, secrets: &Secrets, now: Instant) -> Option<String> {
+    pub(crate) fn link_once(&self, secrets: &Secrets, now: Moment) -> Option<String> {
         let mut state = self.state();
-        if state.link.as_ref().is_some_and(|link| link.until.is_none_or(|until| now < until)) {
+        if state.link.as_ref().is_some_and(|link| !link.has_expired(now)) {
             return None;
         }
         let key = secrets.fresh();
-        state.link = Some(Link { key: key.clone(), until: Some(now + LINK) });
+        state.link = Some(Link { key: key.clone(), made: Some(now) });
         Some(key)
     }
 
     /// A key that opens sessions until the console ends, for a demonstration.
     pub(crate) fn permanent_link(&self, secrets: &Secrets) -> String {
         let key = secrets.fresh();
-        self.state().link = Some(Link { key: key.clone(), until: None });
+        self.state().link = Some(Link { key: key.clone(), made: None });
         key
     }
 
     /// Opens a session for `person` with the key of a link. `None` if the key is wrong, used or too old.
-    pub(crate) fn enter(&self, secrets: &Secrets, key: &str, person: Option<String>, now: Instant) -> Option<String> {
+    pub(crate) fn enter(&self, secrets: &Secrets, key: &str, person: Option<String>, now: Moment) -> Option<String> {
         let mut state = self.state();
-        let link = state.link.take_if(|link| link.key == key || link.until.is_some_and(|until| now >= until))?;
-        let is_good = link.key == key && link.until.is_none_or(|until| now < until);
-        if link.until.is_none() {
+        let link = state.link.take_if(|link| link.key == key || link.has_expired(now))?;
+        let is_good = link.key == key && !link.has_expired(now);
+        if link.made.is_none() {
             state.link = Some(link);
         }
         if !is_good {
             return None;
         }
+        Some(self.begin(&mut state, secrets.fresh(), person, now).id)
+    }
+
+    /// The session of a person whose certificate the node has just accepted. It begins if there is none.
+    pub(crate) fn of_certificate(&self, id: &str, person: &str, now: Moment) -> Session {
+        let mut state = self.state();
+        state.resume(id, now).unwrap_or_else(|| self.begin(&mut state, id.to_owned(), Some(person.to_owned()), now))
+    }
+
+    fn begin(&self, state: &mut State, id: String, person: Option<String>, now: Moment) -> Session {
         state.sessions.retain(|session| !session.is_over(now));
-        if state.sessions.len() >= SESSIONS_MAX {
-            let oldest = state.sessions.iter().enumerate().min_by_key(|(_, session)| session.used).map(|(at, _)| at);
+        if state.sessions.len() >= self.sessions_max {
+            let oldest =
+                state.sessions.iter().enumerate().max_by_key(|(_, session)| now.since(session.used)).map(|(at, _)| at);
             oldest.map(|at| state.sessions.swap_remove(at));
         }
-        let id = secrets.fresh();
-        state.sessions.push(Session { id: id.clone(), person, begun: now, used: now, done: None });
-        Some(id)
+        let session = Session { id, person, begun: now, used: now, done: None };
+        state.sessions.push(session.clone());
+        session
     }
 
     /// The session of a cookie. This counts as a use.
-    pub(crate) fn session(&self, id: &str, now: Instant) -> Option<Session> {
-        let mut state = self.state();
-        state.sessions.retain(|session| !session.is_over(now));
-        let session = state.sessions.iter_mut().find(|session| session.id == id)?;
-        session.used = now;
-        Some(session.clone())
+    pub(crate) fn session(&self, id: &str, now: Moment) -> Option<Session> {
+        self.state().resume(id, now)
     }
 
     /// Changes the person of a session.
@@ -140,9 +163,11 @@ impl SignIn {
 mod tests {
     use super::*;
 
+    const SESSIONS_MAX: usize = 16;
+
     #[test]
     fn a_link_works_once_and_within_a_minute() {
-        let (secrets, sign_in, now) = (Secrets::new().unwrap(), SignIn::new(), Instant::now());
+        let (secrets, sign_in, now) = (Secrets::new().unwrap(), SignIn::new(SESSIONS_MAX), Moment::now());
         let key = sign_in.link_once(&secrets, now).unwrap();
         assert!(sign_in.link_once(&secrets, now).is_none(), "there is one already");
         assert!(sign_in.enter(&secrets, "another", None, now).is_none());
@@ -157,16 +182,16 @@ mod tests {
 
     #[test]
     fn a_session_ends_by_idleness_by_age_and_by_signing_out() {
-        let (secrets, sign_in, begin) = (Secrets::new().unwrap(), SignIn::new(), Instant::now());
+        let (secrets, sign_in, begin) = (Secrets::new().unwrap(), SignIn::new(SESSIONS_MAX), Moment::now());
         let key = sign_in.permanent_link(&secrets);
         let enter = || sign_in.enter(&secrets, &key, None, begin).unwrap();
         let (idle, busy, left) = (enter(), enter(), enter());
         sign_in.leave(&left);
         assert!(sign_in.session(&left, begin).is_none());
         let mut now = begin;
-        while now < begin + LONGEST {
+        while now.since(begin) < LONGEST {
             assert!(sign_in.session(&busy, now).is_some());
-            now += IDLE / 2;
+            now = now + IDLE / 2;
         }
         assert!(sign_in.session(&busy, now).is_none(), "a day is over");
         assert!(sign_in.session(&idle, now).is_none());
@@ -174,7 +199,7 @@ mod tests {
 
     #[test]
     fn sessions_are_limited_and_a_result_is_shown_once() {
-        let (secrets, sign_in, now) = (Secrets::new().unwrap(), SignIn::new(), Instant::now());
+        let (secrets, sign_in, now) = (Secrets::new().unwrap(), SignIn::new(SESSIONS_MAX), Moment::now());
         let key = sign_in.permanent_link(&secrets);
         let ids: Vec<String> = (0..=SESSIONS_MAX).map(|_| sign_in.enter(&secrets, &key, None, now).unwrap()).collect();
         assert_eq!(ids.iter().filter(|id| sign_in.session(id, now).is_some()).count(), SESSIONS_MAX);

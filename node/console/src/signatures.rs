@@ -12,9 +12,10 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    waits: "Requested: {}. Another person of your ministry decides it now.", "Demandé : {}. Une autre personne de votre ministère en décide maintenant.";
-    signed: "Requested, and signed with your key: {}. Another person of your ministry decides it now.", "Demandé et signé avec votre clé : {}. Une autre personne de votre ministère en décide maintenant.";
-    no_key: "Requested: {}. Your ministry needs your own signature too, and the console knows no signing key of yours. In a terminal: comity approve sign {}", "Demandé : {}. Votre ministère exige aussi votre propre signature, et la console ne connaît aucune clé de signature à vous. Dans un terminal : comity approve sign {}";
+    waits: "Requested: {}. It now awaits a colleague’s approval.", "Demande enregistrée : {}. Elle attend maintenant l’approbation d’un collègue.";
+    signed: "Requested, and signed with your key: {}. It now awaits a colleague’s approval.", "Demande enregistrée et signée avec votre clé : {}. Elle attend maintenant l’approbation d’un collègue.";
+    no_key: "Requested: {}. Your ministry also requires your personal signature, but the console has no signing key for you. Sign in a terminal with: comity approve sign {}", "Demande enregistrée : {}. Votre ministère exige aussi votre signature personnelle, mais la console ne dispose d’aucune clé de signature à votre nom. Signez dans un terminal avec : comity approve sign {}";
+    on_node: "Requested: {}. Your ministry also requires your personal signature, which the node cannot make for you. Sign on your own computer with: comity approve sign {}. To sign as you go, use comity console there.", "Demande enregistrée : {}. Votre ministère exige aussi votre signature personnelle, que le nœud ne peut pas apposer à votre place. Signez sur votre propre ordinateur avec : comity approve sign {}. Pour signer au fur et à mesure, utilisez-y comity console.";
     other: "it asks you to sign something other than what you requested: {}", "il vous demande de signer autre chose que ce que vous avez demandé : {}";
 } }
 
@@ -29,7 +30,8 @@ pub(crate) async fn deferred(
     let words = Words::of(visit.language);
     let what = visit.approval(&approval).await;
     if approval.needs_signature() && visit.node().signing_key().is_none() {
-        return Ok(Done::new(to, fill(words.no_key, &[&what, approval.id.as_str()])).marked(&approval.banner));
+        let sentence = if visit.is_served_by_node() { words.on_node } else { words.no_key };
+        return Ok(Done::new(to, fill(sentence, &[&what, approval.id.as_str()])).marked(&approval.banner));
     }
     let Some(waiting) = approval.to_sign(visit.node())? else {
         let message = [vec![fill(words.waits, &[&what])], visit.language.warnings(&approval)].concat().join(" ");
@@ -50,6 +52,9 @@ pub(crate) fn sign(visit: &Visit, waiting: &ToSign) -> Result<EnvelopeSignature,
 
 /// The signing key of this person.
 pub(crate) fn key(visit: &Visit) -> Result<SigningKeyFile, Problem> {
+    if visit.is_served_by_node() {
+        return Err(Problem::SignElsewhere);
+    }
     let path = visit.node().signing_key().ok_or_else(|| Problem::Key(String::new()))?;
     signing::load(path).map_err(|error| Problem::Key(error.to_string()))
 }

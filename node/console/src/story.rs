@@ -19,11 +19,11 @@ use crate::shared::Shared;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    approve: "Somebody in {} requested this, and a second person decides: {}", "{} : quelqu’un a demandé ceci, et une seconde personne en décide : {}";
-    vote: "{} has not voted yet on this ballot: {}", "{} : pas encore de vote sur ce scrutin : {}";
-    table: "A draft of {} can be shared with partners and tabled: {}", "Un projet de {} peut être partagé avec les partenaires et déposé : {}";
+    approve: "A request awaits approval {}: {}", "Une demande attend son approbation {} : {}";
+    vote: "A ballot awaits the vote {}: {}", "Un scrutin attend le vote {} : {}";
+    table: "A draft {} is ready to be shared with partners and tabled: {}", "Un projet {} peut être partagé avec les partenaires et déposé : {}";
     listed: "The states have designated {}, as {}. {}", "Les États ont désigné {}, sous le numéro {}. {}";
-    draft: "Nothing waits anywhere. Draft a proposal to begin a new case.", "Rien n’attend nulle part. Rédigez une proposition pour commencer un nouveau dossier.";
+    draft: "No ministry has an outstanding task. Draft a proposal to begin a new case.", "Aucun ministère n’a de tâche en attente. Rédigez une proposition pour ouvrir un nouveau dossier.";
 } }
 
 /// How many items of each list are looked at.
@@ -43,17 +43,20 @@ pub(crate) struct Step {
 
 /// `None` if no node answers.
 pub(crate) async fn next_step(shared: &Arc<Shared>, language: Language) -> Option<Step> {
+    let (person, sentence, to) = Box::pin(find(shared, language)).await?;
+    let names = shared.display_names(person).await;
+    let name = names.of(&person.name).unwrap_or(&person.name);
+    let who = format!("{name} ({}, {})", language.role(person.role), language.member(person.member.as_str()));
+    Some(Step { sentence, person: person.id.clone(), who, to })
+}
+
+/// Who can do the next step, what it is, and the address of its page.
+async fn find(shared: &Shared, language: Language) -> Option<(&Person, String, String)> {
     let words = Words::of(language);
-    let step = |person: &Person, sentence: String, to: String| Step {
-        sentence,
-        who: format!("{} ({}, {})", person.name, language.role(person.role), language.member(person.member.as_str())),
-        person: person.id.clone(),
-        to,
-    };
     for approver in shared.people.iter().filter(|person| person.role == Role::Approver) {
         if let Ok(Some((id, description))) = to_approve(shared, language, approver).await {
-            let sentence = fill(words.approve, &[language.member(approver.member.as_str()), &description]);
-            return Some(step(approver, sentence, format!("/approvals/{id}")));
+            let sentence = fill(words.approve, &[&language.in_state(approver.member.as_str()), &description]);
+            return Some((approver, sentence, format!("/approvals/{id}")));
         }
     }
     let first = shared.people.iter().find(|person| person.role == Role::Operator)?;
@@ -65,16 +68,16 @@ pub(crate) async fn next_step(shared: &Arc<Shared>, language: Language) -> Optio
             if let Some(ballot) = ballots.iter().find(|ballot| ballot.silent().any(|silent| silent == member)) {
                 let about = Some(ballot.subject.clone()).filter(|subject| !subject.is_empty());
                 let about = about.unwrap_or_else(|| kind_name(language, ballot.kind).to_owned());
-                let sentence = fill(words.vote, &[language.member(member.as_str()), &about]);
-                return Some(step(operator, sentence, format!("/ballots/{}", ballot.id)));
+                let sentence = fill(words.vote, &[&language.of_state(member.as_str()), &about]);
+                return Some((operator, sentence, format!("/ballots/{}", ballot.id)));
             }
         }
     }
     for operator in operators().filter(|_| pages::has("/proposals/{id}")) {
         if let Ok(Some(draft)) = draft(shared, operator).await {
             let sentence =
-                fill(words.table, &[language.member(operator.member.as_str()), &language.record_title(&draft)]);
-            return Some(step(operator, sentence, format!("/proposals/{}", draft.id)));
+                fill(words.table, &[&language.of_state(operator.member.as_str()), &language.record_title(&draft)]);
+            return Some((operator, sentence, format!("/proposals/{}", draft.id)));
         }
     }
     let newest = ballots(shared, first, false).await.unwrap_or_default().into_iter().next();
@@ -83,7 +86,7 @@ pub(crate) async fn next_step(shared: &Arc<Shared>, language: Language) -> Optio
         Some((subject, entry)) => fill(words.listed, &[&subject, &entry.to_string(), words.draft]),
         None => words.draft.to_owned(),
     };
-    pages::has("/proposals/new").then(|| step(first, sentence, "/proposals/new".to_owned()))
+    pages::has("/proposals/new").then(|| (first, sentence, "/proposals/new".to_owned()))
 }
 
 /// An approval that this person can decide: its id and a description. People cannot decide what they asked for in another role.

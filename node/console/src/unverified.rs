@@ -12,7 +12,7 @@ texts! { struct Words {
     not_sent: "the node did not send what was tabled", "le nœud n’a pas envoyé ce qui a été déposé";
     other_motion: "what the node sent as tabled does not match the ballot’s id", "ce que le nœud présente comme déposé ne correspond pas à l’identifiant du scrutin";
     unreadable_motion: "this version cannot read the motion that was tabled", "cette version ne peut pas lire la motion déposée";
-    other_federation: "the ballot was tabled in another federation, {}", "le scrutin a été déposé dans une autre fédération, {}";
+    other_federation: "the ballot was tabled in another coalition, {}", "le scrutin a été déposé dans une autre coalition, {}";
     other_text: "the text that the node shows is not the one that was tabled", "le texte que le nœud présente n’est pas celui qui a été déposé";
     invalid_text: "the text that was tabled is invalid, or this version cannot read it", "le texte déposé n’est pas valide, ou cette version ne peut pas le lire";
     missing_text: "the text of the ballot was erased or has not arrived", "le texte du scrutin a été effacé ou n’est pas encore arrivé";

@@ -4,6 +4,7 @@ use std::collections::HashMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
 use comity_client::Node;
+use comity_client::answer::DisplayNames;
 use comity_core::approval::ApprovalId;
 
 use crate::fields::Fields;
@@ -20,8 +21,6 @@ use crate::sign_in::Session;
 pub(crate) const TOKEN: &str = "form_token";
 /// The field with the id of the request.
 pub(crate) const REQUEST_ID: &str = "request_id";
-/// How many rows a page shows of a list that was read completely.
-const ROWS: usize = 100;
 
 /// The input of a page's functions.
 pub(crate) struct Visit {
@@ -31,6 +30,7 @@ pub(crate) struct Visit {
     pub(crate) shared: Arc<Shared>,
     pub(crate) session: Session,
     pub(crate) node: Arc<Node>,
+    pub(crate) display_names: DisplayNames,
     /// The address without the part after `?`.
     pub(crate) path: String,
     pub(crate) ids: HashMap<String, String>,
@@ -47,6 +47,11 @@ impl Visit {
     /// The connection to the node, as this person and with the request id of the form. Errors of its calls are converted by `?`.
     pub(crate) fn node(&self) -> &Node {
         &self.node
+    }
+
+    /// Whether the node itself serves the page. Then nothing was checked on the person's machine, and there is no personal signing key.
+    pub(crate) fn is_served_by_node(&self) -> bool {
+        self.shared.is_served_by_node()
     }
 
     /// Reads or changes what this person has opened and struck in a set.
@@ -129,14 +134,6 @@ impl Visit {
     /// A field that searches the page's list.
     pub(crate) fn search(&self, label: &'static str, hint: &'static str) -> Search {
         Search::new(self.language, &self.path, self.asked(Search::NAME), label, hint)
-    }
-
-    /// The rows of one page of a complete list, and the links to the other pages.
-    pub(crate) fn part_of<T>(&self, all: Vec<T>) -> (Vec<T>, NextPage) {
-        let begin = self.asked(NextPage::TOKEN).parse::<usize>().unwrap_or_default().min(all.len());
-        let end = begin.saturating_add(ROWS);
-        let next = if end < all.len() { end.to_string() } else { String::new() };
-        (all.into_iter().skip(begin).take(ROWS).collect(), self.next_page(&next))
     }
 
     /// The links to the other pages of a list, with the token that the node gave for the next one.

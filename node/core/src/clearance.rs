@@ -1,9 +1,13 @@
-//! What the people of a member may see: up to which tier, and in which compartments.
+//! The table of a member's people: what each may see, and their display names.
+
+mod one_name;
+mod person;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
+pub use self::person::Person;
 use crate::marking::{Compartment, Marking, Tier};
 use crate::spiffe::SpiffeId;
 use crate::violation::{FieldProblem, Violations};
@@ -34,7 +38,7 @@ pub enum Lacking {
     Compartment,
 }
 
-/// The clearances of a member's people. Two people put this document into force, like a policy.
+/// The table of a member's people. Two people put this document into force, like a policy.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct People {
@@ -42,7 +46,7 @@ pub struct People {
     pub default: Clearance,
     /// By the name in the certificate: `desk-7` for `spiffe://fr.comity.example/operator/desk-7`.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub people: BTreeMap<String, Clearance>,
+    pub people: BTreeMap<String, Person>,
 }
 
 impl People {
@@ -80,27 +84,50 @@ impl People {
                 )),
             );
         }
-        for (name, clearance) in
-            std::iter::once(("", &people.default)).chain(people.people.iter().map(|(n, c)| (n.as_str(), c)))
-        {
-            let field = if name.is_empty() { "default".to_owned() } else { format!("people.{name}") };
-            if !name.is_empty() && format!("spiffe://a/operator/{name}").parse::<SpiffeId>().is_err() {
-                violations.push(
-                    &field,
-                    FieldProblem::Invalid.explained("expected the name in a certificate, such as desk-7"),
-                );
+        let mut check_compartments = |row: &str, compartments: &BTreeSet<Compartment>| {
+            if compartments.len() > Marking::MAX_ITEMS {
+                violations.push(format!("{row}.compartments"), FieldProblem::TooMany { max: Marking::MAX_ITEMS });
             }
-            if clearance.compartments.len() > Marking::MAX_ITEMS {
-                violations.push(format!("{field}.compartments"), FieldProblem::TooMany { max: Marking::MAX_ITEMS });
-            }
+        };
+        check_compartments("default", &people.default.compartments);
+        for (name, person) in &people.people {
+            check_compartments(&format!("people.{name}"), &person.compartments);
         }
+        for (name, person) in &people.people {
+            let row = format!("people.{name}");
+            // Released nodes accepted and stored an empty name, which is nobody's.
+            if !name.is_empty() && format!("spiffe://a/operator/{name}").parse::<SpiffeId>().is_err() {
+                violations
+                    .push(&row, FieldProblem::Invalid.explained("expected the name in a certificate, such as desk-7"));
+            }
+            person.check(&row, &mut violations);
+        }
+        one_name::check(&people.people, &mut violations);
         violations.into_result()?;
         Ok(people)
     }
 
     /// The clearance of a person, whichever role they use.
-    pub fn of(&self, person: &SpiffeId) -> &Clearance {
-        self.people.get(person.name()).unwrap_or(&self.default)
+    pub fn of(&self, person: &SpiffeId) -> Clearance {
+        match self.people.get(person.name()) {
+            Some(row) => Clearance { tier: row.tier, compartments: row.compartments.clone() },
+            None => self.default.clone(),
+        }
+    }
+
+    /// A person's row. Somebody who has none has the default clearance and nothing else.
+    pub fn row(&self, name: &str) -> Person {
+        let default = || Person::new(self.default.tier, self.default.compartments.clone());
+        self.people.get(name).cloned().unwrap_or_else(default)
+    }
+
+    /// Whether this table gives a person, by name, a right that `before` does not.
+    pub fn gives_more_to(&self, name: &str, before: &Self) -> bool {
+        let (old, new) = (before.row(name), self.row(name));
+        // The default is everybody's, so no approver would be left to change it.
+        let is_named = self.people.contains_key(name) || before.people.contains_key(name);
+        is_named && (new.tier > old.tier || !new.compartments.is_subset(&old.compartments))
+            || new.sees_titles && !old.sees_titles
     }
 }
 
@@ -117,7 +144,7 @@ mod tests {
 
     #[test]
     fn a_person_needs_the_tier_and_every_compartment() {
-        let of = |id: &str| people().of(&id.parse().unwrap()).clone();
+        let of = |id: &str| people().of(&id.parse().unwrap());
         let (desk, other) =
             (of("spiffe://fr.comity.example/operator/desk-7"), of("spiffe://fr.comity.example/operator/desk-8"));
         assert_eq!(of("spiffe://fr.comity.example/approver/desk-7"), desk, "the same person in another role");
@@ -132,6 +159,50 @@ mod tests {
         marking.compartments.insert("WOLF".parse().unwrap());
         assert_eq!(desk.lacks(Tier::Secret, &marking), Some(Lacking::Compartment));
         assert_eq!(other.lacks(Tier::Official, &marking), Some(Lacking::Compartment));
+    }
+
+    fn table(rows: &serde_json::Value) -> Result<People, Violations> {
+        People::from_json(
+            serde_json::json!({ "default": { "tier": "official" }, "people": rows }).to_string().as_bytes(),
+        )
+    }
+
+    #[test]
+    fn a_display_name_has_no_markup_or_direction_mark_and_is_nobody_elses() {
+        let named = |name: &str| {
+            let row = |name: &str| serde_json::json!({ "tier": "official", "display_name": name });
+            table(&serde_json::json!({ "desk-1": row("Claire Martin"), "desk-2": row(name) }))
+        };
+        for name in ["Zoë d’Arc-O'Neil", "ليلى حداد"] {
+            named(name).unwrap();
+        }
+        for name in [
+            " ",
+            "<b>A</b>",
+            "A\u{202e}B",
+            "A\u{200f}",
+            "A\nB",
+            "A (approver)",
+            "claire  MARTIN",
+            "Desk-1",
+            &"a".repeat(81),
+        ] {
+            assert!(named(name).unwrap_err().to_string().contains("people.desk-2.display_name"), "{name}");
+        }
+    }
+
+    #[test]
+    fn gaining_a_right_is_told_from_losing_one() {
+        let before = table(&serde_json::json!({ "a": { "tier": "official" } })).unwrap();
+        for (rows, gains) in [
+            (serde_json::json!({ "b": { "tier": "secret" } }), false),
+            (serde_json::json!({ "a": { "tier": "public", "display_name": "A" } }), false),
+            (serde_json::json!({ "a": { "tier": "secret" } }), true),
+            (serde_json::json!({ "a": { "tier": "official", "compartments": ["TIGER"] } }), true),
+            (serde_json::json!({ "a": { "tier": "official", "sees_titles": true } }), true),
+        ] {
+            assert_eq!(table(&rows).unwrap().gives_more_to("a", &before), gains, "{rows}");
+        }
     }
 
     #[test]

@@ -6,9 +6,11 @@
 mod apply;
 mod ballot;
 mod ballot_outcome;
+mod case;
 mod checked;
 pub(crate) mod command;
 mod command_log;
+mod consequence;
 mod entry;
 pub(crate) mod entry_id;
 mod erased_texts;
@@ -24,6 +26,7 @@ mod verdict;
 
 pub use ballot::{Ballot, BallotState, CastVote, Equivocation, Procedure, ReplacedVote};
 pub use ballot_outcome::{BallotOutcome, MootReason};
+pub use case::{CaseId, InvalidCaseId};
 pub use checked::{Checked, check_accepted, check_own, check_submission};
 pub use command::{
     Acknowledge, AttachMeasure, AttestTime, BallotId, COMMAND_NAMES, ChangeContact, Choice, Command, CommandId,
@@ -33,6 +36,7 @@ pub use command::{
     Withdraw, public_part_digest,
 };
 pub use command_log::{CommandLog, SEGMENT_COMMANDS};
+pub use consequence::{BallotAnswer, Consequence, Hypothesis};
 pub use entry::{AttachedMeasure, Entry, EntryStatus};
 pub use entry_id::{EntryId, InvalidEntryId};
 pub use heard::{Attestation, Heard};

@@ -88,6 +88,7 @@ reasons! {
     NotTheOriginator = "NOT_THE_ORIGINATOR",
     NotTheProposer = "NOT_THE_PROPOSER",
     NotWaiting = "NOT_WAITING",
+    OwnRights = "OWN_RIGHTS",
     NoChange = "NO_CHANGE",
     NoElectorate = "NO_ELECTORATE",
     NoHold = "NO_HOLD",

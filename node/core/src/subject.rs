@@ -2,6 +2,7 @@
 //! FollowTheMoney if it has them.
 
 pub(crate) mod country;
+mod nationality;
 mod shared_numbers;
 mod slug;
 mod source_record;

@@ -4,6 +4,7 @@
 //! the oldest handshake of the source with the most handshakes is ended. So sockets that send nothing cannot keep others out. Established
 //! connections have limits of their own: in all, and for each peer.
 
+pub mod browsers;
 mod slots;
 
 use std::collections::HashMap;
@@ -76,6 +77,29 @@ pub struct RefusedHandshakes {
     dropped: Arc<AtomicU64>,
 }
 
+/// Adds to a queue of [`RefusedHandshakes`], which ends when every clone is dropped.
+#[derive(Debug, Clone)]
+pub struct RefusalReporter {
+    queue: mpsc::Sender<RefusedHandshake>,
+    dropped: Arc<AtomicU64>,
+}
+
+impl RefusalReporter {
+    pub fn new() -> (Self, RefusedHandshakes) {
+        let (sender, queue) = mpsc::channel(RefusedHandshakes::QUEUE_MAX);
+        let dropped = Arc::new(AtomicU64::new(0));
+        (Self { queue: sender, dropped: Arc::clone(&dropped) }, RefusedHandshakes { queue, dropped })
+    }
+
+    pub fn report(&self, remote: SocketAddr, reason: &'static str) {
+        tracing::debug!(%remote, reason, "handshake refused");
+        let at = Timestamp::from_jiff(jiff::Timestamp::now());
+        if self.queue.try_send(RefusedHandshake { remote, reason: reason.to_owned(), at }).is_err() {
+            self.dropped.fetch_add(1, Ordering::Relaxed);
+        }
+    }
+}
+
 impl RefusedHandshakes {
     /// The length of the queue. Further handshakes are only counted.
     pub const QUEUE_MAX: usize = 1_024;
@@ -113,20 +137,13 @@ impl Acceptor {
         let max_connections = limits.max_connections.clamp(1, Semaphore::MAX_PERMITS);
         // INVARIANT: each queued connection has one of `max_connections` permits, so this queue is never full.
         let (ready, connections) = mpsc::channel(max_connections);
-        let (refused, queue) = mpsc::channel(RefusedHandshakes::QUEUE_MAX);
-        let dropped = Arc::new(AtomicU64::new(0));
-        let shared = Arc::new(Shared {
-            tls: TlsAcceptor::from(tls),
-            trust,
-            limits,
-            permits: Arc::new(Semaphore::new(max_connections)),
-            peers: Arc::default(),
-            ready,
-            refused,
-            dropped: Arc::clone(&dropped),
-        });
-        let task = tokio::spawn(accept_loop(listener, shared, shutdown));
-        (Self { connections, task }, RefusedHandshakes { queue, dropped })
+        let (reporter, refused) = RefusalReporter::new();
+        let permits = ConnectionPermits::new(limits);
+        let shared =
+            Arc::new(Shared { tls: TlsAcceptor::from(tls), trust, limits, permits, ready, reporter: reporter.clone() });
+        let serve = move |socket, remote| Arc::clone(&shared).serve(socket, remote);
+        let task = tokio::spawn(accept_loop(listener, limits, reporter, shutdown, serve));
+        (Self { connections, task }, refused)
     }
 
     /// The next connection. `None` after shutdown.
@@ -207,17 +224,32 @@ pub struct ConnectionPermit {
     id: SpiffeId,
 }
 
-impl ConnectionPermit {
-    fn acquire(shared: &Shared, id: &SpiffeId) -> Result<Self, &'static str> {
-        let permit = Arc::clone(&shared.permits).try_acquire_owned().map_err(|_| "connection_limit")?;
-        let mut counts = shared.peers.lock().unwrap_or_else(PoisonError::into_inner);
+/// The established connections of one listener, in all and for each peer.
+#[derive(Debug)]
+pub struct ConnectionPermits {
+    all: Arc<Semaphore>,
+    peers: PeerCounts,
+    max_per_peer: usize,
+}
+
+impl ConnectionPermits {
+    pub fn new(limits: AcceptorLimits) -> Self {
+        let all = Arc::new(Semaphore::new(limits.max_connections.clamp(1, Semaphore::MAX_PERMITS)));
+        Self { all, peers: Arc::default(), max_per_peer: limits.max_connections_per_peer.max(1) }
+    }
+
+    /// # Errors
+    /// The short name of the limit that is reached.
+    pub fn acquire(&self, id: &SpiffeId) -> Result<ConnectionPermit, &'static str> {
+        let permit = Arc::clone(&self.all).try_acquire_owned().map_err(|_| "connection_limit")?;
+        let mut counts = self.peers.lock().unwrap_or_else(PoisonError::into_inner);
         let count = counts.entry(id.clone()).or_default();
-        if *count >= shared.limits.max_connections_per_peer.max(1) {
+        if *count >= self.max_per_peer {
             return Err("peer_connection_limit");
         }
         *count += 1;
         drop(counts);
-        Ok(Self { _permit: permit, peers: Arc::clone(&shared.peers), id: id.clone() })
+        Ok(ConnectionPermit { _permit: permit, peers: Arc::clone(&self.peers), id: id.clone() })
     }
 }
 
@@ -238,11 +270,9 @@ struct Shared {
     tls: TlsAcceptor,
     trust: SharedTrust,
     limits: AcceptorLimits,
-    permits: Arc<Semaphore>,
-    peers: PeerCounts,
+    permits: ConnectionPermits,
     ready: mpsc::Sender<Connection>,
-    refused: mpsc::Sender<RefusedHandshake>,
-    dropped: Arc<AtomicU64>,
+    reporter: RefusalReporter,
 }
 
 impl Shared {
@@ -252,7 +282,7 @@ impl Shared {
         match self.establish(socket, remote, &mut refused).await {
             // The receiver is gone only during shutdown.
             Ok(connection) => drop(self.ready.try_send(connection)),
-            Err(reason) => self.report(remote, reason),
+            Err(reason) => self.reporter.report(remote, reason),
         }
         if let Some(socket) = refused {
             let _ = tokio::time::timeout(REFUSAL_READ_WITHIN, end_after_alert(socket)).await;
@@ -278,16 +308,8 @@ impl Shared {
         let stream = handshake::run(accepting, timeout).await.map_err(|error| reason(&error))?;
         let (_, session) = stream.get_ref();
         let peer = client_of(session, &self.trust).map_err(|refusal| refusal.reason())?;
-        let permit = ConnectionPermit::acquire(self, &peer.id)?;
+        let permit = self.permits.acquire(&peer.id)?;
         Ok(Connection { stream, peer, remote, permit })
-    }
-
-    fn report(&self, remote: SocketAddr, reason: &'static str) {
-        tracing::debug!(%remote, reason, "handshake refused");
-        let at = Timestamp::from_jiff(jiff::Timestamp::now());
-        if self.refused.try_send(RefusedHandshake { remote, reason: reason.to_owned(), at }).is_err() {
-            self.dropped.fetch_add(1, Ordering::Relaxed);
-        }
     }
 }
 
@@ -307,10 +329,17 @@ async fn end_after_alert(mut socket: TcpStream) {
 const BACKOFF_MIN: Duration = Duration::from_millis(10);
 const BACKOFF_MAX: Duration = Duration::from_secs(1);
 
-async fn accept_loop(listener: TcpListener, shared: Arc<Shared>, shutdown: CancellationToken) {
+/// Runs `serve` for each socket. It counts as a handshake until it returns.
+async fn accept_loop<F: Future<Output = ()> + Send + 'static>(
+    listener: TcpListener,
+    limits: AcceptorLimits,
+    reporter: RefusalReporter,
+    shutdown: CancellationToken,
+    serve: impl Fn(TcpStream, SocketAddr) -> F,
+) {
     // When this task ends, it is dropped, and every unfinished handshake with it.
     let mut handshakes = JoinSet::new();
-    let mut slots = Slots::new(shared.limits.max_handshakes, shared.limits.max_handshakes_per_source);
+    let mut slots = Slots::new(limits.max_handshakes, limits.max_handshakes_per_source);
     let mut backoff = BACKOFF_MIN;
     loop {
         let accepted = tokio::select! {
@@ -323,7 +352,7 @@ async fn accept_loop(listener: TcpListener, shared: Arc<Shared>, shutdown: Cance
                 };
                 // A handshake that was to be ended may have succeeded just before. Only real failures are reported.
                 if let Some(remote) = slots.free(task) && was_cut_off {
-                    shared.report(remote, "handshake_evicted");
+                    reporter.report(remote, "handshake_evicted");
                 }
                 continue;
             }
@@ -334,7 +363,7 @@ async fn accept_loop(listener: TcpListener, shared: Arc<Shared>, shutdown: Cance
                 backoff = BACKOFF_MIN;
                 let source = Source::of(remote);
                 slots.make_room(source);
-                slots.insert(source, remote, handshakes.spawn(Arc::clone(&shared).serve(socket, remote)));
+                slots.insert(source, remote, handshakes.spawn(serve(socket, remote)));
             }
             // The caller closed the connection before it was accepted. The listener is not at fault.
             Err(error) if is_of_the_caller(&error) => {}

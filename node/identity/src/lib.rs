@@ -12,6 +12,7 @@
 pub mod acceptor;
 pub mod anchors;
 mod bounded;
+pub mod browser;
 mod causes;
 pub mod certificate;
 mod chain;

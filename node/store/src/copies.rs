@@ -17,7 +17,7 @@ use crate::database::Database;
 use crate::error::StoreError;
 use crate::records::before;
 use crate::seal::Sealer;
-use crate::sql::{Row, query};
+use crate::sql::{Row, query, select_in};
 
 /// The most copies that [`Copies::list`] returns. Each can have a megabyte.
 pub const LIST_MAX_ROWS: usize = 200;
@@ -89,6 +89,23 @@ impl Copies {
     #[boxed]
     pub async fn get(&self, record: RecordId) -> Result<Option<StoredCopy>, StoreError> {
         self.one(record, false).await
+    }
+
+    /// Those of these copies that [`Self::get`] returns.
+    #[boxed]
+    pub async fn get_many(&self, records: &[RecordId]) -> Result<Vec<StoredCopy>, StoreError> {
+        let keys: Vec<String> = records.iter().map(ToString::to_string).collect();
+        let rows = select_in(
+            &mut self.database.read().await?,
+            "SELECT c.record, c.origin, c.position, c.leaf_index, c.path, c.seal_key, c.item, p.envelope, p.received_at
+             FROM copy c JOIN copy_page p ON p.origin = c.origin AND p.first_number = c.page
+             WHERE c.retained = 0 AND c.origin NOT IN (SELECT origin FROM copy_unconfirmed) AND c.record IN ",
+            None,
+            &keys,
+            "",
+        )
+        .await?;
+        rows.iter().map(|row| read(row, &self.sealer)).collect()
     }
 
     /// The copy of a record. Also returns one that is unconfirmed, or that the originator took back but that must be retained. Nobody

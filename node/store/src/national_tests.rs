@@ -223,6 +223,7 @@ async fn a_rotation_says_so_while_a_reader_keeps_the_old_keys_on_sqlite() {
 
 #[tokio::test]
 async fn a_node_that_died_in_a_transaction_does_not_block_the_next_one_on_postgres() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(url) = need(Need::Postgres) else { return };
     let test = TestStore::at_server(Some(url)).await;
     test.store.close().await;
@@ -236,6 +237,7 @@ async fn a_node_that_died_in_a_transaction_does_not_block_the_next_one_on_postgr
 
 #[tokio::test]
 async fn a_statement_that_the_server_works_on_has_no_time_limit_on_postgres() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(url) = need(Need::Postgres) else { return };
     let test = TestStore::at_server(Some(url)).await;
     let mut connection = test.store.inner.database.read().await.unwrap();
@@ -245,6 +247,7 @@ async fn a_statement_that_the_server_works_on_has_no_time_limit_on_postgres() {
 
 #[tokio::test]
 async fn a_statement_that_keeps_the_writer_is_reported_until_it_ends_on_postgres() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(url) = need(Need::Postgres) else { return };
     let test = TestStore::at_server(Some(url)).await;
     let (database, log) = (&test.store.inner.database, test.store.access_log());

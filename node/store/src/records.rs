@@ -117,6 +117,37 @@ impl Records {
         self.revise_for(id, expected, revision, BTreeSet::new()).await
     }
 
+    /// As [`Records::revise`], for a proposal whose ballot the caller knows to have closed without adopting it. It becomes a draft.
+    ///
+    /// # Errors
+    /// As [`Records::revise`], also if it has been tabled again.
+    #[boxed]
+    pub async fn revise_after_ballot(
+        &self,
+        id: RecordId,
+        expected: VersionId,
+        revision: Revision,
+        closed: Hex32,
+    ) -> Result<StoredRecord, RecordError> {
+        let (sealer, erasures) = (self.sealer.clone(), self.erasures.clone());
+        let result = self
+            .database
+            .write(move |connection| {
+                Box::pin(async move {
+                    let found = rows::require(connection, &sealer, id).await?;
+                    found.expect_state(&[RecordState::Draft, RecordState::Shared, RecordState::Tabled])?;
+                    found.expect_version(expected)?;
+                    if found.state == RecordState::Tabled && found.ballot == Some(closed) {
+                        // Others have had this version, so it is replaced like a shared one.
+                        rows::set_state(connection, id, RecordState::Shared, revision.at).await?;
+                    }
+                    revise(connection, &sealer, &erasures, id, expected, revision, &BTreeSet::new()).await
+                })
+            })
+            .await;
+        self.notified(result)
+    }
+
     /// As [`Records::revise`], for a version that two people decided to give to the parties in `kept`. Their shares stay, on the same
     /// terms.
     ///

@@ -243,6 +243,7 @@ pub(crate) fn revision(n: u8, title: &str) -> Revision {
 /// Runs the tests that are about both databases again with PostgreSQL.
 #[test]
 fn the_same_suite_on_postgres() {
+    let Some(_) = need(Need::Slow) else { return };
     if need(Need::Postgres).is_none() {
         return;
     }

@@ -119,6 +119,24 @@ pub struct Approval {
     /// have signed any item.
     #[prost(message, optional, tag = "23")]
     pub set: ::core::option::Option<ApprovalSet>,
+    /// What the rules would do now with its answer or motion. For a set of votes: VOTES. For a set of tablings: what holds for each, if that
+    /// is the same. Only while it waits, and only from GetApproval. It is not part of `etag`.
+    #[prost(message, repeated, tag = "30")]
+    pub consequences: ::prost::alloc::vec::Vec<Consequence>,
+}
+/// One step of what the rules would do. The steps come in order.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Consequence {
+    /// First REFUSED (reason), ENDS_NOW (outcome) and perhaps VETO, or OPEN (yes_missing). After OPEN: HELD (holder, until); then ENDS_LATER
+    /// (outcome, at) if no member does anything more, or NO_DEADLINE; then IF_ADOPTED, unless time alone adopts it.
+    /// Effects follow ENDS_NOW, ENDS_LATER and IF_ADOPTED: DELISTED (entry), ENTRY_ERASED (entry), MEASURES_REMAIN (members), TEXT_PUBLISHED,
+    /// STATEMENT_PUBLISHED, CONSENT_PUBLISHED, SILENCE_PUBLISHED, ABSENCE_PUBLISHED, TEXT_ERASED.
+    /// For a set: VOTES (adopted, rejected, open, refused).
+    #[prost(message, optional, tag = "1")]
+    pub code: ::core::option::Option<Code>,
+    /// The same in English.
+    #[prost(string, tag = "2")]
+    pub message: ::prost::alloc::string::String,
 }
 /// Several tablings, votes or measures under one approval.
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
@@ -928,6 +946,1763 @@ pub mod approval_service_server {
     }
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Record {
+    /// Originator, kind and 80 random bits, for example FR-P-8K3M9QXT2V4N6R7W.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub originator: ::prost::alloc::string::String,
+    #[prost(enumeration = "RecordState", tag = "3")]
+    pub state: i32,
+    /// The present version. Calls that change the record must name it.
+    #[prost(string, tag = "4")]
+    pub etag: ::prost::alloc::string::String,
+    /// Empty if only `discover` was released.
+    #[prost(string, tag = "5")]
+    pub title: ::prost::alloc::string::String,
+    /// The marking, in one line.
+    #[prost(string, tag = "6")]
+    pub banner: ::prost::alloc::string::String,
+    /// For this member's records: the document, JSON. Left out of lists.
+    #[prost(bytes = "vec", tag = "7")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    /// For received records: the exact documents that were released. Left out of lists.
+    #[prost(message, repeated, tag = "8")]
+    pub views: ::prost::alloc::vec::Vec<ViewDocument>,
+    /// For this member's records: the SPIFFE id of the person who drafted it.
+    #[prost(string, tag = "9")]
+    pub author: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "10")]
+    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
+    #[prost(message, optional, tag = "11")]
+    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// For this member's records: the parties that may see it, as far as the policy for each allows.
+    #[prost(message, repeated, tag = "12")]
+    pub shares: ::prost::alloc::vec::Vec<Share>,
+    /// The ballot on it, if any.
+    #[prost(string, tag = "13")]
+    pub ballot: ::prost::alloc::string::String,
+    #[prost(enumeration = "RecordKind", tag = "14")]
+    pub kind: i32,
+    /// The record of another member that it answers.
+    #[prost(string, tag = "15")]
+    pub about: ::prost::alloc::string::String,
+    /// For received records: when this member must delete it, if it was released for a limited time.
+    #[prost(message, optional, tag = "16")]
+    pub until: ::core::option::Option<::prost_types::Timestamp>,
+    /// For received records: the purpose of an onward release. It begins with the use in words, if one was named.
+    #[prost(string, tag = "17")]
+    pub purpose: ::prost::alloc::string::String,
+    /// Own proposals: the entry of which it is to be the new text, if it was begun so. Left out of lists.
+    #[prost(string, tag = "18")]
+    pub amends: ::prost::alloc::string::String,
+    /// For received records: lead or proceedings, if an onward release named its use.
+    #[prost(string, tag = "19")]
+    pub intended_use: ::prost::alloc::string::String,
+    /// The title as a code. It also says if an opinion is a request for delisting, or a refusal of one. Absent if there is no title.
+    #[prost(message, optional, tag = "20")]
+    pub title_code: ::core::option::Option<Code>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListTitlesRequest {
+    /// At most 1000 ids of records.
+    #[prost(string, repeated, tag = "1")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// If 0, everything.
+    #[prost(int32, tag = "2")]
+    pub page_size: i32,
+    #[prost(string, tag = "3")]
+    pub page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListTitlesResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub titles: ::prost::alloc::vec::Vec<RecordTitle>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    /// The caller is an auditor without the right to see titles.
+    #[prost(bool, tag = "3")]
+    pub withheld: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct RecordTitle {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub title_code: ::core::option::Option<Code>,
+    /// The marking, in one line.
+    #[prost(string, tag = "4")]
+    pub banner: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Share {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "2")]
+    pub until: ::core::option::Option<::prost_types::Timestamp>,
+    /// The grant of the onward release, if it was one.
+    #[prost(string, tag = "3")]
+    pub grant: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub purpose: ::prost::alloc::string::String,
+    /// The party sees nothing: no policy in force allows it, the share has expired, the record was withdrawn or recalled, or it is held back.
+    #[prost(bool, tag = "5")]
+    pub sees_nothing: bool,
+    /// The party sees nothing only because its node cannot read the record. It gets the record after an upgrade.
+    #[prost(bool, tag = "6")]
+    pub held_back: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ViewDocument {
+    /// discover, read, read_sources or links.
+    #[prost(string, tag = "1")]
+    pub view: ::prost::alloc::string::String,
+    /// The document, JSON, exactly as the originator signed it.
+    #[prost(bytes = "vec", tag = "2")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct CreateRecordRequest {
+    /// The document, JSON, of the kind below.
+    #[prost(bytes = "vec", tag = "1")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+    #[prost(enumeration = "RecordKind", tag = "3")]
+    pub kind: i32,
+    /// The entry of which a proposal is to be the new text, as CW-2026-0001; empty for all others. TableProposal is told again.
+    #[prost(string, tag = "4")]
+    pub amends: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct UpdateRecordRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The version that is replaced.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    #[prost(bytes = "vec", tag = "3")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AddCustodyEventRequest {
+    /// The evidence reference.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// One item of the document's `custody`, JSON.
+    #[prost(bytes = "vec", tag = "2")]
+    pub event: ::prost::alloc::vec::Vec<u8>,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct AddCustodyEventResponse {
+    #[prost(oneof = "add_custody_event_response::Result", tags = "1, 2")]
+    pub result: ::core::option::Option<add_custody_event_response::Result>,
+}
+/// Nested message and enum types in `AddCustodyEventResponse`.
+pub mod add_custody_event_response {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Result {
+        #[prost(message, tag = "1")]
+        Record(super::Record),
+        #[prost(message, tag = "2")]
+        Approval(super::Approval),
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetRecordRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListRecordsRequest {
+    /// At most 200. If 0, 50.
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Every kind if unspecified. Opinions include requests for delisting and their refusals.
+    #[prost(enumeration = "RecordKind", tag = "3")]
+    pub kind: i32,
+    /// Only records that answer this one, and evidence that is relevant to it. Empty for all.
+    #[prost(string, tag = "4")]
+    pub about: ::prost::alloc::string::String,
+    /// Only records whose id, or its last part, begins like this, for example FR-P-8K3M or 8K3M.
+    #[prost(string, tag = "5")]
+    pub id_begins: ::prost::alloc::string::String,
+    /// Only records with this text in the title, in upper or lower case.
+    #[prost(string, tag = "6")]
+    pub title: ::prost::alloc::string::String,
+    /// Only records in this state. Unspecified for all.
+    #[prost(enumeration = "RecordState", tag = "7")]
+    pub state: i32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListRecordsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub records: ::prost::alloc::vec::Vec<Record>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListDraftsRequest {
+    /// At most 1,000 proposals, in any state. Those that do not exist, or that the caller may not see, are left out.
+    /// If empty, all proposals that can be edited: drafts and shared ones.
+    #[prost(string, repeated, tag = "1")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// At most 1000. If 0, 1000. A page of long texts is shorter.
+    #[prost(int32, tag = "3")]
+    pub page_size: i32,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListDraftsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub drafts: ::prost::alloc::vec::Vec<Record>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SaveDraftsRequest {
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "1")]
+    pub drafts: ::prost::alloc::vec::Vec<DraftWrite>,
+    /// Check them, and store nothing.
+    #[prost(bool, tag = "2")]
+    pub check_only: bool,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DraftWrite {
+    /// The proposal that is replaced. Empty for a new one. A shared proposal becomes a draft, and partners lose it.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The version that is replaced.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    /// The document, JSON. One that replaces another must have no assessment and no sources: those of the replaced version stay.
+    #[prost(bytes = "vec", tag = "3")]
+    pub document: ::prost::alloc::vec::Vec<u8>,
+    /// Required for a new one, at most 64 characters. A person gets one draft for each key, and another only after withdrawing it.
+    #[prost(string, tag = "4")]
+    pub key: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct SaveDraftsResponse {
+    /// In the order of the request.
+    #[prost(message, repeated, tag = "1")]
+    pub drafts: ::prost::alloc::vec::Vec<DraftWritten>,
+    #[prost(bool, tag = "2")]
+    pub is_stored: bool,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DraftWritten {
+    /// Empty if it is refused, and for a new draft that was not stored.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The new version, if it was stored.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    /// The draft with this id was created for the same key before. It is not changed.
+    #[prost(bool, tag = "3")]
+    pub is_existing: bool,
+    /// The reason, if it is refused.
+    #[prost(message, optional, tag = "4")]
+    pub refusal: ::core::option::Option<Code>,
+    /// The refusal in English.
+    #[prost(string, tag = "5")]
+    pub message: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ShareRecordsRequest {
+    /// At most 1,000.
+    #[prost(message, repeated, tag = "1")]
+    pub records: ::prost::alloc::vec::Vec<RecordVersion>,
+    #[prost(string, repeated, tag = "2")]
+    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// When the share ends. Absent if it does not end.
+    #[prost(message, optional, tag = "3")]
+    pub until: ::core::option::Option<::prost_types::Timestamp>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PreviewShareResponse {
+    /// For each party and record.
+    #[prost(message, repeated, tag = "1")]
+    pub reached: ::prost::alloc::vec::Vec<Reached>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Reached {
+    #[prost(string, tag = "1")]
+    pub party: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub record: ::prost::alloc::string::String,
+    /// discover, read or read_sources. Empty if the party sees nothing.
+    #[prost(string, tag = "3")]
+    pub sees: ::prost::alloc::string::String,
+    /// What prevents it if the party sees nothing. Only for the first 20, and for all that the party's node cannot read.
+    #[prost(string, repeated, tag = "4")]
+    pub missing: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The same as codes, in the same order.
+    #[prost(message, repeated, tag = "5")]
+    pub missing_codes: ::prost::alloc::vec::Vec<Code>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct RecordVersion {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    /// The version that was read. Empty for the present one.
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GiveOpinionRequest {
+    /// The partner's proposal.
+    #[prost(string, tag = "1")]
+    pub about: ::prost::alloc::string::String,
+    /// support, co-sponsor, question or concern.
+    #[prost(string, tag = "2")]
+    pub stance: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub text: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct TableProposalRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    /// The entry that gets the proposal's text, for example CW-2026-0001. Empty for a new entry.
+    #[prost(string, tag = "3")]
+    pub amends: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WithdrawRecordRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub etag: ::prost::alloc::string::String,
+    /// The same request with the same id is done once. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct WithdrawRecordResponse {
+    #[prost(oneof = "withdraw_record_response::Result", tags = "1, 2")]
+    pub result: ::core::option::Option<withdraw_record_response::Result>,
+}
+/// Nested message and enum types in `WithdrawRecordResponse`.
+pub mod withdraw_record_response {
+    #[derive(Clone, PartialEq, ::prost::Oneof)]
+    pub enum Result {
+        #[prost(message, tag = "1")]
+        Record(super::Record),
+        #[prost(message, tag = "2")]
+        Approval(super::Approval),
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum RecordKind {
+    Unspecified = 0,
+    Proposal = 1,
+    Opinion = 2,
+    Incident = 3,
+    Evidence = 4,
+    Request = 5,
+    Grant = 6,
+    Recall = 7,
+    /// These two have ids like opinions, and policies decide them as opinions. Only partners that read document version 2 get them.
+    DelistingRequest = 8,
+    DelistingRefusal = 9,
+}
+impl RecordKind {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "RECORD_KIND_UNSPECIFIED",
+            Self::Proposal => "RECORD_KIND_PROPOSAL",
+            Self::Opinion => "RECORD_KIND_OPINION",
+            Self::Incident => "RECORD_KIND_INCIDENT",
+            Self::Evidence => "RECORD_KIND_EVIDENCE",
+            Self::Request => "RECORD_KIND_REQUEST",
+            Self::Grant => "RECORD_KIND_GRANT",
+            Self::Recall => "RECORD_KIND_RECALL",
+            Self::DelistingRequest => "RECORD_KIND_DELISTING_REQUEST",
+            Self::DelistingRefusal => "RECORD_KIND_DELISTING_REFUSAL",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "RECORD_KIND_UNSPECIFIED" => Some(Self::Unspecified),
+            "RECORD_KIND_PROPOSAL" => Some(Self::Proposal),
+            "RECORD_KIND_OPINION" => Some(Self::Opinion),
+            "RECORD_KIND_INCIDENT" => Some(Self::Incident),
+            "RECORD_KIND_EVIDENCE" => Some(Self::Evidence),
+            "RECORD_KIND_REQUEST" => Some(Self::Request),
+            "RECORD_KIND_GRANT" => Some(Self::Grant),
+            "RECORD_KIND_RECALL" => Some(Self::Recall),
+            "RECORD_KIND_DELISTING_REQUEST" => Some(Self::DelistingRequest),
+            "RECORD_KIND_DELISTING_REFUSAL" => Some(Self::DelistingRefusal),
+            _ => None,
+        }
+    }
+}
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum RecordState {
+    Unspecified = 0,
+    Draft = 1,
+    Shared = 2,
+    Tabled = 3,
+    Withdrawn = 4,
+    /// A partner's record that was released to this node.
+    Received = 5,
+    /// Everybody who has received it was asked to delete it.
+    Recalled = 6,
+}
+impl RecordState {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "RECORD_STATE_UNSPECIFIED",
+            Self::Draft => "RECORD_STATE_DRAFT",
+            Self::Shared => "RECORD_STATE_SHARED",
+            Self::Tabled => "RECORD_STATE_TABLED",
+            Self::Withdrawn => "RECORD_STATE_WITHDRAWN",
+            Self::Received => "RECORD_STATE_RECEIVED",
+            Self::Recalled => "RECORD_STATE_RECALLED",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "RECORD_STATE_UNSPECIFIED" => Some(Self::Unspecified),
+            "RECORD_STATE_DRAFT" => Some(Self::Draft),
+            "RECORD_STATE_SHARED" => Some(Self::Shared),
+            "RECORD_STATE_TABLED" => Some(Self::Tabled),
+            "RECORD_STATE_WITHDRAWN" => Some(Self::Withdrawn),
+            "RECORD_STATE_RECEIVED" => Some(Self::Received),
+            "RECORD_STATE_RECALLED" => Some(Self::Recalled),
+            _ => None,
+        }
+    }
+}
+/// Generated client implementations.
+pub mod record_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// Records: proposals, opinions, incidents, evidence references, requests, grants and recalls, both this member's and those that partners
+    /// released to it. A record that does not exist and one that the caller may not see give the same answer. Operator port.
+    #[derive(Debug, Clone)]
+    pub struct RecordServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl RecordServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> RecordServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> RecordServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            RecordServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// Stores a draft. The same request_id with the same document gives the first answer again.
+        pub async fn create_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::CreateRecordRequest>,
+        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/CreateRecord",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "CreateRecord"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Replaces the document of one of this member's records, unless it is withdrawn or recalled, or its ballot is open or adopted it. Custody events can only be added.
+        /// A shared record becomes a draft, and partners lose it.
+        pub async fn update_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::UpdateRecordRequest>,
+        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/UpdateRecord",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "UpdateRecord"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Adds a handover to one of this member's evidence references. If that is shared, it waits for another person, and the shares stay.
+        pub async fn add_custody_event(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AddCustodyEventRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AddCustodyEventResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/AddCustodyEvent",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "AddCustodyEvent"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// One of this member's records, or as much of a partner's record as it released to this node.
+        pub async fn get_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetRecordRequest>,
+        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/GetRecord",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "GetRecord"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// This member's records and those that partners released to it, the newest first.
+        pub async fn list_records(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRecordsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/ListRecords",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "ListRecords"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Only the titles and markings of records that this node holds and the caller is cleared for. It opens no record. Withdrawn and
+        /// recalled ones are left out.
+        pub async fn list_titles(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListTitlesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTitlesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/ListTitles",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "ListTitles"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// This member's proposals with their documents, without assessments and sources, the newest first.
+        pub async fn list_drafts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDraftsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/ListDrafts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "ListDrafts"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The same for a client that writes them to a file. The access log records it as an export.
+        pub async fn export_drafts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDraftsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/ExportDrafts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "ExportDrafts"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Creates and replaces up to 1,000 of this member's proposals: all of them, or none if one is refused.
+        pub async fn save_drafts(
+            &mut self,
+            request: impl tonic::IntoRequest<super::SaveDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SaveDraftsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/SaveDrafts",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "SaveDrafts"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
+        pub async fn preview_share(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ShareRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PreviewShareResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/PreviewShare",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "PreviewShare"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks to share records of this member with parties, all of them or none. Waits for another person.
+        pub async fn share_records(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ShareRecordsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/ShareRecords",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "ShareRecords"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks to give an opinion on a partner's proposal. Only that partner gets it. Waits for another person.
+        pub async fn give_opinion(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GiveOpinionRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/GiveOpinion",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "GiveOpinion"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks to table one of this member's proposals: all members get its public part. Waits for another person.
+        pub async fn table_proposal(
+            &mut self,
+            request: impl tonic::IntoRequest<super::TableProposalRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/TableProposal",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "TableProposal"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Withdraws one of this member's records. For a tabled proposal this is a decision and waits for another person.
+        pub async fn withdraw_record(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WithdrawRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::WithdrawRecordResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.RecordService/WithdrawRecord",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.RecordService", "WithdrawRecord"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod record_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with RecordServiceServer.
+    #[async_trait]
+    pub trait RecordService: std::marker::Send + std::marker::Sync + 'static {
+        /// Stores a draft. The same request_id with the same document gives the first answer again.
+        async fn create_record(
+            &self,
+            request: tonic::Request<super::CreateRecordRequest>,
+        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
+        /// Replaces the document of one of this member's records, unless it is withdrawn or recalled, or its ballot is open or adopted it. Custody events can only be added.
+        /// A shared record becomes a draft, and partners lose it.
+        async fn update_record(
+            &self,
+            request: tonic::Request<super::UpdateRecordRequest>,
+        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
+        /// Adds a handover to one of this member's evidence references. If that is shared, it waits for another person, and the shares stay.
+        async fn add_custody_event(
+            &self,
+            request: tonic::Request<super::AddCustodyEventRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::AddCustodyEventResponse>,
+            tonic::Status,
+        >;
+        /// One of this member's records, or as much of a partner's record as it released to this node.
+        async fn get_record(
+            &self,
+            request: tonic::Request<super::GetRecordRequest>,
+        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
+        /// This member's records and those that partners released to it, the newest first.
+        async fn list_records(
+            &self,
+            request: tonic::Request<super::ListRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListRecordsResponse>,
+            tonic::Status,
+        >;
+        /// Only the titles and markings of records that this node holds and the caller is cleared for. It opens no record. Withdrawn and
+        /// recalled ones are left out.
+        async fn list_titles(
+            &self,
+            request: tonic::Request<super::ListTitlesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTitlesResponse>,
+            tonic::Status,
+        >;
+        /// This member's proposals with their documents, without assessments and sources, the newest first.
+        async fn list_drafts(
+            &self,
+            request: tonic::Request<super::ListDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDraftsResponse>,
+            tonic::Status,
+        >;
+        /// The same for a client that writes them to a file. The access log records it as an export.
+        async fn export_drafts(
+            &self,
+            request: tonic::Request<super::ListDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListDraftsResponse>,
+            tonic::Status,
+        >;
+        /// Creates and replaces up to 1,000 of this member's proposals: all of them, or none if one is refused.
+        async fn save_drafts(
+            &self,
+            request: tonic::Request<super::SaveDraftsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::SaveDraftsResponse>,
+            tonic::Status,
+        >;
+        /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
+        async fn preview_share(
+            &self,
+            request: tonic::Request<super::ShareRecordsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::PreviewShareResponse>,
+            tonic::Status,
+        >;
+        /// Asks to share records of this member with parties, all of them or none. Waits for another person.
+        async fn share_records(
+            &self,
+            request: tonic::Request<super::ShareRecordsRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Asks to give an opinion on a partner's proposal. Only that partner gets it. Waits for another person.
+        async fn give_opinion(
+            &self,
+            request: tonic::Request<super::GiveOpinionRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Asks to table one of this member's proposals: all members get its public part. Waits for another person.
+        async fn table_proposal(
+            &self,
+            request: tonic::Request<super::TableProposalRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Withdraws one of this member's records. For a tabled proposal this is a decision and waits for another person.
+        async fn withdraw_record(
+            &self,
+            request: tonic::Request<super::WithdrawRecordRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::WithdrawRecordResponse>,
+            tonic::Status,
+        >;
+    }
+    /// Records: proposals, opinions, incidents, evidence references, requests, grants and recalls, both this member's and those that partners
+    /// released to it. A record that does not exist and one that the caller may not see give the same answer. Operator port.
+    #[derive(Debug)]
+    pub struct RecordServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> RecordServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for RecordServiceServer<T>
+    where
+        T: RecordService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/comity.v1.RecordService/CreateRecord" => {
+                    #[allow(non_camel_case_types)]
+                    struct CreateRecordSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::CreateRecordRequest>
+                    for CreateRecordSvc<T> {
+                        type Response = super::Record;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::CreateRecordRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::create_record(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = CreateRecordSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/UpdateRecord" => {
+                    #[allow(non_camel_case_types)]
+                    struct UpdateRecordSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::UpdateRecordRequest>
+                    for UpdateRecordSvc<T> {
+                        type Response = super::Record;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::UpdateRecordRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::update_record(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = UpdateRecordSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/AddCustodyEvent" => {
+                    #[allow(non_camel_case_types)]
+                    struct AddCustodyEventSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::AddCustodyEventRequest>
+                    for AddCustodyEventSvc<T> {
+                        type Response = super::AddCustodyEventResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AddCustodyEventRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::add_custody_event(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AddCustodyEventSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/GetRecord" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetRecordSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::GetRecordRequest>
+                    for GetRecordSvc<T> {
+                        type Response = super::Record;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetRecordRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::get_record(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetRecordSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/ListRecords" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListRecordsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ListRecordsRequest>
+                    for ListRecordsSvc<T> {
+                        type Response = super::ListRecordsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::list_records(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListRecordsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/ListTitles" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListTitlesSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ListTitlesRequest>
+                    for ListTitlesSvc<T> {
+                        type Response = super::ListTitlesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListTitlesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::list_titles(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListTitlesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/ListDrafts" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListDraftsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ListDraftsRequest>
+                    for ListDraftsSvc<T> {
+                        type Response = super::ListDraftsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListDraftsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::list_drafts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListDraftsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/ExportDrafts" => {
+                    #[allow(non_camel_case_types)]
+                    struct ExportDraftsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ListDraftsRequest>
+                    for ExportDraftsSvc<T> {
+                        type Response = super::ListDraftsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListDraftsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::export_drafts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ExportDraftsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/SaveDrafts" => {
+                    #[allow(non_camel_case_types)]
+                    struct SaveDraftsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::SaveDraftsRequest>
+                    for SaveDraftsSvc<T> {
+                        type Response = super::SaveDraftsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::SaveDraftsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::save_drafts(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = SaveDraftsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/PreviewShare" => {
+                    #[allow(non_camel_case_types)]
+                    struct PreviewShareSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ShareRecordsRequest>
+                    for PreviewShareSvc<T> {
+                        type Response = super::PreviewShareResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ShareRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::preview_share(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = PreviewShareSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/ShareRecords" => {
+                    #[allow(non_camel_case_types)]
+                    struct ShareRecordsSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::ShareRecordsRequest>
+                    for ShareRecordsSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ShareRecordsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::share_records(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ShareRecordsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/GiveOpinion" => {
+                    #[allow(non_camel_case_types)]
+                    struct GiveOpinionSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::GiveOpinionRequest>
+                    for GiveOpinionSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GiveOpinionRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::give_opinion(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GiveOpinionSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/TableProposal" => {
+                    #[allow(non_camel_case_types)]
+                    struct TableProposalSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::TableProposalRequest>
+                    for TableProposalSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::TableProposalRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::table_proposal(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = TableProposalSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.RecordService/WithdrawRecord" => {
+                    #[allow(non_camel_case_types)]
+                    struct WithdrawRecordSvc<T: RecordService>(pub Arc<T>);
+                    impl<
+                        T: RecordService,
+                    > tonic::server::UnaryService<super::WithdrawRecordRequest>
+                    for WithdrawRecordSvc<T> {
+                        type Response = super::WithdrawRecordResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::WithdrawRecordRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as RecordService>::withdraw_record(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = WithdrawRecordSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for RecordServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "comity.v1.RecordService";
+    impl<T> tonic::server::NamedService for RecordServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
 pub struct AccessRecord {
     #[prost(uint64, tag = "1")]
     pub leaf: u64,
@@ -1475,6 +3250,31 @@ pub mod audit_service_client {
                 );
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// As RecordService/ListTitles, for an auditor to whom the table of people gives `sees_titles`. Others get none.
+        pub async fn list_audited_titles(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListTitlesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTitlesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.AuditService/ListAuditedTitles",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.AuditService", "ListAuditedTitles"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
         /// A part of the log as a file that can be verified offline (docs/access-bundle.md), in pieces.
         pub async fn export_access_log(
             &mut self,
@@ -1584,6 +3384,14 @@ pub mod audit_service_server {
             request: tonic::Request<super::ListWitnessConflictsRequest>,
         ) -> std::result::Result<
             tonic::Response<super::ListWitnessConflictsResponse>,
+            tonic::Status,
+        >;
+        /// As RecordService/ListTitles, for an auditor to whom the table of people gives `sees_titles`. Others get none.
+        async fn list_audited_titles(
+            &self,
+            request: tonic::Request<super::ListTitlesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListTitlesResponse>,
             tonic::Status,
         >;
         /// Server streaming response type for the ExportAccessLog method.
@@ -2002,6 +3810,52 @@ pub mod audit_service_server {
                     };
                     Box::pin(fut)
                 }
+                "/comity.v1.AuditService/ListAuditedTitles" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListAuditedTitlesSvc<T: AuditService>(pub Arc<T>);
+                    impl<
+                        T: AuditService,
+                    > tonic::server::UnaryService<super::ListTitlesRequest>
+                    for ListAuditedTitlesSvc<T> {
+                        type Response = super::ListTitlesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListTitlesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as AuditService>::list_audited_titles(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListAuditedTitlesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
                 "/comity.v1.AuditService/ExportAccessLog" => {
                     #[allow(non_camel_case_types)]
                     struct ExportAccessLogSvc<T: AuditService>(pub Arc<T>);
@@ -2173,6 +4027,21 @@ pub struct Ballot {
     /// MOOT (reason) or WITHDRAWN. Unset while it is open.
     #[prost(message, optional, tag = "28")]
     pub outcome_code: ::core::option::Option<Code>,
+    /// What happens if no member does anything more. Only while it is open, from GetBallot, AcknowledgeBallot and `with_consequences`.
+    #[prost(message, repeated, tag = "29")]
+    pub if_unanswered: ::prost::alloc::vec::Vec<Consequence>,
+    /// The answers that the rules accept from this member now. Sent with `if_unanswered`; lists have only votes and ACKNOWLEDGE.
+    #[prost(message, repeated, tag = "30")]
+    pub answers: ::prost::alloc::vec::Vec<PossibleAnswer>,
+}
+/// What the rules would do with an answer now.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct PossibleAnswer {
+    /// ACKNOWLEDGE, VOTE (choice), HOLD, LIFT_HOLD, EXTEND_HOLD (holder), OBJECT or WITHDRAW.
+    #[prost(message, optional, tag = "1")]
+    pub answer: ::core::option::Option<Code>,
+    #[prost(message, repeated, tag = "2")]
+    pub consequences: ::prost::alloc::vec::Vec<Consequence>,
 }
 /// The state of the silence procedure.
 #[derive(Clone, PartialEq, ::prost::Message)]
@@ -2278,6 +4147,9 @@ pub struct ListBallotsRequest {
     /// Also `public_part`, `motion_json` and `tabled`, as GetBallot has them. A page then ends at about 2 MiB. Older nodes ignore it.
     #[prost(bool, tag = "8")]
     pub with_texts: bool,
+    /// Also `if_unanswered`, and the votes and the acknowledgement among `answers`. Not together with `with_texts`. Older nodes ignore it.
+    #[prost(bool, tag = "9")]
+    pub with_consequences: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListBallotsResponse {
@@ -3394,6 +5266,1616 @@ pub mod ballot_service_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "comity.v1.BallotService";
     impl<T> tonic::server::NamedService for BallotServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Entry {
+    /// For example CW-2026-0001.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub proposer: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub ballot: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub proposal: ::prost::alloc::string::String,
+    #[prost(string, repeated, tag = "5")]
+    pub consents: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// In list time.
+    #[prost(message, optional, tag = "6")]
+    pub list_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Whether enough members have cosigned a checkpoint that includes it.
+    #[prost(bool, tag = "7")]
+    pub agreed: bool,
+    /// The subject's primary name.
+    #[prost(string, tag = "8")]
+    pub subject: ::prost::alloc::string::String,
+    /// person, organization, vessel, aircraft or public_body.
+    #[prost(string, tag = "9")]
+    pub subject_kind: ::prost::alloc::string::String,
+    /// The text, JSON. Left out of lists. Empty if it was erased.
+    #[prost(bytes = "vec", tag = "10")]
+    pub public_part: ::prost::alloc::vec::Vec<u8>,
+    /// The leaf in the public log that says that it was listed.
+    #[prost(uint64, tag = "11")]
+    pub public_leaf: u64,
+    /// listed, delisted or merged.
+    #[prost(string, tag = "12")]
+    pub status: ::prost::alloc::string::String,
+    /// The reason for the delisting.
+    #[prost(string, tag = "13")]
+    pub ground: ::prost::alloc::string::String,
+    /// The entry that it was merged into.
+    #[prost(string, tag = "14")]
+    pub merged_into: ::prost::alloc::string::String,
+    /// The list time at which it was delisted or merged.
+    #[prost(message, optional, tag = "15")]
+    pub end_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The list time at which its next review is due.
+    #[prost(message, optional, tag = "16")]
+    pub review_due_time: ::core::option::Option<::prost_types::Timestamp>,
+    #[prost(message, repeated, tag = "17")]
+    pub measures: ::prost::alloc::vec::Vec<Measure>,
+    /// The leaves of the public log that are about it, the listing first. Left out of lists.
+    #[prost(uint64, repeated, tag = "18")]
+    pub history: ::prost::alloc::vec::Vec<u64>,
+    /// If it was listed by silence: the members that acknowledged the ballot without voting, and those that did not acknowledge it.
+    #[prost(string, repeated, tag = "19")]
+    pub silent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "20")]
+    pub absent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+/// A member's own national sanction on an entry.
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Measure {
+    #[prost(string, tag = "1")]
+    pub member: ::prost::alloc::string::String,
+    /// The id that the member gave it. The member never uses it again.
+    #[prost(string, tag = "2")]
+    pub id: ::prost::alloc::string::String,
+    #[prost(string, tag = "3")]
+    pub programme: ::prost::alloc::string::String,
+    #[prost(string, tag = "4")]
+    pub legal_act: ::prost::alloc::string::String,
+    #[prost(string, tag = "5")]
+    pub reference: ::prost::alloc::string::String,
+    /// asset_freeze, travel_ban, ...
+    #[prost(string, repeated, tag = "6")]
+    pub imposes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// 1961, 1961-02 or 1961-02-07, as the member says.
+    #[prost(string, tag = "7")]
+    pub from: ::prost::alloc::string::String,
+    #[prost(string, tag = "8")]
+    pub until: ::prost::alloc::string::String,
+    /// When it ended, as the member says. Empty while it is in force.
+    #[prost(string, tag = "9")]
+    pub ended: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetEntryRequest {
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListEntriesRequest {
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Also those that were delisted or merged.
+    #[prost(bool, tag = "3")]
+    pub all: bool,
+    /// A part of one of the subject's names, in upper or lower case. Empty for all.
+    #[prost(string, tag = "4")]
+    pub name: ::prost::alloc::string::String,
+    /// listed, delisted or merged. Empty for all.
+    #[prost(string, tag = "5")]
+    pub status: ::prost::alloc::string::String,
+    /// Only entries on which this member has a measure that has not ended. Released nodes ignore it.
+    #[prost(bool, tag = "6")]
+    pub with_own_measure: bool,
+    /// Only these entries, at most 1,000. Empty for all. Released nodes ignore it.
+    #[prost(string, repeated, tag = "7")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListEntriesResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub entries: ::prost::alloc::vec::Vec<Entry>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+    #[prost(message, optional, tag = "3")]
+    pub status: ::core::option::Option<ListStatus>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetListStatusRequest {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListStatus {
+    #[prost(string, tag = "1")]
+    pub federation: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(uint64, tag = "3")]
+    pub commands: u64,
+    #[prost(uint64, tag = "4")]
+    pub publications: u64,
+    /// The number of publications that are agreed.
+    #[prost(uint64, tag = "5")]
+    pub agreed_publications: u64,
+    #[prost(uint64, tag = "6")]
+    pub agreed_commands: u64,
+    /// The members that cosigned that position.
+    #[prost(string, repeated, tag = "7")]
+    pub cosigners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(int32, tag = "8")]
+    pub cosigners_needed: i32,
+    #[prost(message, optional, tag = "9")]
+    pub list_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The member whose node is the leader. Empty if none is known.
+    #[prost(string, tag = "10")]
+    pub leader: ::prost::alloc::string::String,
+    /// Two roots of the same size were seen. The evidence is kept: call the other members.
+    #[prost(bool, tag = "11")]
+    pub fork_alarm: bool,
+    /// The entries that are on the list now.
+    #[prost(uint64, tag = "12")]
+    pub entries: u64,
+    #[prost(uint32, tag = "13")]
+    pub rules_version: u32,
+    /// The voting members that have not cosigned the agreed position.
+    #[prost(string, repeated, tag = "14")]
+    pub cosigners_missing: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(message, optional, tag = "15")]
+    pub quorum: ::core::option::Option<Quorum>,
+}
+/// Whether enough of the voting members' nodes work.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Quorum {
+    /// The number of voting members.
+    #[prost(uint32, tag = "1")]
+    pub nodes: u32,
+    /// How many of their nodes answered the last short call of this node, which counts itself.
+    #[prost(uint32, tag = "2")]
+    pub reachable: u32,
+    /// How many are needed to table, vote and adopt.
+    #[prost(uint32, tag = "3")]
+    pub needed_to_decide: u32,
+    /// How many must cosign what was adopted before it is agreed, and so published.
+    #[prost(uint32, tag = "4")]
+    pub needed_to_agree: u32,
+    /// When the agreed position was cosigned. Not set if this node knows no agreed position.
+    #[prost(message, optional, tag = "5")]
+    pub last_agreed_time: ::core::option::Option<::prost_types::Timestamp>,
+    /// Nothing is agreed at present: too few nodes are reachable, or too few have cosigned for a minute.
+    #[prost(bool, tag = "6")]
+    pub stalled: bool,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExportListRequest {
+    /// Includes the whole command log, for members.
+    #[prost(bool, tag = "1")]
+    pub include_commands: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ExportListResponse {
+    #[prost(bytes = "vec", tag = "1")]
+    pub chunk: ::prost::alloc::vec::Vec<u8>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct Publication {
+    #[prost(uint64, tag = "1")]
+    pub leaf: u64,
+    /// The exact bytes of the leaf, JSON.
+    #[prost(bytes = "vec", tag = "2")]
+    pub publication: ::prost::alloc::vec::Vec<u8>,
+    /// The text that was decided on, JSON. Empty if there is none or it was erased.
+    #[prost(bytes = "vec", tag = "3")]
+    pub text: ::prost::alloc::vec::Vec<u8>,
+    /// Whether enough members have cosigned a checkpoint that includes it.
+    #[prost(bool, tag = "4")]
+    pub agreed: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ListPublicationsRequest {
+    #[prost(int32, tag = "1")]
+    pub page_size: i32,
+    #[prost(string, tag = "2")]
+    pub page_token: ::prost::alloc::string::String,
+    /// Only leaves about this entry.
+    #[prost(string, tag = "3")]
+    pub entry: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct ListPublicationsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub publications: ::prost::alloc::vec::Vec<Publication>,
+    #[prost(string, tag = "2")]
+    pub next_page_token: ::prost::alloc::string::String,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WatchListRequest {
+    /// The first leaf to return.
+    #[prost(uint64, tag = "1")]
+    pub from: u64,
+    /// Send a leaf only after enough members have cosigned a checkpoint that includes it.
+    #[prost(bool, tag = "2")]
+    pub agreed_only: bool,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct WatchListResponse {
+    #[prost(message, optional, tag = "1")]
+    pub publication: ::core::option::Option<Publication>,
+    /// The number of publications that are agreed.
+    #[prost(uint64, tag = "2")]
+    pub agreed_publications: u64,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct AttachMeasureRequest {
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// Without `member` and `ended`.
+    #[prost(message, optional, tag = "2")]
+    pub measure: ::core::option::Option<Measure>,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "3")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct EndMeasureRequest {
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub measure: ::prost::alloc::string::String,
+    /// For example 2026-11-24.
+    #[prost(string, tag = "3")]
+    pub ended: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "4")]
+    pub request_id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReviewEntryRequest {
+    #[prost(string, tag = "1")]
+    pub entry: ::prost::alloc::string::String,
+    /// The same request with the same id makes one approval. At most 64 characters.
+    #[prost(string, tag = "2")]
+    pub request_id: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod list_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// The agreed list. Operator port.
+    #[derive(Debug, Clone)]
+    pub struct ListServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl ListServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> ListServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> ListServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            ListServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        pub async fn get_entry(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetEntryRequest>,
+        ) -> std::result::Result<tonic::Response<super::Entry>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/GetEntry",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "GetEntry"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        pub async fn list_entries(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListEntriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListEntriesResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/ListEntries",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "ListEntries"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        pub async fn get_list_status(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetListStatusRequest>,
+        ) -> std::result::Result<tonic::Response<super::ListStatus>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/GetListStatus",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "GetListStatus"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The agreed list as one file that can be verified offline, in pieces.
+        pub async fn export_list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ExportListRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::ExportListResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/ExportList",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "ExportList"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+        /// The leaves of the public log, in order.
+        pub async fn list_publications(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ListPublicationsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListPublicationsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/ListPublications",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "ListPublications"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// The leaves of the public log from one on, and then new ones as they are added. No leaf is left out or sent twice. After an
+        /// interruption, continue with the leaf after the last one received.
+        pub async fn watch_list(
+            &mut self,
+            request: impl tonic::IntoRequest<super::WatchListRequest>,
+        ) -> std::result::Result<
+            tonic::Response<tonic::codec::Streaming<super::WatchListResponse>>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = tonic_prost::ProstCodec::default();
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/WatchList",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "WatchList"));
+            self.inner.server_streaming(req, path, codec).await
+        }
+        /// Asks that this member add its own measure to an entry. Waits for another person.
+        pub async fn attach_measure(
+            &mut self,
+            request: impl tonic::IntoRequest<super::AttachMeasureRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/AttachMeasure",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "AttachMeasure"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that this member end its own measure. Waits for another person.
+        pub async fn end_measure(
+            &mut self,
+            request: impl tonic::IntoRequest<super::EndMeasureRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/EndMeasure",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "EndMeasure"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// Asks that this member record that it has reviewed an entry and wants to keep it. Waits for another person.
+        pub async fn review_entry(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReviewEntryRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.ListService/ReviewEntry",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.ListService", "ReviewEntry"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod list_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with ListServiceServer.
+    #[async_trait]
+    pub trait ListService: std::marker::Send + std::marker::Sync + 'static {
+        async fn get_entry(
+            &self,
+            request: tonic::Request<super::GetEntryRequest>,
+        ) -> std::result::Result<tonic::Response<super::Entry>, tonic::Status>;
+        async fn list_entries(
+            &self,
+            request: tonic::Request<super::ListEntriesRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListEntriesResponse>,
+            tonic::Status,
+        >;
+        async fn get_list_status(
+            &self,
+            request: tonic::Request<super::GetListStatusRequest>,
+        ) -> std::result::Result<tonic::Response<super::ListStatus>, tonic::Status>;
+        /// Server streaming response type for the ExportList method.
+        type ExportListStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::ExportListResponse, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// The agreed list as one file that can be verified offline, in pieces.
+        async fn export_list(
+            &self,
+            request: tonic::Request<super::ExportListRequest>,
+        ) -> std::result::Result<tonic::Response<Self::ExportListStream>, tonic::Status>;
+        /// The leaves of the public log, in order.
+        async fn list_publications(
+            &self,
+            request: tonic::Request<super::ListPublicationsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ListPublicationsResponse>,
+            tonic::Status,
+        >;
+        /// Server streaming response type for the WatchList method.
+        type WatchListStream: tonic::codegen::tokio_stream::Stream<
+                Item = std::result::Result<super::WatchListResponse, tonic::Status>,
+            >
+            + std::marker::Send
+            + 'static;
+        /// The leaves of the public log from one on, and then new ones as they are added. No leaf is left out or sent twice. After an
+        /// interruption, continue with the leaf after the last one received.
+        async fn watch_list(
+            &self,
+            request: tonic::Request<super::WatchListRequest>,
+        ) -> std::result::Result<tonic::Response<Self::WatchListStream>, tonic::Status>;
+        /// Asks that this member add its own measure to an entry. Waits for another person.
+        async fn attach_measure(
+            &self,
+            request: tonic::Request<super::AttachMeasureRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Asks that this member end its own measure. Waits for another person.
+        async fn end_measure(
+            &self,
+            request: tonic::Request<super::EndMeasureRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+        /// Asks that this member record that it has reviewed an entry and wants to keep it. Waits for another person.
+        async fn review_entry(
+            &self,
+            request: tonic::Request<super::ReviewEntryRequest>,
+        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
+    }
+    /// The agreed list. Operator port.
+    #[derive(Debug)]
+    pub struct ListServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> ListServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for ListServiceServer<T>
+    where
+        T: ListService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/comity.v1.ListService/GetEntry" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetEntrySvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::GetEntryRequest>
+                    for GetEntrySvc<T> {
+                        type Response = super::Entry;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetEntryRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::get_entry(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetEntrySvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/ListEntries" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListEntriesSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::ListEntriesRequest>
+                    for ListEntriesSvc<T> {
+                        type Response = super::ListEntriesResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListEntriesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::list_entries(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListEntriesSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/GetListStatus" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetListStatusSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::GetListStatusRequest>
+                    for GetListStatusSvc<T> {
+                        type Response = super::ListStatus;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetListStatusRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::get_list_status(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetListStatusSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/ExportList" => {
+                    #[allow(non_camel_case_types)]
+                    struct ExportListSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::ServerStreamingService<super::ExportListRequest>
+                    for ExportListSvc<T> {
+                        type Response = super::ExportListResponse;
+                        type ResponseStream = T::ExportListStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ExportListRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::export_list(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ExportListSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/ListPublications" => {
+                    #[allow(non_camel_case_types)]
+                    struct ListPublicationsSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::ListPublicationsRequest>
+                    for ListPublicationsSvc<T> {
+                        type Response = super::ListPublicationsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ListPublicationsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::list_publications(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ListPublicationsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/WatchList" => {
+                    #[allow(non_camel_case_types)]
+                    struct WatchListSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::ServerStreamingService<super::WatchListRequest>
+                    for WatchListSvc<T> {
+                        type Response = super::WatchListResponse;
+                        type ResponseStream = T::WatchListStream;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::ResponseStream>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::WatchListRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::watch_list(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = WatchListSvc(inner);
+                        let codec = tonic_prost::ProstCodec::default();
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.server_streaming(method, req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/AttachMeasure" => {
+                    #[allow(non_camel_case_types)]
+                    struct AttachMeasureSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::AttachMeasureRequest>
+                    for AttachMeasureSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::AttachMeasureRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::attach_measure(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = AttachMeasureSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/EndMeasure" => {
+                    #[allow(non_camel_case_types)]
+                    struct EndMeasureSvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::EndMeasureRequest>
+                    for EndMeasureSvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::EndMeasureRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::end_measure(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = EndMeasureSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.ListService/ReviewEntry" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReviewEntrySvc<T: ListService>(pub Arc<T>);
+                    impl<
+                        T: ListService,
+                    > tonic::server::UnaryService<super::ReviewEntryRequest>
+                    for ReviewEntrySvc<T> {
+                        type Response = super::Approval;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReviewEntryRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as ListService>::review_entry(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReviewEntrySvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for ListServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "comity.v1.ListService";
+    impl<T> tonic::server::NamedService for ListServiceServer<T> {
+        const NAME: &'static str = SERVICE_NAME;
+    }
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetCaseRequest {
+    /// The whole id of a proposal, a ballot or an entry.
+    #[prost(string, tag = "1")]
+    pub id: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct Case {
+    /// As in lists. Absent if the subject was never listed.
+    #[prost(message, optional, tag = "1")]
+    pub entry: ::core::option::Option<Entry>,
+    /// As in lists: the newest 200, the oldest of them first.
+    #[prost(message, repeated, tag = "2")]
+    pub ballots: ::prost::alloc::vec::Vec<Ballot>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetNewsRequest {
+    /// The most lines. At most 1000. If 0, 50.
+    #[prost(int32, tag = "1")]
+    pub limit: i32,
+    /// Only events with this code, each on a line of its own. If empty, more than three like events that follow each other closely are one line.
+    #[prost(string, tag = "2")]
+    pub kind: ::prost::alloc::string::String,
+    /// Only events of this member. Empty for all.
+    #[prost(string, tag = "3")]
+    pub member: ::prost::alloc::string::String,
+}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct GetNewsResponse {
+    #[prost(message, repeated, tag = "1")]
+    pub lines: ::prost::alloc::vec::Vec<NewsLine>,
+    /// There were too many events to read them all: older ones are missing, and counts may be too low.
+    #[prost(bool, tag = "2")]
+    pub incomplete: bool,
+}
+/// One event, or the newest of several like ones.
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct NewsLine {
+    /// PROPOSAL_SHARED, INCIDENT_SHARED, EVIDENCE_SHARED, COMMENTED, ANSWERED, DELISTING_REFUSED, RELEASE_GRANTED, RELEASE_REFUSED, RECALLED,
+    /// LISTED, DELISTED, ANNULLED, ADOPTED, REJECTED or WITHDRAWN.
+    #[prost(message, optional, tag = "1")]
+    pub kind: ::core::option::Option<Code>,
+    #[prost(uint32, tag = "2")]
+    pub count: u32,
+    /// The member that sent it or tabled it. Empty for a delisting.
+    #[prost(string, tag = "3")]
+    pub member: ::prost::alloc::string::String,
+    /// For ADOPTED, REJECTED and WITHDRAWN: when the ballot was tabled, because the list does not keep when it closed.
+    #[prost(message, optional, tag = "4")]
+    pub time: ::core::option::Option<::prost_types::Timestamp>,
+    /// The record that it is about, if any. ListTitles has its title. For RECALLED: the recall.
+    #[prost(string, tag = "5")]
+    pub record: ::prost::alloc::string::String,
+    #[prost(string, tag = "6")]
+    pub entry: ::prost::alloc::string::String,
+    #[prost(string, tag = "7")]
+    pub ballot: ::prost::alloc::string::String,
+    /// As `Ballot.kind`.
+    #[prost(string, tag = "8")]
+    pub ballot_kind: ::prost::alloc::string::String,
+    /// The primary name of the entry. Empty if its text was erased.
+    #[prost(string, tag = "9")]
+    pub subject: ::prost::alloc::string::String,
+}
+/// Generated client implementations.
+pub mod case_service_client {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    use tonic::codegen::http::Uri;
+    /// What belongs to one subject, and what has happened lately. Neither call opens a record. Operator port.
+    #[derive(Debug, Clone)]
+    pub struct CaseServiceClient<T> {
+        inner: tonic::client::Grpc<T>,
+    }
+    impl CaseServiceClient<tonic::transport::Channel> {
+        /// Attempt to create a new client by connecting to a given endpoint.
+        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
+        where
+            D: TryInto<tonic::transport::Endpoint>,
+            D::Error: Into<StdError>,
+        {
+            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
+            Ok(Self::new(conn))
+        }
+    }
+    impl<T> CaseServiceClient<T>
+    where
+        T: tonic::client::GrpcService<tonic::body::Body>,
+        T::Error: Into<StdError>,
+        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
+        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
+    {
+        pub fn new(inner: T) -> Self {
+            let inner = tonic::client::Grpc::new(inner);
+            Self { inner }
+        }
+        pub fn with_origin(inner: T, origin: Uri) -> Self {
+            let inner = tonic::client::Grpc::with_origin(inner, origin);
+            Self { inner }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> CaseServiceClient<InterceptedService<T, F>>
+        where
+            F: tonic::service::Interceptor,
+            T::ResponseBody: Default,
+            T: tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+                Response = http::Response<
+                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
+                >,
+            >,
+            <T as tonic::codegen::Service<
+                http::Request<tonic::body::Body>,
+            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
+        {
+            CaseServiceClient::new(InterceptedService::new(inner, interceptor))
+        }
+        /// Compress requests with the given encoding.
+        ///
+        /// This requires the server to support it otherwise it might respond with an
+        /// error.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.send_compressed(encoding);
+            self
+        }
+        /// Enable decompressing responses.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.inner = self.inner.accept_compressed(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_decoding_message_size(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.inner = self.inner.max_encoding_message_size(limit);
+            self
+        }
+        /// The entry and the ballots that belong to a proposal, a ballot or an entry. Empty for an id that the list does not know.
+        pub async fn get_case(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetCaseRequest>,
+        ) -> std::result::Result<tonic::Response<super::Case>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.CaseService/GetCase",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.CaseService", "GetCase"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+        /// What partners have sent and what the states have decided in the last 30 days, the newest first. It reads this node's own copy of the list.
+        pub async fn get_news(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetNewsRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::GetNewsResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.CaseService/GetNews",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.CaseService", "GetNews"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
+    }
+}
+/// Generated server implementations.
+pub mod case_service_server {
+    #![allow(
+        unused_variables,
+        dead_code,
+        missing_docs,
+        clippy::wildcard_imports,
+        clippy::let_unit_value,
+    )]
+    use tonic::codegen::*;
+    /// Generated trait containing gRPC methods that should be implemented for use with CaseServiceServer.
+    #[async_trait]
+    pub trait CaseService: std::marker::Send + std::marker::Sync + 'static {
+        /// The entry and the ballots that belong to a proposal, a ballot or an entry. Empty for an id that the list does not know.
+        async fn get_case(
+            &self,
+            request: tonic::Request<super::GetCaseRequest>,
+        ) -> std::result::Result<tonic::Response<super::Case>, tonic::Status>;
+        /// What partners have sent and what the states have decided in the last 30 days, the newest first. It reads this node's own copy of the list.
+        async fn get_news(
+            &self,
+            request: tonic::Request<super::GetNewsRequest>,
+        ) -> std::result::Result<tonic::Response<super::GetNewsResponse>, tonic::Status>;
+    }
+    /// What belongs to one subject, and what has happened lately. Neither call opens a record. Operator port.
+    #[derive(Debug)]
+    pub struct CaseServiceServer<T> {
+        inner: Arc<T>,
+        accept_compression_encodings: EnabledCompressionEncodings,
+        send_compression_encodings: EnabledCompressionEncodings,
+        max_decoding_message_size: Option<usize>,
+        max_encoding_message_size: Option<usize>,
+    }
+    impl<T> CaseServiceServer<T> {
+        pub fn new(inner: T) -> Self {
+            Self::from_arc(Arc::new(inner))
+        }
+        pub fn from_arc(inner: Arc<T>) -> Self {
+            Self {
+                inner,
+                accept_compression_encodings: Default::default(),
+                send_compression_encodings: Default::default(),
+                max_decoding_message_size: None,
+                max_encoding_message_size: None,
+            }
+        }
+        pub fn with_interceptor<F>(
+            inner: T,
+            interceptor: F,
+        ) -> InterceptedService<Self, F>
+        where
+            F: tonic::service::Interceptor,
+        {
+            InterceptedService::new(Self::new(inner), interceptor)
+        }
+        /// Enable decompressing requests with the given encoding.
+        #[must_use]
+        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.accept_compression_encodings.enable(encoding);
+            self
+        }
+        /// Compress responses with the given encoding, if the client supports it.
+        #[must_use]
+        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
+            self.send_compression_encodings.enable(encoding);
+            self
+        }
+        /// Limits the maximum size of a decoded message.
+        ///
+        /// Default: `4MB`
+        #[must_use]
+        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
+            self.max_decoding_message_size = Some(limit);
+            self
+        }
+        /// Limits the maximum size of an encoded message.
+        ///
+        /// Default: `usize::MAX`
+        #[must_use]
+        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
+            self.max_encoding_message_size = Some(limit);
+            self
+        }
+    }
+    impl<T, B> tonic::codegen::Service<http::Request<B>> for CaseServiceServer<T>
+    where
+        T: CaseService,
+        B: Body + std::marker::Send + 'static,
+        B::Error: Into<StdError> + std::marker::Send + 'static,
+    {
+        type Response = http::Response<tonic::body::Body>;
+        type Error = std::convert::Infallible;
+        type Future = BoxFuture<Self::Response, Self::Error>;
+        fn poll_ready(
+            &mut self,
+            _cx: &mut Context<'_>,
+        ) -> Poll<std::result::Result<(), Self::Error>> {
+            Poll::Ready(Ok(()))
+        }
+        fn call(&mut self, req: http::Request<B>) -> Self::Future {
+            match req.uri().path() {
+                "/comity.v1.CaseService/GetCase" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetCaseSvc<T: CaseService>(pub Arc<T>);
+                    impl<
+                        T: CaseService,
+                    > tonic::server::UnaryService<super::GetCaseRequest>
+                    for GetCaseSvc<T> {
+                        type Response = super::Case;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetCaseRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CaseService>::get_case(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetCaseSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.CaseService/GetNews" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetNewsSvc<T: CaseService>(pub Arc<T>);
+                    impl<
+                        T: CaseService,
+                    > tonic::server::UnaryService<super::GetNewsRequest>
+                    for GetNewsSvc<T> {
+                        type Response = super::GetNewsResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetNewsRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as CaseService>::get_news(&inner, request).await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetNewsSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                _ => {
+                    Box::pin(async move {
+                        let mut response = http::Response::new(
+                            tonic::body::Body::default(),
+                        );
+                        let headers = response.headers_mut();
+                        headers
+                            .insert(
+                                tonic::Status::GRPC_STATUS,
+                                (tonic::Code::Unimplemented as i32).into(),
+                            );
+                        headers
+                            .insert(
+                                http::header::CONTENT_TYPE,
+                                tonic::metadata::GRPC_CONTENT_TYPE,
+                            );
+                        Ok(response)
+                    })
+                }
+            }
+        }
+    }
+    impl<T> Clone for CaseServiceServer<T> {
+        fn clone(&self) -> Self {
+            let inner = self.inner.clone();
+            Self {
+                inner,
+                accept_compression_encodings: self.accept_compression_encodings,
+                send_compression_encodings: self.send_compression_encodings,
+                max_decoding_message_size: self.max_decoding_message_size,
+                max_encoding_message_size: self.max_encoding_message_size,
+            }
+        }
+    }
+    /// Generated gRPC service name
+    pub const SERVICE_NAME: &str = "comity.v1.CaseService";
+    impl<T> tonic::server::NamedService for CaseServiceServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
@@ -5215,6 +8697,9 @@ pub struct DelistingRequest {
     /// The marking of the request, in one line.
     #[prost(string, tag = "13")]
     pub banner: ::prost::alloc::string::String,
+    /// Whether the entry has left the list, by `ballot` or in another way.
+    #[prost(bool, tag = "14")]
+    pub has_left_list: bool,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct RegisterDelistingRequestRequest {
@@ -5283,9 +8768,9 @@ pub enum DelistingState {
     /// The member that has to answer does not see the request yet: nobody has approved it, no policy for that member allows it, or it is
     /// held back until that member's node is upgraded (see `held_back` in the record's share).
     NotSent = 1,
-    /// The member that proposed the entry has to answer.
+    /// The member that proposed the entry has to answer, also after a ballot on the delisting was rejected.
     Waiting = 2,
-    /// The delisting was tabled.
+    /// A ballot on the delisting is open, or was adopted.
     Tabled = 3,
     /// The member that proposed the entry wants to keep it.
     Refused = 4,
@@ -8692,1174 +12177,6 @@ pub mod line_service_server {
         const NAME: &'static str = SERVICE_NAME;
     }
 }
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Entry {
-    /// For example CW-2026-0001.
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub proposer: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub ballot: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub proposal: ::prost::alloc::string::String,
-    #[prost(string, repeated, tag = "5")]
-    pub consents: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// In list time.
-    #[prost(message, optional, tag = "6")]
-    pub list_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// Whether enough members have cosigned a checkpoint that includes it.
-    #[prost(bool, tag = "7")]
-    pub agreed: bool,
-    /// The subject's primary name.
-    #[prost(string, tag = "8")]
-    pub subject: ::prost::alloc::string::String,
-    /// person, organization, vessel, aircraft or public_body.
-    #[prost(string, tag = "9")]
-    pub subject_kind: ::prost::alloc::string::String,
-    /// The text, JSON. Left out of lists. Empty if it was erased.
-    #[prost(bytes = "vec", tag = "10")]
-    pub public_part: ::prost::alloc::vec::Vec<u8>,
-    /// The leaf in the public log that says that it was listed.
-    #[prost(uint64, tag = "11")]
-    pub public_leaf: u64,
-    /// listed, delisted or merged.
-    #[prost(string, tag = "12")]
-    pub status: ::prost::alloc::string::String,
-    /// The reason for the delisting.
-    #[prost(string, tag = "13")]
-    pub ground: ::prost::alloc::string::String,
-    /// The entry that it was merged into.
-    #[prost(string, tag = "14")]
-    pub merged_into: ::prost::alloc::string::String,
-    /// The list time at which it was delisted or merged.
-    #[prost(message, optional, tag = "15")]
-    pub end_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The list time at which its next review is due.
-    #[prost(message, optional, tag = "16")]
-    pub review_due_time: ::core::option::Option<::prost_types::Timestamp>,
-    #[prost(message, repeated, tag = "17")]
-    pub measures: ::prost::alloc::vec::Vec<Measure>,
-    /// The leaves of the public log that are about it, the listing first. Left out of lists.
-    #[prost(uint64, repeated, tag = "18")]
-    pub history: ::prost::alloc::vec::Vec<u64>,
-    /// If it was listed by silence: the members that acknowledged the ballot without voting, and those that did not acknowledge it.
-    #[prost(string, repeated, tag = "19")]
-    pub silent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, repeated, tag = "20")]
-    pub absent: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-}
-/// A member's own national sanction on an entry.
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Measure {
-    #[prost(string, tag = "1")]
-    pub member: ::prost::alloc::string::String,
-    /// The id that the member gave it. The member never uses it again.
-    #[prost(string, tag = "2")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub programme: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub legal_act: ::prost::alloc::string::String,
-    #[prost(string, tag = "5")]
-    pub reference: ::prost::alloc::string::String,
-    /// asset_freeze, travel_ban, ...
-    #[prost(string, repeated, tag = "6")]
-    pub imposes: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// 1961, 1961-02 or 1961-02-07, as the member says.
-    #[prost(string, tag = "7")]
-    pub from: ::prost::alloc::string::String,
-    #[prost(string, tag = "8")]
-    pub until: ::prost::alloc::string::String,
-    /// When it ended, as the member says. Empty while it is in force.
-    #[prost(string, tag = "9")]
-    pub ended: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetEntryRequest {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListEntriesRequest {
-    #[prost(int32, tag = "1")]
-    pub page_size: i32,
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-    /// Also those that were delisted or merged.
-    #[prost(bool, tag = "3")]
-    pub all: bool,
-    /// A part of one of the subject's names, in upper or lower case. Empty for all.
-    #[prost(string, tag = "4")]
-    pub name: ::prost::alloc::string::String,
-    /// listed, delisted or merged. Empty for all.
-    #[prost(string, tag = "5")]
-    pub status: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListEntriesResponse {
-    #[prost(message, repeated, tag = "1")]
-    pub entries: ::prost::alloc::vec::Vec<Entry>,
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "3")]
-    pub status: ::core::option::Option<ListStatus>,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetListStatusRequest {}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListStatus {
-    #[prost(string, tag = "1")]
-    pub federation: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub name: ::prost::alloc::string::String,
-    #[prost(uint64, tag = "3")]
-    pub commands: u64,
-    #[prost(uint64, tag = "4")]
-    pub publications: u64,
-    /// The number of publications that are agreed.
-    #[prost(uint64, tag = "5")]
-    pub agreed_publications: u64,
-    #[prost(uint64, tag = "6")]
-    pub agreed_commands: u64,
-    /// The members that cosigned that position.
-    #[prost(string, repeated, tag = "7")]
-    pub cosigners: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(int32, tag = "8")]
-    pub cosigners_needed: i32,
-    #[prost(message, optional, tag = "9")]
-    pub list_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// The member whose node is the leader. Empty if none is known.
-    #[prost(string, tag = "10")]
-    pub leader: ::prost::alloc::string::String,
-    /// Two roots of the same size were seen. The evidence is kept: call the other members.
-    #[prost(bool, tag = "11")]
-    pub fork_alarm: bool,
-    /// The entries that are on the list now.
-    #[prost(uint64, tag = "12")]
-    pub entries: u64,
-    #[prost(uint32, tag = "13")]
-    pub rules_version: u32,
-    /// The voting members that have not cosigned the agreed position.
-    #[prost(string, repeated, tag = "14")]
-    pub cosigners_missing: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(message, optional, tag = "15")]
-    pub quorum: ::core::option::Option<Quorum>,
-}
-/// Whether enough of the voting members' nodes work.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Quorum {
-    /// The number of voting members.
-    #[prost(uint32, tag = "1")]
-    pub nodes: u32,
-    /// How many of their nodes answered the last short call of this node, which counts itself.
-    #[prost(uint32, tag = "2")]
-    pub reachable: u32,
-    /// How many are needed to table, vote and adopt.
-    #[prost(uint32, tag = "3")]
-    pub needed_to_decide: u32,
-    /// How many must cosign what was adopted before it is agreed, and so published.
-    #[prost(uint32, tag = "4")]
-    pub needed_to_agree: u32,
-    /// When the agreed position was cosigned. Not set if this node knows no agreed position.
-    #[prost(message, optional, tag = "5")]
-    pub last_agreed_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// Nothing is agreed at present: too few nodes are reachable, or too few have cosigned for a minute.
-    #[prost(bool, tag = "6")]
-    pub stalled: bool,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ExportListRequest {
-    /// Includes the whole command log, for members.
-    #[prost(bool, tag = "1")]
-    pub include_commands: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ExportListResponse {
-    #[prost(bytes = "vec", tag = "1")]
-    pub chunk: ::prost::alloc::vec::Vec<u8>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Publication {
-    #[prost(uint64, tag = "1")]
-    pub leaf: u64,
-    /// The exact bytes of the leaf, JSON.
-    #[prost(bytes = "vec", tag = "2")]
-    pub publication: ::prost::alloc::vec::Vec<u8>,
-    /// The text that was decided on, JSON. Empty if there is none or it was erased.
-    #[prost(bytes = "vec", tag = "3")]
-    pub text: ::prost::alloc::vec::Vec<u8>,
-    /// Whether enough members have cosigned a checkpoint that includes it.
-    #[prost(bool, tag = "4")]
-    pub agreed: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListPublicationsRequest {
-    #[prost(int32, tag = "1")]
-    pub page_size: i32,
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-    /// Only leaves about this entry.
-    #[prost(string, tag = "3")]
-    pub entry: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListPublicationsResponse {
-    #[prost(message, repeated, tag = "1")]
-    pub publications: ::prost::alloc::vec::Vec<Publication>,
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WatchListRequest {
-    /// The first leaf to return.
-    #[prost(uint64, tag = "1")]
-    pub from: u64,
-    /// Send a leaf only after enough members have cosigned a checkpoint that includes it.
-    #[prost(bool, tag = "2")]
-    pub agreed_only: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WatchListResponse {
-    #[prost(message, optional, tag = "1")]
-    pub publication: ::core::option::Option<Publication>,
-    /// The number of publications that are agreed.
-    #[prost(uint64, tag = "2")]
-    pub agreed_publications: u64,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AttachMeasureRequest {
-    #[prost(string, tag = "1")]
-    pub entry: ::prost::alloc::string::String,
-    /// Without `member` and `ended`.
-    #[prost(message, optional, tag = "2")]
-    pub measure: ::core::option::Option<Measure>,
-    /// The same request with the same id makes one approval. At most 64 characters.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct EndMeasureRequest {
-    #[prost(string, tag = "1")]
-    pub entry: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub measure: ::prost::alloc::string::String,
-    /// For example 2026-11-24.
-    #[prost(string, tag = "3")]
-    pub ended: ::prost::alloc::string::String,
-    /// The same request with the same id makes one approval. At most 64 characters.
-    #[prost(string, tag = "4")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ReviewEntryRequest {
-    #[prost(string, tag = "1")]
-    pub entry: ::prost::alloc::string::String,
-    /// The same request with the same id makes one approval. At most 64 characters.
-    #[prost(string, tag = "2")]
-    pub request_id: ::prost::alloc::string::String,
-}
-/// Generated client implementations.
-pub mod list_service_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// The agreed list. Operator port.
-    #[derive(Debug, Clone)]
-    pub struct ListServiceClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl ListServiceClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> ListServiceClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> ListServiceClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            ListServiceClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        pub async fn get_entry(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetEntryRequest>,
-        ) -> std::result::Result<tonic::Response<super::Entry>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/GetEntry",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "GetEntry"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        pub async fn list_entries(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListEntriesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListEntriesResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/ListEntries",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "ListEntries"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        pub async fn get_list_status(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetListStatusRequest>,
-        ) -> std::result::Result<tonic::Response<super::ListStatus>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/GetListStatus",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "GetListStatus"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// The agreed list as one file that can be verified offline, in pieces.
-        pub async fn export_list(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ExportListRequest>,
-        ) -> std::result::Result<
-            tonic::Response<tonic::codec::Streaming<super::ExportListResponse>>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/ExportList",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "ExportList"));
-            self.inner.server_streaming(req, path, codec).await
-        }
-        /// The leaves of the public log, in order.
-        pub async fn list_publications(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListPublicationsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListPublicationsResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/ListPublications",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "ListPublications"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// The leaves of the public log from one on, and then new ones as they are added. No leaf is left out or sent twice. After an
-        /// interruption, continue with the leaf after the last one received.
-        pub async fn watch_list(
-            &mut self,
-            request: impl tonic::IntoRequest<super::WatchListRequest>,
-        ) -> std::result::Result<
-            tonic::Response<tonic::codec::Streaming<super::WatchListResponse>>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = tonic_prost::ProstCodec::default();
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/WatchList",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "WatchList"));
-            self.inner.server_streaming(req, path, codec).await
-        }
-        /// Asks that this member add its own measure to an entry. Waits for another person.
-        pub async fn attach_measure(
-            &mut self,
-            request: impl tonic::IntoRequest<super::AttachMeasureRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/AttachMeasure",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "AttachMeasure"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Asks that this member end its own measure. Waits for another person.
-        pub async fn end_measure(
-            &mut self,
-            request: impl tonic::IntoRequest<super::EndMeasureRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/EndMeasure",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "EndMeasure"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Asks that this member record that it has reviewed an entry and wants to keep it. Waits for another person.
-        pub async fn review_entry(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ReviewEntryRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.ListService/ReviewEntry",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.ListService", "ReviewEntry"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-    }
-}
-/// Generated server implementations.
-pub mod list_service_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with ListServiceServer.
-    #[async_trait]
-    pub trait ListService: std::marker::Send + std::marker::Sync + 'static {
-        async fn get_entry(
-            &self,
-            request: tonic::Request<super::GetEntryRequest>,
-        ) -> std::result::Result<tonic::Response<super::Entry>, tonic::Status>;
-        async fn list_entries(
-            &self,
-            request: tonic::Request<super::ListEntriesRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListEntriesResponse>,
-            tonic::Status,
-        >;
-        async fn get_list_status(
-            &self,
-            request: tonic::Request<super::GetListStatusRequest>,
-        ) -> std::result::Result<tonic::Response<super::ListStatus>, tonic::Status>;
-        /// Server streaming response type for the ExportList method.
-        type ExportListStream: tonic::codegen::tokio_stream::Stream<
-                Item = std::result::Result<super::ExportListResponse, tonic::Status>,
-            >
-            + std::marker::Send
-            + 'static;
-        /// The agreed list as one file that can be verified offline, in pieces.
-        async fn export_list(
-            &self,
-            request: tonic::Request<super::ExportListRequest>,
-        ) -> std::result::Result<tonic::Response<Self::ExportListStream>, tonic::Status>;
-        /// The leaves of the public log, in order.
-        async fn list_publications(
-            &self,
-            request: tonic::Request<super::ListPublicationsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListPublicationsResponse>,
-            tonic::Status,
-        >;
-        /// Server streaming response type for the WatchList method.
-        type WatchListStream: tonic::codegen::tokio_stream::Stream<
-                Item = std::result::Result<super::WatchListResponse, tonic::Status>,
-            >
-            + std::marker::Send
-            + 'static;
-        /// The leaves of the public log from one on, and then new ones as they are added. No leaf is left out or sent twice. After an
-        /// interruption, continue with the leaf after the last one received.
-        async fn watch_list(
-            &self,
-            request: tonic::Request<super::WatchListRequest>,
-        ) -> std::result::Result<tonic::Response<Self::WatchListStream>, tonic::Status>;
-        /// Asks that this member add its own measure to an entry. Waits for another person.
-        async fn attach_measure(
-            &self,
-            request: tonic::Request<super::AttachMeasureRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Asks that this member end its own measure. Waits for another person.
-        async fn end_measure(
-            &self,
-            request: tonic::Request<super::EndMeasureRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Asks that this member record that it has reviewed an entry and wants to keep it. Waits for another person.
-        async fn review_entry(
-            &self,
-            request: tonic::Request<super::ReviewEntryRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-    }
-    /// The agreed list. Operator port.
-    #[derive(Debug)]
-    pub struct ListServiceServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> ListServiceServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for ListServiceServer<T>
-    where
-        T: ListService,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/comity.v1.ListService/GetEntry" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetEntrySvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::UnaryService<super::GetEntryRequest>
-                    for GetEntrySvc<T> {
-                        type Response = super::Entry;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetEntryRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::get_entry(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetEntrySvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.ListService/ListEntries" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListEntriesSvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::UnaryService<super::ListEntriesRequest>
-                    for ListEntriesSvc<T> {
-                        type Response = super::ListEntriesResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListEntriesRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::list_entries(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListEntriesSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.ListService/GetListStatus" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetListStatusSvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::UnaryService<super::GetListStatusRequest>
-                    for GetListStatusSvc<T> {
-                        type Response = super::ListStatus;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetListStatusRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::get_list_status(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetListStatusSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.ListService/ExportList" => {
-                    #[allow(non_camel_case_types)]
-                    struct ExportListSvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::ServerStreamingService<super::ExportListRequest>
-                    for ExportListSvc<T> {
-                        type Response = super::ExportListResponse;
-                        type ResponseStream = T::ExportListStream;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::ResponseStream>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ExportListRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::export_list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ExportListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.server_streaming(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.ListService/ListPublications" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListPublicationsSvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::UnaryService<super::ListPublicationsRequest>
-                    for ListPublicationsSvc<T> {
-                        type Response = super::ListPublicationsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListPublicationsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::list_publications(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListPublicationsSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.ListService/WatchList" => {
-                    #[allow(non_camel_case_types)]
-                    struct WatchListSvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::ServerStreamingService<super::WatchListRequest>
-                    for WatchListSvc<T> {
-                        type Response = super::WatchListResponse;
-                        type ResponseStream = T::WatchListStream;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::ResponseStream>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::WatchListRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::watch_list(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = WatchListSvc(inner);
-                        let codec = tonic_prost::ProstCodec::default();
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.server_streaming(method, req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.ListService/AttachMeasure" => {
-                    #[allow(non_camel_case_types)]
-                    struct AttachMeasureSvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::UnaryService<super::AttachMeasureRequest>
-                    for AttachMeasureSvc<T> {
-                        type Response = super::Approval;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::AttachMeasureRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::attach_measure(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AttachMeasureSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.ListService/EndMeasure" => {
-                    #[allow(non_camel_case_types)]
-                    struct EndMeasureSvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::UnaryService<super::EndMeasureRequest>
-                    for EndMeasureSvc<T> {
-                        type Response = super::Approval;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::EndMeasureRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::end_measure(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = EndMeasureSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.ListService/ReviewEntry" => {
-                    #[allow(non_camel_case_types)]
-                    struct ReviewEntrySvc<T: ListService>(pub Arc<T>);
-                    impl<
-                        T: ListService,
-                    > tonic::server::UnaryService<super::ReviewEntryRequest>
-                    for ReviewEntrySvc<T> {
-                        type Response = super::Approval;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ReviewEntryRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as ListService>::review_entry(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ReviewEntrySvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for ListServiceServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "comity.v1.ListService";
-    impl<T> tonic::server::NamedService for ListServiceServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListCandidatesRequest {
     /// At most 1000. If 0, 100.
@@ -11501,6 +13818,20 @@ pub mod member_service_server {
     }
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReportRefusedPageRequest {
+    /// The pattern of its address, such as /approvals/{id}. At most 80 characters.
+    #[prost(string, tag = "1")]
+    pub page: ::prost::alloc::string::String,
+    /// ROLE_NOT_ALLOWED, NOT_FOUND or FORM_NOT_OWN.
+    #[prost(string, tag = "2")]
+    pub reason: ::prost::alloc::string::String,
+    /// At most 4 ids in the address. What is no id of a record, entry, ballot or approval is not logged.
+    #[prost(string, repeated, tag = "3")]
+    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct ReportRefusedPageResponse {}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ArchiveLogRequest {
     /// Only leaves from before this time.
     #[prost(message, optional, tag = "1")]
@@ -11976,6 +14307,31 @@ pub mod node_service_client {
                 .insert(GrpcMethod::new("comity.v1.NodeService", "StartUnconfirmed"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// Logs that a console has refused the caller a page without asking this node. It changes nothing else.
+        pub async fn report_refused_page(
+            &mut self,
+            request: impl tonic::IntoRequest<super::ReportRefusedPageRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReportRefusedPageResponse>,
+            tonic::Status,
+        > {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.NodeService/ReportRefusedPage",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.NodeService", "ReportRefusedPage"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -12022,6 +14378,14 @@ pub mod node_service_server {
             request: tonic::Request<super::StartUnconfirmedRequest>,
         ) -> std::result::Result<
             tonic::Response<super::StartUnconfirmedResponse>,
+            tonic::Status,
+        >;
+        /// Logs that a console has refused the caller a page without asking this node. It changes nothing else.
+        async fn report_refused_page(
+            &self,
+            request: tonic::Request<super::ReportRefusedPageRequest>,
+        ) -> std::result::Result<
+            tonic::Response<super::ReportRefusedPageResponse>,
             tonic::Status,
         >;
     }
@@ -12312,6 +14676,52 @@ pub mod node_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = StartUnconfirmedSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.NodeService/ReportRefusedPage" => {
+                    #[allow(non_camel_case_types)]
+                    struct ReportRefusedPageSvc<T: NodeService>(pub Arc<T>);
+                    impl<
+                        T: NodeService,
+                    > tonic::server::UnaryService<super::ReportRefusedPageRequest>
+                    for ReportRefusedPageSvc<T> {
+                        type Response = super::ReportRefusedPageResponse;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::ReportRefusedPageRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as NodeService>::report_refused_page(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = ReportRefusedPageSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -13320,6 +15730,12 @@ pub struct ListPoliciesRequest {
     /// The token from the page before. Empty for the first page.
     #[prost(string, tag = "2")]
     pub page_token: ::prost::alloc::string::String,
+    /// Also the text of each policy. Released nodes ignore it.
+    #[prost(bool, tag = "3")]
+    pub with_texts: bool,
+    /// Also `blocked`. Released nodes ignore it.
+    #[prost(bool, tag = "4")]
+    pub with_blocked: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListPoliciesResponse {
@@ -13328,6 +15744,20 @@ pub struct ListPoliciesResponse {
     /// Empty after the last page.
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+    /// Answers and requests that two people approved, and that have never reached their partner because no policy allows it. Only those
+    /// that the caller may know of, among the newest of each kind.
+    #[prost(message, repeated, tag = "3")]
+    pub blocked: ::prost::alloc::vec::Vec<BlockedAnswer>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct BlockedAnswer {
+    #[prost(string, tag = "1")]
+    pub record: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub party: ::prost::alloc::string::String,
+    /// The marking, in one line.
+    #[prost(string, tag = "3")]
+    pub banner: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListPolicyVersionsRequest {
@@ -13360,6 +15790,21 @@ pub struct ApplyPeopleRequest {
 }
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetPeopleRequest {}
+#[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct GetDisplayNamesRequest {}
+#[derive(Clone, PartialEq, ::prost::Message)]
+pub struct DisplayNames {
+    #[prost(message, repeated, tag = "1")]
+    pub names: ::prost::alloc::vec::Vec<DisplayName>,
+}
+#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
+pub struct DisplayName {
+    /// As in the certificate, such as desk-7.
+    #[prost(string, tag = "1")]
+    pub name: ::prost::alloc::string::String,
+    #[prost(string, tag = "2")]
+    pub display_name: ::prost::alloc::string::String,
+}
 /// Generated client implementations.
 pub mod policy_service_client {
     #![allow(
@@ -13856,6 +16301,28 @@ pub mod policy_service_client {
                 .insert(GrpcMethod::new("comity.v1.PolicyService", "GetPeople"));
             crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
         }
+        /// The display names of this member's people. At most 2,000.
+        pub async fn get_display_names(
+            &mut self,
+            request: impl tonic::IntoRequest<super::GetDisplayNamesRequest>,
+        ) -> std::result::Result<tonic::Response<super::DisplayNames>, tonic::Status> {
+            self.inner
+                .ready()
+                .await
+                .map_err(|e| {
+                    tonic::Status::unknown(
+                        format!("Service was not ready: {}", e.into()),
+                    )
+                })?;
+            let codec = crate::unary::Codec;
+            let path = http::uri::PathAndQuery::from_static(
+                "/comity.v1.PolicyService/GetDisplayNames",
+            );
+            let mut req = request.into_request();
+            req.extensions_mut()
+                .insert(GrpcMethod::new("comity.v1.PolicyService", "GetDisplayNames"));
+            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
+        }
     }
 }
 /// Generated server implementations.
@@ -13982,6 +16449,11 @@ pub mod policy_service_server {
             &self,
             request: tonic::Request<super::GetPeopleRequest>,
         ) -> std::result::Result<tonic::Response<super::Policy>, tonic::Status>;
+        /// The display names of this member's people. At most 2,000.
+        async fn get_display_names(
+            &self,
+            request: tonic::Request<super::GetDisplayNamesRequest>,
+        ) -> std::result::Result<tonic::Response<super::DisplayNames>, tonic::Status>;
     }
     /// The policy for each partner, and the clearances of this member's own people. Operator port.
     #[derive(Debug)]
@@ -14816,6 +17288,52 @@ pub mod policy_service_server {
                     let inner = self.inner.clone();
                     let fut = async move {
                         let method = GetPeopleSvc(inner);
+                        let codec = crate::unary::Codec;
+                        let mut grpc = tonic::server::Grpc::new(codec)
+                            .apply_compression_config(
+                                accept_compression_encodings,
+                                send_compression_encodings,
+                            )
+                            .apply_max_message_size_config(
+                                max_decoding_message_size,
+                                max_encoding_message_size,
+                            );
+                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
+                        Ok(res)
+                    };
+                    Box::pin(fut)
+                }
+                "/comity.v1.PolicyService/GetDisplayNames" => {
+                    #[allow(non_camel_case_types)]
+                    struct GetDisplayNamesSvc<T: PolicyService>(pub Arc<T>);
+                    impl<
+                        T: PolicyService,
+                    > tonic::server::UnaryService<super::GetDisplayNamesRequest>
+                    for GetDisplayNamesSvc<T> {
+                        type Response = super::DisplayNames;
+                        type Future = BoxFuture<
+                            tonic::Response<Self::Response>,
+                            tonic::Status,
+                        >;
+                        fn call(
+                            &mut self,
+                            request: tonic::Request<super::GetDisplayNamesRequest>,
+                        ) -> Self::Future {
+                            let inner = Arc::clone(&self.0);
+                            let fut = async move {
+                                <T as PolicyService>::get_display_names(&inner, request)
+                                    .await
+                            };
+                            Box::pin(fut)
+                        }
+                    }
+                    let accept_compression_encodings = self.accept_compression_encodings;
+                    let send_compression_encodings = self.send_compression_encodings;
+                    let max_decoding_message_size = self.max_decoding_message_size;
+                    let max_encoding_message_size = self.max_encoding_message_size;
+                    let inner = self.inner.clone();
+                    let fut = async move {
+                        let method = GetDisplayNamesSvc(inner);
                         let codec = crate::unary::Codec;
                         let mut grpc = tonic::server::Grpc::new(codec)
                             .apply_compression_config(
@@ -15774,1650 +18292,6 @@ pub mod recall_service_server {
     /// Generated gRPC service name
     pub const SERVICE_NAME: &str = "comity.v1.RecallService";
     impl<T> tonic::server::NamedService for RecallServiceServer<T> {
-        const NAME: &'static str = SERVICE_NAME;
-    }
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Record {
-    /// Originator, kind and 80 random bits, for example FR-P-8K3M9QXT2V4N6R7W.
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub originator: ::prost::alloc::string::String,
-    #[prost(enumeration = "RecordState", tag = "3")]
-    pub state: i32,
-    /// The present version. Calls that change the record must name it.
-    #[prost(string, tag = "4")]
-    pub etag: ::prost::alloc::string::String,
-    /// Empty if only `discover` was released.
-    #[prost(string, tag = "5")]
-    pub title: ::prost::alloc::string::String,
-    /// The marking, in one line.
-    #[prost(string, tag = "6")]
-    pub banner: ::prost::alloc::string::String,
-    /// For this member's records: the document, JSON. Left out of lists.
-    #[prost(bytes = "vec", tag = "7")]
-    pub document: ::prost::alloc::vec::Vec<u8>,
-    /// For received records: the exact documents that were released. Left out of lists.
-    #[prost(message, repeated, tag = "8")]
-    pub views: ::prost::alloc::vec::Vec<ViewDocument>,
-    /// For this member's records: the SPIFFE id of the person who drafted it.
-    #[prost(string, tag = "9")]
-    pub author: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "10")]
-    pub create_time: ::core::option::Option<::prost_types::Timestamp>,
-    #[prost(message, optional, tag = "11")]
-    pub update_time: ::core::option::Option<::prost_types::Timestamp>,
-    /// For this member's records: the parties that may see it, as far as the policy for each allows.
-    #[prost(message, repeated, tag = "12")]
-    pub shares: ::prost::alloc::vec::Vec<Share>,
-    /// The ballot on it, if any.
-    #[prost(string, tag = "13")]
-    pub ballot: ::prost::alloc::string::String,
-    #[prost(enumeration = "RecordKind", tag = "14")]
-    pub kind: i32,
-    /// The record of another member that it answers.
-    #[prost(string, tag = "15")]
-    pub about: ::prost::alloc::string::String,
-    /// For received records: when this member must delete it, if it was released for a limited time.
-    #[prost(message, optional, tag = "16")]
-    pub until: ::core::option::Option<::prost_types::Timestamp>,
-    /// For received records: the purpose of an onward release. It begins with the use in words, if one was named.
-    #[prost(string, tag = "17")]
-    pub purpose: ::prost::alloc::string::String,
-    /// Own proposals: the entry of which it is to be the new text, if it was begun so. Left out of lists.
-    #[prost(string, tag = "18")]
-    pub amends: ::prost::alloc::string::String,
-    /// For received records: lead or proceedings, if an onward release named its use.
-    #[prost(string, tag = "19")]
-    pub intended_use: ::prost::alloc::string::String,
-    /// The title as a code. It also says if an opinion is a request for delisting, or a refusal of one. Absent if there is no title.
-    #[prost(message, optional, tag = "20")]
-    pub title_code: ::core::option::Option<Code>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct Share {
-    #[prost(string, tag = "1")]
-    pub party: ::prost::alloc::string::String,
-    #[prost(message, optional, tag = "2")]
-    pub until: ::core::option::Option<::prost_types::Timestamp>,
-    /// The grant of the onward release, if it was one.
-    #[prost(string, tag = "3")]
-    pub grant: ::prost::alloc::string::String,
-    #[prost(string, tag = "4")]
-    pub purpose: ::prost::alloc::string::String,
-    /// The party sees nothing: no policy in force allows it, the share has expired, the record was withdrawn or recalled, or it is held back.
-    #[prost(bool, tag = "5")]
-    pub sees_nothing: bool,
-    /// The party sees nothing only because its node cannot read the record. It gets the record after an upgrade.
-    #[prost(bool, tag = "6")]
-    pub held_back: bool,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ViewDocument {
-    /// discover, read, read_sources or links.
-    #[prost(string, tag = "1")]
-    pub view: ::prost::alloc::string::String,
-    /// The document, JSON, exactly as the originator signed it.
-    #[prost(bytes = "vec", tag = "2")]
-    pub document: ::prost::alloc::vec::Vec<u8>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct CreateRecordRequest {
-    /// The document, JSON, of the kind below.
-    #[prost(bytes = "vec", tag = "1")]
-    pub document: ::prost::alloc::vec::Vec<u8>,
-    /// The same request with the same id is done once. At most 64 characters.
-    #[prost(string, tag = "2")]
-    pub request_id: ::prost::alloc::string::String,
-    #[prost(enumeration = "RecordKind", tag = "3")]
-    pub kind: i32,
-    /// The entry of which a proposal is to be the new text, as CW-2026-0001; empty for all others. TableProposal is told again.
-    #[prost(string, tag = "4")]
-    pub amends: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct UpdateRecordRequest {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    /// The version that is replaced.
-    #[prost(string, tag = "2")]
-    pub etag: ::prost::alloc::string::String,
-    #[prost(bytes = "vec", tag = "3")]
-    pub document: ::prost::alloc::vec::Vec<u8>,
-    /// The same request with the same id is done once. At most 64 characters.
-    #[prost(string, tag = "4")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct AddCustodyEventRequest {
-    /// The evidence reference.
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    /// One item of the document's `custody`, JSON.
-    #[prost(bytes = "vec", tag = "2")]
-    pub event: ::prost::alloc::vec::Vec<u8>,
-    /// The same request with the same id is done once. At most 64 characters.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct AddCustodyEventResponse {
-    #[prost(oneof = "add_custody_event_response::Result", tags = "1, 2")]
-    pub result: ::core::option::Option<add_custody_event_response::Result>,
-}
-/// Nested message and enum types in `AddCustodyEventResponse`.
-pub mod add_custody_event_response {
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Result {
-        #[prost(message, tag = "1")]
-        Record(super::Record),
-        #[prost(message, tag = "2")]
-        Approval(super::Approval),
-    }
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GetRecordRequest {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListRecordsRequest {
-    /// At most 200. If 0, 50.
-    #[prost(int32, tag = "1")]
-    pub page_size: i32,
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-    /// Every kind if unspecified. Opinions include requests for delisting and their refusals.
-    #[prost(enumeration = "RecordKind", tag = "3")]
-    pub kind: i32,
-    /// Only records that answer this one, and evidence that is relevant to it. Empty for all.
-    #[prost(string, tag = "4")]
-    pub about: ::prost::alloc::string::String,
-    /// Only records whose id, or its last part, begins like this, for example FR-P-8K3M or 8K3M.
-    #[prost(string, tag = "5")]
-    pub id_begins: ::prost::alloc::string::String,
-    /// Only records with this text in the title, in upper or lower case.
-    #[prost(string, tag = "6")]
-    pub title: ::prost::alloc::string::String,
-    /// Only records in this state. Unspecified for all.
-    #[prost(enumeration = "RecordState", tag = "7")]
-    pub state: i32,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListRecordsResponse {
-    #[prost(message, repeated, tag = "1")]
-    pub records: ::prost::alloc::vec::Vec<Record>,
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct ListDraftsRequest {
-    /// At most 1,000 proposals, in any state. Those that do not exist, or that the caller may not see, are left out.
-    /// If empty, all proposals that can be edited: drafts and shared ones.
-    #[prost(string, repeated, tag = "1")]
-    pub ids: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    #[prost(string, tag = "2")]
-    pub page_token: ::prost::alloc::string::String,
-    /// At most 1000. If 0, 1000. A page of long texts is shorter.
-    #[prost(int32, tag = "3")]
-    pub page_size: i32,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ListDraftsResponse {
-    #[prost(message, repeated, tag = "1")]
-    pub drafts: ::prost::alloc::vec::Vec<Record>,
-    #[prost(string, tag = "2")]
-    pub next_page_token: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SaveDraftsRequest {
-    /// At most 1,000.
-    #[prost(message, repeated, tag = "1")]
-    pub drafts: ::prost::alloc::vec::Vec<DraftWrite>,
-    /// Check them, and store nothing.
-    #[prost(bool, tag = "2")]
-    pub check_only: bool,
-    /// The same request with the same id is done once. At most 64 characters.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct DraftWrite {
-    /// The proposal that is replaced. Empty for a new one. A shared proposal becomes a draft, and partners lose it.
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    /// The version that is replaced.
-    #[prost(string, tag = "2")]
-    pub etag: ::prost::alloc::string::String,
-    /// The document, JSON. One that replaces another must have no assessment and no sources: those of the replaced version stay.
-    #[prost(bytes = "vec", tag = "3")]
-    pub document: ::prost::alloc::vec::Vec<u8>,
-    /// Required for a new one, at most 64 characters. A person gets one draft for each key, and another only after withdrawing it.
-    #[prost(string, tag = "4")]
-    pub key: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct SaveDraftsResponse {
-    /// In the order of the request.
-    #[prost(message, repeated, tag = "1")]
-    pub drafts: ::prost::alloc::vec::Vec<DraftWritten>,
-    #[prost(bool, tag = "2")]
-    pub is_stored: bool,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct DraftWritten {
-    /// Empty if it is refused, and for a new draft that was not stored.
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    /// The new version, if it was stored.
-    #[prost(string, tag = "2")]
-    pub etag: ::prost::alloc::string::String,
-    /// The draft with this id was created for the same key before. It is not changed.
-    #[prost(bool, tag = "3")]
-    pub is_existing: bool,
-    /// The reason, if it is refused.
-    #[prost(message, optional, tag = "4")]
-    pub refusal: ::core::option::Option<Code>,
-    /// The refusal in English.
-    #[prost(string, tag = "5")]
-    pub message: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct ShareRecordsRequest {
-    /// At most 1,000.
-    #[prost(message, repeated, tag = "1")]
-    pub records: ::prost::alloc::vec::Vec<RecordVersion>,
-    #[prost(string, repeated, tag = "2")]
-    pub parties: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// When the share ends. Absent if it does not end.
-    #[prost(message, optional, tag = "3")]
-    pub until: ::core::option::Option<::prost_types::Timestamp>,
-    /// The same request with the same id makes one approval. At most 64 characters.
-    #[prost(string, tag = "4")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct PreviewShareResponse {
-    /// For each party and record.
-    #[prost(message, repeated, tag = "1")]
-    pub reached: ::prost::alloc::vec::Vec<Reached>,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct Reached {
-    #[prost(string, tag = "1")]
-    pub party: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub record: ::prost::alloc::string::String,
-    /// discover, read or read_sources. Empty if the party sees nothing.
-    #[prost(string, tag = "3")]
-    pub sees: ::prost::alloc::string::String,
-    /// What prevents it if the party sees nothing. Only for the first 20, and for all that the party's node cannot read.
-    #[prost(string, repeated, tag = "4")]
-    pub missing: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
-    /// The same as codes, in the same order.
-    #[prost(message, repeated, tag = "5")]
-    pub missing_codes: ::prost::alloc::vec::Vec<Code>,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct RecordVersion {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    /// The version that was read. Empty for the present one.
-    #[prost(string, tag = "2")]
-    pub etag: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct GiveOpinionRequest {
-    /// The partner's proposal.
-    #[prost(string, tag = "1")]
-    pub about: ::prost::alloc::string::String,
-    /// support, co-sponsor, question or concern.
-    #[prost(string, tag = "2")]
-    pub stance: ::prost::alloc::string::String,
-    #[prost(string, tag = "3")]
-    pub text: ::prost::alloc::string::String,
-    /// The same request with the same id makes one approval. At most 64 characters.
-    #[prost(string, tag = "4")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct TableProposalRequest {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub etag: ::prost::alloc::string::String,
-    /// The entry that gets the proposal's text, for example CW-2026-0001. Empty for a new entry.
-    #[prost(string, tag = "3")]
-    pub amends: ::prost::alloc::string::String,
-    /// The same request with the same id makes one approval. At most 64 characters.
-    #[prost(string, tag = "4")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
-pub struct WithdrawRecordRequest {
-    #[prost(string, tag = "1")]
-    pub id: ::prost::alloc::string::String,
-    #[prost(string, tag = "2")]
-    pub etag: ::prost::alloc::string::String,
-    /// The same request with the same id is done once. At most 64 characters.
-    #[prost(string, tag = "3")]
-    pub request_id: ::prost::alloc::string::String,
-}
-#[derive(Clone, PartialEq, ::prost::Message)]
-pub struct WithdrawRecordResponse {
-    #[prost(oneof = "withdraw_record_response::Result", tags = "1, 2")]
-    pub result: ::core::option::Option<withdraw_record_response::Result>,
-}
-/// Nested message and enum types in `WithdrawRecordResponse`.
-pub mod withdraw_record_response {
-    #[derive(Clone, PartialEq, ::prost::Oneof)]
-    pub enum Result {
-        #[prost(message, tag = "1")]
-        Record(super::Record),
-        #[prost(message, tag = "2")]
-        Approval(super::Approval),
-    }
-}
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
-#[repr(i32)]
-pub enum RecordKind {
-    Unspecified = 0,
-    Proposal = 1,
-    Opinion = 2,
-    Incident = 3,
-    Evidence = 4,
-    Request = 5,
-    Grant = 6,
-    Recall = 7,
-    /// These two have ids like opinions, and policies decide them as opinions. Only partners that read document version 2 get them.
-    DelistingRequest = 8,
-    DelistingRefusal = 9,
-}
-impl RecordKind {
-    /// String value of the enum field names used in the ProtoBuf definition.
-    ///
-    /// The values are not transformed in any way and thus are considered stable
-    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-    pub fn as_str_name(&self) -> &'static str {
-        match self {
-            Self::Unspecified => "RECORD_KIND_UNSPECIFIED",
-            Self::Proposal => "RECORD_KIND_PROPOSAL",
-            Self::Opinion => "RECORD_KIND_OPINION",
-            Self::Incident => "RECORD_KIND_INCIDENT",
-            Self::Evidence => "RECORD_KIND_EVIDENCE",
-            Self::Request => "RECORD_KIND_REQUEST",
-            Self::Grant => "RECORD_KIND_GRANT",
-            Self::Recall => "RECORD_KIND_RECALL",
-            Self::DelistingRequest => "RECORD_KIND_DELISTING_REQUEST",
-            Self::DelistingRefusal => "RECORD_KIND_DELISTING_REFUSAL",
-        }
-    }
-    /// Creates an enum from field names used in the ProtoBuf definition.
-    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-        match value {
-            "RECORD_KIND_UNSPECIFIED" => Some(Self::Unspecified),
-            "RECORD_KIND_PROPOSAL" => Some(Self::Proposal),
-            "RECORD_KIND_OPINION" => Some(Self::Opinion),
-            "RECORD_KIND_INCIDENT" => Some(Self::Incident),
-            "RECORD_KIND_EVIDENCE" => Some(Self::Evidence),
-            "RECORD_KIND_REQUEST" => Some(Self::Request),
-            "RECORD_KIND_GRANT" => Some(Self::Grant),
-            "RECORD_KIND_RECALL" => Some(Self::Recall),
-            "RECORD_KIND_DELISTING_REQUEST" => Some(Self::DelistingRequest),
-            "RECORD_KIND_DELISTING_REFUSAL" => Some(Self::DelistingRefusal),
-            _ => None,
-        }
-    }
-}
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
-#[repr(i32)]
-pub enum RecordState {
-    Unspecified = 0,
-    Draft = 1,
-    Shared = 2,
-    Tabled = 3,
-    Withdrawn = 4,
-    /// A partner's record that was released to this node.
-    Received = 5,
-    /// Everybody who has received it was asked to delete it.
-    Recalled = 6,
-}
-impl RecordState {
-    /// String value of the enum field names used in the ProtoBuf definition.
-    ///
-    /// The values are not transformed in any way and thus are considered stable
-    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
-    pub fn as_str_name(&self) -> &'static str {
-        match self {
-            Self::Unspecified => "RECORD_STATE_UNSPECIFIED",
-            Self::Draft => "RECORD_STATE_DRAFT",
-            Self::Shared => "RECORD_STATE_SHARED",
-            Self::Tabled => "RECORD_STATE_TABLED",
-            Self::Withdrawn => "RECORD_STATE_WITHDRAWN",
-            Self::Received => "RECORD_STATE_RECEIVED",
-            Self::Recalled => "RECORD_STATE_RECALLED",
-        }
-    }
-    /// Creates an enum from field names used in the ProtoBuf definition.
-    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
-        match value {
-            "RECORD_STATE_UNSPECIFIED" => Some(Self::Unspecified),
-            "RECORD_STATE_DRAFT" => Some(Self::Draft),
-            "RECORD_STATE_SHARED" => Some(Self::Shared),
-            "RECORD_STATE_TABLED" => Some(Self::Tabled),
-            "RECORD_STATE_WITHDRAWN" => Some(Self::Withdrawn),
-            "RECORD_STATE_RECEIVED" => Some(Self::Received),
-            "RECORD_STATE_RECALLED" => Some(Self::Recalled),
-            _ => None,
-        }
-    }
-}
-/// Generated client implementations.
-pub mod record_service_client {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    use tonic::codegen::http::Uri;
-    /// Records: proposals, opinions, incidents, evidence references, requests, grants and recalls, both this member's and those that partners
-    /// released to it. A record that does not exist and one that the caller may not see give the same answer. Operator port.
-    #[derive(Debug, Clone)]
-    pub struct RecordServiceClient<T> {
-        inner: tonic::client::Grpc<T>,
-    }
-    impl RecordServiceClient<tonic::transport::Channel> {
-        /// Attempt to create a new client by connecting to a given endpoint.
-        pub async fn connect<D>(dst: D) -> Result<Self, tonic::transport::Error>
-        where
-            D: TryInto<tonic::transport::Endpoint>,
-            D::Error: Into<StdError>,
-        {
-            let conn = tonic::transport::Endpoint::new(dst)?.connect().await?;
-            Ok(Self::new(conn))
-        }
-    }
-    impl<T> RecordServiceClient<T>
-    where
-        T: tonic::client::GrpcService<tonic::body::Body>,
-        T::Error: Into<StdError>,
-        T::ResponseBody: Body<Data = Bytes> + std::marker::Send + 'static,
-        <T::ResponseBody as Body>::Error: Into<StdError> + std::marker::Send,
-    {
-        pub fn new(inner: T) -> Self {
-            let inner = tonic::client::Grpc::new(inner);
-            Self { inner }
-        }
-        pub fn with_origin(inner: T, origin: Uri) -> Self {
-            let inner = tonic::client::Grpc::with_origin(inner, origin);
-            Self { inner }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> RecordServiceClient<InterceptedService<T, F>>
-        where
-            F: tonic::service::Interceptor,
-            T::ResponseBody: Default,
-            T: tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-                Response = http::Response<
-                    <T as tonic::client::GrpcService<tonic::body::Body>>::ResponseBody,
-                >,
-            >,
-            <T as tonic::codegen::Service<
-                http::Request<tonic::body::Body>,
-            >>::Error: Into<StdError> + std::marker::Send + std::marker::Sync,
-        {
-            RecordServiceClient::new(InterceptedService::new(inner, interceptor))
-        }
-        /// Compress requests with the given encoding.
-        ///
-        /// This requires the server to support it otherwise it might respond with an
-        /// error.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.send_compressed(encoding);
-            self
-        }
-        /// Enable decompressing responses.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.inner = self.inner.accept_compressed(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_decoding_message_size(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.inner = self.inner.max_encoding_message_size(limit);
-            self
-        }
-        /// Stores a draft. The same request_id with the same document gives the first answer again.
-        pub async fn create_record(
-            &mut self,
-            request: impl tonic::IntoRequest<super::CreateRecordRequest>,
-        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/CreateRecord",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "CreateRecord"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Replaces the document of one of this member's records, unless that is tabled, withdrawn or recalled. Custody events can only be added.
-        /// A shared record becomes a draft, and partners lose it.
-        pub async fn update_record(
-            &mut self,
-            request: impl tonic::IntoRequest<super::UpdateRecordRequest>,
-        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/UpdateRecord",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "UpdateRecord"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Adds a handover to one of this member's evidence references. If that is shared, it waits for another person, and the shares stay.
-        pub async fn add_custody_event(
-            &mut self,
-            request: impl tonic::IntoRequest<super::AddCustodyEventRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::AddCustodyEventResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/AddCustodyEvent",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "AddCustodyEvent"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// One of this member's records, or as much of a partner's record as it released to this node.
-        pub async fn get_record(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GetRecordRequest>,
-        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/GetRecord",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "GetRecord"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// This member's records and those that partners released to it, the newest first.
-        pub async fn list_records(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListRecordsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListRecordsResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/ListRecords",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "ListRecords"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// This member's proposals with their documents, without assessments and sources, the newest first.
-        pub async fn list_drafts(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListDraftsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListDraftsResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/ListDrafts",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "ListDrafts"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// The same for a client that writes them to a file. The access log records it as an export.
-        pub async fn export_drafts(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ListDraftsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListDraftsResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/ExportDrafts",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "ExportDrafts"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Creates and replaces up to 1,000 of this member's proposals: all of them, or none if one is refused.
-        pub async fn save_drafts(
-            &mut self,
-            request: impl tonic::IntoRequest<super::SaveDraftsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::SaveDraftsResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/SaveDrafts",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "SaveDrafts"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
-        pub async fn preview_share(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ShareRecordsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::PreviewShareResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/PreviewShare",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "PreviewShare"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Asks to share records of this member with parties, all of them or none. Waits for another person.
-        pub async fn share_records(
-            &mut self,
-            request: impl tonic::IntoRequest<super::ShareRecordsRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/ShareRecords",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "ShareRecords"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Asks to give an opinion on a partner's proposal. Only that partner gets it. Waits for another person.
-        pub async fn give_opinion(
-            &mut self,
-            request: impl tonic::IntoRequest<super::GiveOpinionRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/GiveOpinion",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "GiveOpinion"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Asks to table one of this member's proposals: all members get its public part. Waits for another person.
-        pub async fn table_proposal(
-            &mut self,
-            request: impl tonic::IntoRequest<super::TableProposalRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status> {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/TableProposal",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "TableProposal"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-        /// Withdraws one of this member's records. For a tabled proposal this is a decision and waits for another person.
-        pub async fn withdraw_record(
-            &mut self,
-            request: impl tonic::IntoRequest<super::WithdrawRecordRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::WithdrawRecordResponse>,
-            tonic::Status,
-        > {
-            self.inner
-                .ready()
-                .await
-                .map_err(|e| {
-                    tonic::Status::unknown(
-                        format!("Service was not ready: {}", e.into()),
-                    )
-                })?;
-            let codec = crate::unary::Codec;
-            let path = http::uri::PathAndQuery::from_static(
-                "/comity.v1.RecordService/WithdrawRecord",
-            );
-            let mut req = request.into_request();
-            req.extensions_mut()
-                .insert(GrpcMethod::new("comity.v1.RecordService", "WithdrawRecord"));
-            crate::unary::answer(self.inner.unary(req.map(crate::unary::Outgoing::new), path, codec).await)
-        }
-    }
-}
-/// Generated server implementations.
-pub mod record_service_server {
-    #![allow(
-        unused_variables,
-        dead_code,
-        missing_docs,
-        clippy::wildcard_imports,
-        clippy::let_unit_value,
-    )]
-    use tonic::codegen::*;
-    /// Generated trait containing gRPC methods that should be implemented for use with RecordServiceServer.
-    #[async_trait]
-    pub trait RecordService: std::marker::Send + std::marker::Sync + 'static {
-        /// Stores a draft. The same request_id with the same document gives the first answer again.
-        async fn create_record(
-            &self,
-            request: tonic::Request<super::CreateRecordRequest>,
-        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
-        /// Replaces the document of one of this member's records, unless that is tabled, withdrawn or recalled. Custody events can only be added.
-        /// A shared record becomes a draft, and partners lose it.
-        async fn update_record(
-            &self,
-            request: tonic::Request<super::UpdateRecordRequest>,
-        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
-        /// Adds a handover to one of this member's evidence references. If that is shared, it waits for another person, and the shares stay.
-        async fn add_custody_event(
-            &self,
-            request: tonic::Request<super::AddCustodyEventRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::AddCustodyEventResponse>,
-            tonic::Status,
-        >;
-        /// One of this member's records, or as much of a partner's record as it released to this node.
-        async fn get_record(
-            &self,
-            request: tonic::Request<super::GetRecordRequest>,
-        ) -> std::result::Result<tonic::Response<super::Record>, tonic::Status>;
-        /// This member's records and those that partners released to it, the newest first.
-        async fn list_records(
-            &self,
-            request: tonic::Request<super::ListRecordsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListRecordsResponse>,
-            tonic::Status,
-        >;
-        /// This member's proposals with their documents, without assessments and sources, the newest first.
-        async fn list_drafts(
-            &self,
-            request: tonic::Request<super::ListDraftsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListDraftsResponse>,
-            tonic::Status,
-        >;
-        /// The same for a client that writes them to a file. The access log records it as an export.
-        async fn export_drafts(
-            &self,
-            request: tonic::Request<super::ListDraftsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::ListDraftsResponse>,
-            tonic::Status,
-        >;
-        /// Creates and replaces up to 1,000 of this member's proposals: all of them, or none if one is refused.
-        async fn save_drafts(
-            &self,
-            request: tonic::Request<super::SaveDraftsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::SaveDraftsResponse>,
-            tonic::Status,
-        >;
-        /// What each partner would see if records were shared in this way, by the policies in force. Changes nothing.
-        async fn preview_share(
-            &self,
-            request: tonic::Request<super::ShareRecordsRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::PreviewShareResponse>,
-            tonic::Status,
-        >;
-        /// Asks to share records of this member with parties, all of them or none. Waits for another person.
-        async fn share_records(
-            &self,
-            request: tonic::Request<super::ShareRecordsRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Asks to give an opinion on a partner's proposal. Only that partner gets it. Waits for another person.
-        async fn give_opinion(
-            &self,
-            request: tonic::Request<super::GiveOpinionRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Asks to table one of this member's proposals: all members get its public part. Waits for another person.
-        async fn table_proposal(
-            &self,
-            request: tonic::Request<super::TableProposalRequest>,
-        ) -> std::result::Result<tonic::Response<super::Approval>, tonic::Status>;
-        /// Withdraws one of this member's records. For a tabled proposal this is a decision and waits for another person.
-        async fn withdraw_record(
-            &self,
-            request: tonic::Request<super::WithdrawRecordRequest>,
-        ) -> std::result::Result<
-            tonic::Response<super::WithdrawRecordResponse>,
-            tonic::Status,
-        >;
-    }
-    /// Records: proposals, opinions, incidents, evidence references, requests, grants and recalls, both this member's and those that partners
-    /// released to it. A record that does not exist and one that the caller may not see give the same answer. Operator port.
-    #[derive(Debug)]
-    pub struct RecordServiceServer<T> {
-        inner: Arc<T>,
-        accept_compression_encodings: EnabledCompressionEncodings,
-        send_compression_encodings: EnabledCompressionEncodings,
-        max_decoding_message_size: Option<usize>,
-        max_encoding_message_size: Option<usize>,
-    }
-    impl<T> RecordServiceServer<T> {
-        pub fn new(inner: T) -> Self {
-            Self::from_arc(Arc::new(inner))
-        }
-        pub fn from_arc(inner: Arc<T>) -> Self {
-            Self {
-                inner,
-                accept_compression_encodings: Default::default(),
-                send_compression_encodings: Default::default(),
-                max_decoding_message_size: None,
-                max_encoding_message_size: None,
-            }
-        }
-        pub fn with_interceptor<F>(
-            inner: T,
-            interceptor: F,
-        ) -> InterceptedService<Self, F>
-        where
-            F: tonic::service::Interceptor,
-        {
-            InterceptedService::new(Self::new(inner), interceptor)
-        }
-        /// Enable decompressing requests with the given encoding.
-        #[must_use]
-        pub fn accept_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.accept_compression_encodings.enable(encoding);
-            self
-        }
-        /// Compress responses with the given encoding, if the client supports it.
-        #[must_use]
-        pub fn send_compressed(mut self, encoding: CompressionEncoding) -> Self {
-            self.send_compression_encodings.enable(encoding);
-            self
-        }
-        /// Limits the maximum size of a decoded message.
-        ///
-        /// Default: `4MB`
-        #[must_use]
-        pub fn max_decoding_message_size(mut self, limit: usize) -> Self {
-            self.max_decoding_message_size = Some(limit);
-            self
-        }
-        /// Limits the maximum size of an encoded message.
-        ///
-        /// Default: `usize::MAX`
-        #[must_use]
-        pub fn max_encoding_message_size(mut self, limit: usize) -> Self {
-            self.max_encoding_message_size = Some(limit);
-            self
-        }
-    }
-    impl<T, B> tonic::codegen::Service<http::Request<B>> for RecordServiceServer<T>
-    where
-        T: RecordService,
-        B: Body + std::marker::Send + 'static,
-        B::Error: Into<StdError> + std::marker::Send + 'static,
-    {
-        type Response = http::Response<tonic::body::Body>;
-        type Error = std::convert::Infallible;
-        type Future = BoxFuture<Self::Response, Self::Error>;
-        fn poll_ready(
-            &mut self,
-            _cx: &mut Context<'_>,
-        ) -> Poll<std::result::Result<(), Self::Error>> {
-            Poll::Ready(Ok(()))
-        }
-        fn call(&mut self, req: http::Request<B>) -> Self::Future {
-            match req.uri().path() {
-                "/comity.v1.RecordService/CreateRecord" => {
-                    #[allow(non_camel_case_types)]
-                    struct CreateRecordSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::CreateRecordRequest>
-                    for CreateRecordSvc<T> {
-                        type Response = super::Record;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::CreateRecordRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::create_record(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = CreateRecordSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/UpdateRecord" => {
-                    #[allow(non_camel_case_types)]
-                    struct UpdateRecordSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::UpdateRecordRequest>
-                    for UpdateRecordSvc<T> {
-                        type Response = super::Record;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::UpdateRecordRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::update_record(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = UpdateRecordSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/AddCustodyEvent" => {
-                    #[allow(non_camel_case_types)]
-                    struct AddCustodyEventSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::AddCustodyEventRequest>
-                    for AddCustodyEventSvc<T> {
-                        type Response = super::AddCustodyEventResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::AddCustodyEventRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::add_custody_event(&inner, request)
-                                    .await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = AddCustodyEventSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/GetRecord" => {
-                    #[allow(non_camel_case_types)]
-                    struct GetRecordSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::GetRecordRequest>
-                    for GetRecordSvc<T> {
-                        type Response = super::Record;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GetRecordRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::get_record(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GetRecordSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/ListRecords" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListRecordsSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::ListRecordsRequest>
-                    for ListRecordsSvc<T> {
-                        type Response = super::ListRecordsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListRecordsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::list_records(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListRecordsSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/ListDrafts" => {
-                    #[allow(non_camel_case_types)]
-                    struct ListDraftsSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::ListDraftsRequest>
-                    for ListDraftsSvc<T> {
-                        type Response = super::ListDraftsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListDraftsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::list_drafts(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ListDraftsSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/ExportDrafts" => {
-                    #[allow(non_camel_case_types)]
-                    struct ExportDraftsSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::ListDraftsRequest>
-                    for ExportDraftsSvc<T> {
-                        type Response = super::ListDraftsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ListDraftsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::export_drafts(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ExportDraftsSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/SaveDrafts" => {
-                    #[allow(non_camel_case_types)]
-                    struct SaveDraftsSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::SaveDraftsRequest>
-                    for SaveDraftsSvc<T> {
-                        type Response = super::SaveDraftsResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::SaveDraftsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::save_drafts(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = SaveDraftsSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/PreviewShare" => {
-                    #[allow(non_camel_case_types)]
-                    struct PreviewShareSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::ShareRecordsRequest>
-                    for PreviewShareSvc<T> {
-                        type Response = super::PreviewShareResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ShareRecordsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::preview_share(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = PreviewShareSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/ShareRecords" => {
-                    #[allow(non_camel_case_types)]
-                    struct ShareRecordsSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::ShareRecordsRequest>
-                    for ShareRecordsSvc<T> {
-                        type Response = super::Approval;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::ShareRecordsRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::share_records(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = ShareRecordsSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/GiveOpinion" => {
-                    #[allow(non_camel_case_types)]
-                    struct GiveOpinionSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::GiveOpinionRequest>
-                    for GiveOpinionSvc<T> {
-                        type Response = super::Approval;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::GiveOpinionRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::give_opinion(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = GiveOpinionSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/TableProposal" => {
-                    #[allow(non_camel_case_types)]
-                    struct TableProposalSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::TableProposalRequest>
-                    for TableProposalSvc<T> {
-                        type Response = super::Approval;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::TableProposalRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::table_proposal(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = TableProposalSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                "/comity.v1.RecordService/WithdrawRecord" => {
-                    #[allow(non_camel_case_types)]
-                    struct WithdrawRecordSvc<T: RecordService>(pub Arc<T>);
-                    impl<
-                        T: RecordService,
-                    > tonic::server::UnaryService<super::WithdrawRecordRequest>
-                    for WithdrawRecordSvc<T> {
-                        type Response = super::WithdrawRecordResponse;
-                        type Future = BoxFuture<
-                            tonic::Response<Self::Response>,
-                            tonic::Status,
-                        >;
-                        fn call(
-                            &mut self,
-                            request: tonic::Request<super::WithdrawRecordRequest>,
-                        ) -> Self::Future {
-                            let inner = Arc::clone(&self.0);
-                            let fut = async move {
-                                <T as RecordService>::withdraw_record(&inner, request).await
-                            };
-                            Box::pin(fut)
-                        }
-                    }
-                    let accept_compression_encodings = self.accept_compression_encodings;
-                    let send_compression_encodings = self.send_compression_encodings;
-                    let max_decoding_message_size = self.max_decoding_message_size;
-                    let max_encoding_message_size = self.max_encoding_message_size;
-                    let inner = self.inner.clone();
-                    let fut = async move {
-                        let method = WithdrawRecordSvc(inner);
-                        let codec = crate::unary::Codec;
-                        let mut grpc = tonic::server::Grpc::new(codec)
-                            .apply_compression_config(
-                                accept_compression_encodings,
-                                send_compression_encodings,
-                            )
-                            .apply_max_message_size_config(
-                                max_decoding_message_size,
-                                max_encoding_message_size,
-                            );
-                        let res = grpc.unary(crate::unary::Method::new(method), req).await;
-                        Ok(res)
-                    };
-                    Box::pin(fut)
-                }
-                _ => {
-                    Box::pin(async move {
-                        let mut response = http::Response::new(
-                            tonic::body::Body::default(),
-                        );
-                        let headers = response.headers_mut();
-                        headers
-                            .insert(
-                                tonic::Status::GRPC_STATUS,
-                                (tonic::Code::Unimplemented as i32).into(),
-                            );
-                        headers
-                            .insert(
-                                http::header::CONTENT_TYPE,
-                                tonic::metadata::GRPC_CONTENT_TYPE,
-                            );
-                        Ok(response)
-                    })
-                }
-            }
-        }
-    }
-    impl<T> Clone for RecordServiceServer<T> {
-        fn clone(&self) -> Self {
-            let inner = self.inner.clone();
-            Self {
-                inner,
-                accept_compression_encodings: self.accept_compression_encodings,
-                send_compression_encodings: self.send_compression_encodings,
-                max_decoding_message_size: self.max_decoding_message_size,
-                max_encoding_message_size: self.max_encoding_message_size,
-            }
-        }
-    }
-    /// Generated gRPC service name
-    pub const SERVICE_NAME: &str = "comity.v1.RecordService";
-    impl<T> tonic::server::NamedService for RecordServiceServer<T> {
         const NAME: &'static str = SERVICE_NAME;
     }
 }

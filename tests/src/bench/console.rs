@@ -1,9 +1,10 @@
-//! `console`: how long a person waits for a page of the console, compared with the same answers over gRPC, alternating in one run.
+//! `console`: how long a person waits for a page: of `comity console`, and of the node's own console, alone and with many others.
 //!
-//! `comity console` runs as its own process, as on an operator's machine. Its node is one of three, and their list was made by ballots. The
-//! gRPC calls are those that the console makes for the page, over one connection that stays open.
+//! `comity console` runs as its own process, as on an operator's machine. All members' nodes run on this machine, and their list is written
+//! into their databases before they start. The pages of the list alternate with the same answers over gRPC.
 
 mod answers;
+mod at_node;
 mod case;
 mod visitor;
 
@@ -18,17 +19,19 @@ use comity_testkit::{PATIENCE, wait_until};
 use self::case::Case;
 use self::visitor::SignedInBrowser;
 use super::list_commit::WARM_UP;
-use super::list_grow::grow;
+use super::list_grow::fixture;
 use super::measure::{Measurement, micros};
 use super::options::Options;
 use super::process::WatchedProcess;
 use super::report::{Row, note};
 use crate::Problem;
 use crate::commands::{Authors, commit};
-use crate::federation::{lay_out, plan};
+use crate::federation::{FORTY, lay_out, plan};
+use crate::node_console;
 use crate::seed::SeededRandom;
 
-const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
+/// For many nodes with a long list on one machine.
+const START_PATIENCE: Duration = Duration::from_secs(1_800);
 /// Open ballots, which the start page shows.
 const OPEN_BALLOTS: usize = 20;
 const STOP: Duration = Duration::from_secs(30);
@@ -41,6 +44,12 @@ pub(super) struct ConsoleOptions {
     /// How many entries the list has
     #[arg(long, value_name = "N", default_value_t = 10_000, value_parser = clap::value_parser!(u64).range(100..=200_000))]
     entries: u64,
+    /// How many members there are, each with a node on this machine
+    #[arg(long, value_name = "N", default_value_t = 40, value_parser = clap::value_parser!(u8).range(3..=40))]
+    members: u8,
+    /// How many people use the node's console at once
+    #[arg(long, value_name = "N", default_value_t = 50, value_parser = clap::value_parser!(u16).range(2..=500))]
+    people: u16,
 }
 
 pub(super) async fn run(options: &ConsoleOptions) -> Result<(Vec<Row>, Vec<String>), Problem> {
@@ -49,7 +58,9 @@ pub(super) async fn run(options: &ConsoleOptions) -> Result<(Vec<Row>, Vec<Strin
         Case::value_variants().iter().copied().filter(|it| case.is_none_or(|case| case == *it)).collect();
     let folder = tempfile::tempdir()?;
     // With default settings, as ministries would run it.
-    let plan = Plan { settings: String::new(), ..plan(&MEMBERS, "quorum(2/3)")? };
+    let members: Vec<&str> = FORTY.into_iter().take(options.members.into()).collect();
+    // Two votes list an entry.
+    let plan = Plan { settings: String::new(), ..plan(&members, &format!("quorum(2/{})", members.len()))? };
     let mut federation = lay_out(folder.path(), &plan, std::env::current_exe()?)?;
     let measured = Box::pin(measure(&mut federation, options, &cases)).await;
     federation.shut_down(STOP).await;
@@ -61,9 +72,9 @@ async fn measure(
     options: &ConsoleOptions,
     cases: &[Case],
 ) -> Result<(Vec<Row>, Vec<String>), Problem> {
-    federation.start(PATIENCE).await?;
-    note(&format!("console: {} entries are listed", options.entries));
-    grow(federation, options.entries).await?;
+    node_console::enable(federation.hosts.first().ok_or("no hosts")?, "")?;
+    fixture::write(federation, options.entries).await?;
+    federation.start(START_PATIENCE).await?;
     let (authors, mut random) = (Authors::of(federation)?, SeededRandom::fresh()?);
     for turn in 0..OPEN_BALLOTS {
         commit(federation, &authors.table(turn, &mut random).ok_or("no members")?).await?;
@@ -72,7 +83,7 @@ async fn measure(
     let host = federation.hosts.first().ok_or("no hosts")?;
     let (id, context) =
         ContextsFile::read(&federation.contexts())?.choose(Some(&host.context(Role::Operator, "desk-1")))?;
-    let calling = Calling { timeout: PATIENCE, stale_ok: false };
+    let calling = Calling { timeout: PATIENCE, stale_ok: false, long_calls_ok: false };
     let node = Box::pin(Node::connect(&context, calling, Freshness::default())).await?;
     wait_until("the open ballots", async || match answers::open_ballots(&node).await {
         Ok(open) => (open >= OPEN_BALLOTS).then_some(Ok(())),
@@ -80,24 +91,28 @@ async fn measure(
     })
     .await?;
 
+    let entry = answers::entries(&node, "").await?.first().ok_or("no entries")?.id.to_string();
+    let (people, length) = (at_node::people(host, options.people)?, Duration::from_secs(options.options.seconds));
     let visitor = SignedInBrowser::start(federation, &id).await?;
     let before = visitor.memory();
     let (mut rows, mut lines) = (Vec::new(), Vec::new());
     for case in cases {
         note(&format!("console: {}, for {} s", case.name(), options.options.seconds));
-        let path = case.path();
+        let path = case.path(&entry);
         let page = visitor.page(&path).await?;
         let assets = visitor.assets(&page).await?;
         lines.push(format!("{}: {} bytes, and {assets} bytes of assets", case.name(), page.len()));
         let (mut pages, mut calls) = (Vec::new(), Vec::new());
         let counts_from = Instant::now() + WARM_UP;
-        let until = counts_from + Duration::from_secs(options.options.seconds);
+        let until = counts_from + length;
         while Instant::now() < until {
             let begin = Instant::now();
             visitor.page(&path).await?;
             let page = begin.elapsed();
             let begin = Instant::now();
-            answers::to(&node, *case).await?;
+            if let Some(name) = case.searches_for() {
+                answers::entries(&node, name).await?;
+            }
             let answer = begin.elapsed();
             if begin >= counts_from {
                 pages.push(micros(page));
@@ -106,7 +121,12 @@ async fn measure(
         }
         let name = case.name().to_owned();
         rows.push(Measurement::one_by_one(pages).row("console", name.clone(), &[visitor.process()]));
-        rows.push(Measurement::one_by_one(calls).row("grpc", name, &WatchedProcess::nodes(federation)));
+        if case.searches_for().is_some() {
+            rows.push(Measurement::one_by_one(calls).row("grpc", name, &WatchedProcess::nodes(federation)));
+        }
+        for people in [people.get(..1).unwrap_or_default(), people.as_slice()] {
+            rows.push(at_node::measure(federation, people, case.name(), &path, length).await?);
+        }
     }
     let after = visitor.memory();
     lines.push(format!("the console's process: {before} before its first page, {after} at the end"));

@@ -5,7 +5,7 @@
 //!
 //! A very long history is not made in this way: `--fixture` writes it into the databases before the three nodes start.
 
-mod fixture;
+pub(super) mod fixture;
 
 use std::path::PathBuf;
 use std::sync::Arc;

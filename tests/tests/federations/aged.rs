@@ -67,6 +67,7 @@ fn has_all_entries(status: &Value) -> bool {
 async fn after_the_raise_a_newcomer_starts_from_a_cosigned_state_and_gets_all_commands() {
     /// Room in the second segment for the attestations and the ballot of the raise.
     const ROOM: u64 = 40;
+    let Some(_) = need(Need::Slow) else { return };
     let state_at = 2 * SEGMENT_COMMANDS;
     let setup = aged(state_at - ROOM, PATIENCE).await;
     let all_ready = |answer: &Value| answer["members"].as_array().unwrap().iter().all(|it| it["supports_rules"] == 3);

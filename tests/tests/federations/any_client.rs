@@ -89,6 +89,7 @@ async fn the_documented_call_with_grpcurl_lists_the_entries() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_documented_example_runs_unchanged() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(python) = need(Need::Python) else { return };
     let mut setup = Setup::laid_out(&["FR", "DE"], "quorum(1/2)");
     let dir = setup.federation.folder.display().to_string();

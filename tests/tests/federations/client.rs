@@ -16,7 +16,8 @@ fn context(setup: &Setup, member: &str) -> Context {
 }
 
 async fn connect(context: &Context) -> Result<Node, NotConnected> {
-    Node::connect(context, Calling { timeout: PATIENCE, stale_ok: false }, Freshness::default()).await
+    Node::connect(context, Calling { timeout: PATIENCE, stale_ok: false, long_calls_ok: false }, Freshness::default())
+        .await
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -204,6 +204,7 @@ fn record_of(format: &str, files: &str, words: &[&str]) -> String {
 /// the measures of Australia and Canada. The factory is only on the list of the United States.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_official_lists_show_what_the_present_list_misses() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(folder) = need(Need::Shared("data/lists")) else { return };
     let at = |file: &str| format!("{folder}/{file}");
     let us = ["ofac-csv", &at("us-ofac-sdn-2021-07")];

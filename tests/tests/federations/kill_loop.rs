@@ -8,7 +8,7 @@ use std::time::Duration;
 use crate::support::{PATIENCE, Setup};
 use comity_core::testing::tries;
 use comity_demo::federation::Federation;
-use comity_testkit::wait_until;
+use comity_testkit::{Need, need, wait_until};
 use comity_tests::agreement;
 use comity_tests::load::Load;
 use comity_tests::seed::{Seed, SeededRandom};
@@ -21,6 +21,7 @@ const PAUSE: Duration = Duration::from_millis(50);
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nothing_acknowledged_is_lost_when_nodes_are_killed() {
+    let Some(_) = need(Need::Slow) else { return };
     let kills = std::env::var("COMITY_KILLS").map_or(tries(KILLS) as usize, |n| n.parse().unwrap());
     let seed = Seed::take().unwrap();
     let mut random = seed.random("kills");

@@ -38,6 +38,7 @@ async fn held(data: &Path) -> (i64, i64) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_is_acknowledged_after_a_failed_sync_outlives_a_power_cut() {
+    let Some(_) = need(Need::Slow) else { return };
     if need(Need::Program("strace")).is_none() {
         return;
     }

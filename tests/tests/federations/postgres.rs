@@ -20,6 +20,7 @@ const READS: &str = r#"@id("reads") permit (principal, action, resource) when { 
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_on_postgres_shares_audits_and_comes_back_after_a_kill() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(url) = need(Need::Postgres) else { return };
     let options: PgConnectOptions = url.parse().unwrap();
     let name = format!("federation_{}", std::process::id());
@@ -73,6 +74,7 @@ async fn is_healthy(setup: &Setup, member: &str) -> bool {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_waits_for_its_server_and_a_server_restart_fails_no_request() {
+    let Some(_) = need(Need::Slow) else { return };
     if need(Need::Program("initdb")).is_none() {
         return;
     }
@@ -153,6 +155,7 @@ async fn a_pooler_works_with_sessions_and_other_modes_are_reported() {
 /// The pooler gives the clients of one database their own sessions, but not those of the other databases.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_keeps_its_records_through_a_pooler_with_sessions_and_refuses_one_without() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(url) = need(Need::PgBouncer) else { return };
     let mut shell = url.parse::<PgConnectOptions>().unwrap().connect().await.unwrap();
     sqlx::raw_sql("DROP SCHEMA public CASCADE; CREATE SCHEMA public").execute(&mut shell).await.unwrap();

@@ -4,6 +4,7 @@
 use crate::support::Setup;
 use comity_cli::Exit;
 use comity_core::Role;
+use comity_testkit::{Need, need};
 use serde_json::Value;
 
 /// Allows reading everything that France shares, up to secret, without its sources.
@@ -21,6 +22,7 @@ fn view<'a>(record: &'a Value, name: &str) -> Option<&'a Value> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn evidence_shows_what_its_reader_may_discover_and_nothing_of_its_source() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     policy(&setup, "FR", "DE", READS).await;
     let (shown, hidden) = (setup.draft("FR", &["DE"]).await, setup.draft("FR", &["DE"]).await);
@@ -217,7 +219,7 @@ async fn a_members_own_people_see_what_they_are_cleared_for() {
     setup.approved("FR", Role::Operator, &["proposal", "share", &secret, "--with", "DE"]).await;
     let de = setup.context("DE", Role::Operator);
     setup.runner.until("the proposal", &de, &["proposal", "show", &secret], |_| true).await;
-    let people = "default: {tier: official}\npeople:\n  desk-2: {tier: secret, compartments: [TIGER]}\n";
+    let people = "default: {tier: official}\npeople:\n  desk-2: {tier: secret}\n  desk-7: {tier: secret, compartments: [TIGER]}\n";
     for member in ["FR", "DE"] {
         let file = setup.file("people.yaml", people);
         setup.approved(member, Role::Policy, &["policy", "people", "--apply", &file]).await;

@@ -123,6 +123,7 @@ fn local_status_text(setup: &Setup, member: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let (fr, process) = (folder(&setup, "FR"), setup.federation.process_id(0));
     assert_eq!(shown(&setup, "FR").await, hash_of(&fr));
@@ -175,6 +176,7 @@ async fn a_certificate_is_loaded_while_the_node_runs_and_a_wrong_one_is_reported
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_whose_certificate_has_expired_answers_only_locally_until_it_is_renewed() {
+    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::laid_out(&MEMBERS, "quorum(2/3)");
     // A connection lasts until the certificate that it began with ends, or until its maximum age.
     for host in &setup.federation.hosts {
@@ -263,6 +265,7 @@ async fn a_policy_that_was_changed_by_hand_is_reported_and_the_approved_one_stay
 /// A recipient has no log. It learns whom to trust from the members' nodes, and from a list that it is given.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_recipient_loads_a_newer_roster_while_it_runs() {
+    let Some(_) = need(Need::Slow) else { return };
     let mut setup = Setup::start_with_recipients(&MEMBERS, &["OPCW"], "quorum(2/3)").await;
     setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let older = setup.export("FR", "older.json", &["--commands"]).await;

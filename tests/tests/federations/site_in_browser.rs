@@ -65,6 +65,7 @@ const ENDS_ON_THE_LEFT: &str = r#"(() => {
 
 #[test]
 fn pages_are_accessible_and_the_search_finds_names_in_any_script() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(axe) = need(Need::Axe).filter(|_| Browser::is_there()) else { return };
     let axe = fs::read_to_string(axe).unwrap();
     let folder = tempfile::tempdir().unwrap();

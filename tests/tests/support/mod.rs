@@ -44,6 +44,11 @@ pub fn distance_percent() -> u32 {
     std::env::var("COMITY_DISTANCE_PERCENT").map_or(100, |percent| percent.parse().unwrap())
 }
 
+/// Whether every node serves its console, and the tests of pages use that: `COMITY_TEST_CONSOLE=node`.
+pub fn is_console_at_nodes() -> bool {
+    std::env::var("COMITY_TEST_CONSOLE").is_ok_and(|served_by| served_by == "node")
+}
+
 /// The executable that can run as `comity` and as a node.
 pub fn program() -> PathBuf {
     PathBuf::from(env!("CARGO_BIN_EXE_comity-under-test"))
@@ -106,6 +111,9 @@ impl Setup {
     pub fn run_by(plan: &Plan, program: NodeProgram) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let federation = Federation::lay_out(folder.path(), plan, program).unwrap();
+        if is_console_at_nodes() {
+            federation.hosts.iter().for_each(|host| comity_tests::node_console::enable(host, "").unwrap());
+        }
         Self { runner: Runner::new(&federation.folder), federation, _folder: folder }
     }
 

@@ -1,6 +1,7 @@
 //! Which files the site has, and the bytes of each.
 
 use std::path::Path;
+use std::sync::LazyLock;
 
 use askama::Template;
 use comity_core::MemberId;
@@ -21,6 +22,9 @@ use crate::pieces::Pieces;
 /// The site's start page, outside the folders of the languages.
 const START: &str = "index.html";
 const ASSETS: &str = "assets";
+
+static STYLE: LazyLock<String> =
+    LazyLock::new(|| [comity_design::STYLE, include_str!("../../assets/site.css")].concat());
 
 /// A file of the site.
 pub(crate) struct SiteFile<'s> {
@@ -65,7 +69,7 @@ impl Site<'_> {
         let fixed = |name: &str, text| SiteFile { path: format!("{ASSETS}/{name}"), content: Content::Fixed(text) };
         let mut files = vec![
             SiteFile { path: START.to_owned(), content: Content::Start },
-            fixed("site.css", include_str!("../../assets/site.css")),
+            fixed("site.css", STYLE.as_str()),
             fixed("site.js", include_str!("../../assets/site.js")),
             fixed("search.js", include_str!("../../assets/search.js")),
             SiteFile { path: format!("{ASSETS}/position.css"), content: Content::ListTimeStyle },

@@ -5,6 +5,7 @@ use std::fs;
 use comity_core::list::Ground;
 use comity_core::testing::{Depth, Say, member};
 use comity_publish::{PublishError, publish};
+use comity_testkit::{Need, need};
 
 use crate::support::{Coalition, FILES_ALONE, contents, full, person, replayed};
 
@@ -35,12 +36,12 @@ fn measures_are_published_with_their_status() {
     let mut coalition = Coalition::new();
     let ada = coalition.list(&person("Ada"));
     coalition.attach("DE", &ada, "DE-1");
-    assert_eq!(coalition.publish(&dir).edition, Some(6));
+    assert_eq!(coalition.publish(&dir).edition, Some(7));
     coalition.attach_so("FR", &ada, "FR-1", |measure| measure.from = "2099-01-01".parse().unwrap());
     coalition.attach_so("FR", &ada, "FR-2", |measure| measure.until = Some("2026-11-02".parse().unwrap()));
     coalition.attach_so("CA", &ada, "CA-1", |measure| measure.imposes = vec!["asset_freez".parse().unwrap()]);
     let index = coalition.publish(&dir);
-    assert_eq!((index.edition, index.counts.measures), (Some(6), 1));
+    assert_eq!((index.edition, index.counts.measures), (Some(7), 1));
     assert_eq!(coalition.problem(&dir), None);
     assert_eq!(replayed(&dir, &index), full(&dir));
     let statuses: Vec<serde_json::Value> = full(&dir)
@@ -156,6 +157,7 @@ fn members_commands_are_not_published() {
 
 #[test]
 fn any_changed_byte_is_detected() {
+    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();

@@ -82,6 +82,7 @@ fn everything(kind: &str) -> Value {
 
 #[test]
 fn the_independent_verifier_accepts_only_unchanged_folders() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(python) = need(Need::Python) else { return };
     let home = tempfile::tempdir().unwrap();
     let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));

@@ -16,6 +16,7 @@ use crate::support::person;
 
 #[test]
 fn data_files_that_released_programs_write_are_proven() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(xz) = need(Need::Program("xz")) else { return };
     let mut coalition = hard_cases();
     let list_by_votes = Motion::ChangeRule { kind: BallotKind::List, rule: "quorum(2/3)".parse().unwrap() };
@@ -33,7 +34,7 @@ fn data_files_that_released_programs_write_are_proven() {
     coalition.delist(&bob, Ground::Death);
     coalition.delist(&wrong, Ground::MistakenIdentity);
 
-    for (release, edition) in [("b2f7a5d", 1), ("0f55eb7c", 5)] {
+    for (release, edition) in [("b2f7a5d", 1), ("0f55eb7c", 5), ("b081b2f0", 6)] {
         let Some(packed) = need(Need::Shared(&format!("released/{release}/bin/comity.xz"))) else { return };
         let home = tempfile::tempdir().unwrap();
         let home = home.path();

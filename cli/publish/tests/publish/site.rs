@@ -46,6 +46,7 @@ fn target(page: &str, link: &str) -> String {
 
 #[test]
 fn a_large_site_is_the_same_from_every_member_and_has_no_broken_links() {
+    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let (ours, theirs) = (home.path().join("ours"), home.path().join("theirs"));
     let coalition = large_list();
@@ -193,6 +194,7 @@ fn workbooks_have_translated_texts_real_dates_and_the_right_direction() {
 
 #[test]
 fn a_small_change_rewrites_few_pages() {
+    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -232,6 +234,7 @@ fn a_small_change_rewrites_few_pages() {
 #[test]
 fn incremental_and_full_publication_give_the_same_site() {
     const DAY_SECONDS: i64 = 24 * 3600;
+    let Some(_) = need(Need::Slow) else { return };
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let mut coalition = Coalition::new();
@@ -553,7 +556,7 @@ fn unknown_and_edited_files_are_detected_despite_a_bad_list_of_pages() {
         (dir.join("pages.sha256"), dir.join(format!("en/entry/{ada}.html")), dir.join("en/entry/note.html"));
     let replacing = How { replaces_edited: true, ..SITE };
     let said = fs::read_to_string(&names).unwrap();
-    let other_edition = said.replacen("edition 6", "edition 999", 1);
+    let other_edition = said.replacen("edition 7", "edition 999", 1);
     assert_ne!(other_edition, said);
     let damaged = said.replacen("  en/entry/", "  en entry/", 1);
     let edit = |path: &Path, text: &str| {

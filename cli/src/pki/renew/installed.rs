@@ -4,6 +4,7 @@ use std::path::Path;
 
 use comity_core::{MemberId, Role};
 use comity_identity::key_file::{ExistingFile, KeyFileError};
+use comity_identity::pki::CertificateInfo;
 use serde::Deserialize;
 
 use super::place::Place;
@@ -18,6 +19,7 @@ struct Config {
     member: MemberId,
     tls: Files,
     operator: Option<Operator>,
+    console: Option<Files>,
 }
 
 #[derive(Deserialize)]
@@ -54,8 +56,17 @@ pub(super) fn places(
         let message = format!("{}: the node of {}, not of {member}", path.display(), config.member);
         return if named.is_some() { Err(Failure::usage(message)) } else { Ok(Vec::new()) };
     }
-    let files = std::iter::once(config.tls).chain(config.operator.and_then(|operator| operator.dns));
+    let console = config.console.filter(|files| !is_of_other_authority(&file, files));
+    let files = std::iter::once(config.tls).chain(config.operator.and_then(|operator| operator.dns)).chain(console);
     Ok(files.map(|files| place(&file, &files)).collect())
+}
+
+/// The console's certificate can come from any authority that browsers trust. It then has no SPIFFE id, and is renewed there.
+fn is_of_other_authority(config: &ExistingFile, files: &Files) -> bool {
+    let path = config.path().parent().unwrap_or(Path::new("")).join(&files.certificate);
+    // The tools of such authorities often keep it behind a symbolic link, which is not followed here.
+    let pem = ExistingFile::open(&path).ok().and_then(|file| file.read().ok());
+    pem.and_then(|pem| CertificateInfo::from_pem(&pem)).is_none()
 }
 
 fn read(path: &Path) -> Result<(ExistingFile, Config), Failure> {

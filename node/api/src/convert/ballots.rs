@@ -1,7 +1,7 @@
 //! Ballots and the state of their silence procedure.
 
-use comity_app::BallotView;
-use comity_core::list::{BallotState, Choice, Clock, Equivocation, PlacedHold, Procedure, SilenceState};
+use comity_app::{BallotConsequences, BallotView};
+use comity_core::list::{BallotState, Choice, Clock, Consequence, Equivocation, PlacedHold, Procedure, SilenceState};
 use comity_core::rule::Rule;
 use comity_core::{FieldProblem, MemberId};
 use comity_proto::v1;
@@ -88,7 +88,21 @@ pub(crate) fn ballot(view: BallotView, whole: bool) -> v1::Ballot {
         waited_days: i32::try_from(b.waited_days()).unwrap_or(i32::MAX),
         days_left_out: b.days_left_out(),
         early_yes_missing: b.early_yes_missing().map_or(0, |missing| i32::try_from(missing).unwrap_or(i32::MAX)),
+        if_unanswered: Vec::new(),
+        answers: Vec::new(),
     }
+}
+
+pub(crate) fn with_consequences(ballot: v1::Ballot, found: &BallotConsequences) -> v1::Ballot {
+    let answers = found
+        .answers
+        .iter()
+        .map(|(answer, found)| v1::PossibleAnswer { answer: Some(code(answer)), consequences: consequences(found) });
+    v1::Ballot { if_unanswered: consequences(&found.if_unanswered), answers: answers.collect(), ..ballot }
+}
+
+pub(crate) fn consequences(found: &[Consequence]) -> Vec<v1::Consequence> {
+    found.iter().map(|it| v1::Consequence { code: Some(code(it)), message: it.to_string() }).collect()
 }
 
 fn silence(state: &SilenceState, electorate: &std::collections::BTreeSet<MemberId>) -> v1::Silence {

@@ -115,6 +115,7 @@ pub(crate) fn approval(view: ApprovalView, whole: bool, now: Timestamp) -> v1::A
         tabled: tabled.flatten(),
         act: Some(act),
         listed_already: Vec::new(),
+        consequences: Vec::new(),
         set: view.set.map(set),
         warnings: Some(v1::ApprovalWarnings {
             use_not_named: view.warnings.use_not_named,

@@ -155,13 +155,13 @@ pub(crate) fn record(view: RecordView, whole: bool) -> v1::Record {
 }
 
 pub(crate) fn delisting_request(view: DelistingView) -> v1::DelistingRequest {
-    let DelistingView { id, request, proposer, from, state } = view;
-    let (state, ballot, because) = match state {
-        DelistingState::NotSent => (v1::DelistingState::NotSent, String::new(), String::new()),
-        DelistingState::Waiting => (v1::DelistingState::Waiting, String::new(), String::new()),
-        DelistingState::Tabled(ballot) => (v1::DelistingState::Tabled, ballot.to_string(), String::new()),
-        DelistingState::Refused(because) => (v1::DelistingState::Refused, String::new(), because),
-        DelistingState::LeftList => (v1::DelistingState::LeftList, String::new(), String::new()),
+    let DelistingView { id, request, proposer, from, state, ballot, has_left_list } = view;
+    let (state, because) = match state {
+        DelistingState::NotSent => (v1::DelistingState::NotSent, String::new()),
+        DelistingState::Waiting => (v1::DelistingState::Waiting, String::new()),
+        DelistingState::Tabled => (v1::DelistingState::Tabled, String::new()),
+        DelistingState::Refused(because) => (v1::DelistingState::Refused, because),
+        DelistingState::LeftList => (v1::DelistingState::LeftList, String::new()),
     };
     v1::DelistingRequest {
         id: id.to_string(),
@@ -174,8 +174,9 @@ pub(crate) fn delisting_request(view: DelistingView) -> v1::DelistingRequest {
         note: request.note,
         from,
         state: state.into(),
-        ballot,
+        ballot: ballot.map(|ballot| ballot.to_string()).unwrap_or_default(),
         because,
+        has_left_list,
         banner: request.marking.to_string(),
     }
 }

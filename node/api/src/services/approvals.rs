@@ -96,8 +96,10 @@ impl v1::approval_service_server::ApprovalService for Approvals {
         let tabled =
             found.act.motion.as_ref().and_then(Motion::proposal).filter(|id| !found.action.records().contains(id));
         scope.touch_all(tabled.map(|proposal| Touched::record(proposal, None).by("public_part")));
+        let consequences = self.node.approvals.consequences(&found).await;
         let mut answer = convert::with_attention(convert::approval(found, true, now()), attention);
         answer.listed_already = already.into_iter().map(listed_already).collect();
+        answer.consequences = convert::consequences(&consequences);
         answer.etag = etag;
         answer.details = canonical::to_vec(&details);
         answer.obstacles = details.reaches.into_iter().map(obstacles).collect();

@@ -111,6 +111,13 @@ fn filter(asked: Option<v1::AccessRecordFilter>, scope: &AccessScope) -> Result<
 
 #[tonic::async_trait]
 impl v1::audit_service_server::AuditService for Audits {
+    async fn list_audited_titles(
+        &self,
+        request: Request<v1::ListTitlesRequest>,
+    ) -> Result<Response<v1::ListTitlesResponse>, Status> {
+        crate::services::titles::list(&self.node, request).await
+    }
+
     async fn list_access_records(
         &self,
         request: Request<v1::ListAccessRecordsRequest>,

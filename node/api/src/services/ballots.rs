@@ -39,6 +39,12 @@ fn whole_ballot(view: BallotView, scope: &AccessScope) -> Response<v1::Ballot> {
 }
 
 impl Ballots {
+    /// As [`whole_ballot`], with the consequences of each answer.
+    fn with_answers(&self, view: BallotView, scope: &AccessScope) -> Response<v1::Ballot> {
+        let consequences = self.node.ballots.consequences(&view.ballot);
+        whole_ballot(view, scope).map(|ballot| convert::with_consequences(ballot, &consequences))
+    }
+
     /// A page of ballots as `GetBallot` answers each. `next` is the leaf below which the next page begins.
     async fn with_texts(
         &self,
@@ -96,7 +102,17 @@ impl v1::ballot_service_server::BallotService for Ballots {
         if request.with_texts {
             return Ok(Response::new(self.with_texts(found, next, &scope).await?));
         }
-        let ballots: Vec<v1::Ballot> = found.into_iter().map(|view| convert::ballot(view, false)).collect();
+        let mut ballots = Vec::with_capacity(found.len());
+        for view in found {
+            if request.with_consequences {
+                let consequences = self.node.ballots.consequences_of_votes(&view.ballot);
+                ballots.push(convert::with_consequences(convert::ballot(view, false), &consequences));
+                // A page of 1,000 must not block the runtime.
+                tokio::task::yield_now().await;
+            } else {
+                ballots.push(convert::ballot(view, false));
+            }
+        }
         scope.touch_all(ballots.iter().map(|ballot| Touched::resource(&ballot.id)));
         let next_page_token = next.map(|last| last.to_string()).unwrap_or_default();
         Ok(Response::new(v1::ListBallotsResponse { ballots, next_page_token }))
@@ -106,7 +122,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         let (_, scope) = context(&request)?;
         let found = self.node.ballots.ballot_view(&request.into_inner().id).await;
         let found = found.map_err(|error| status::renamed(error, "ballot", "id"))?;
-        Ok(whole_ballot(found, &scope))
+        Ok(self.with_answers(found, &scope))
     }
 
     async fn cast_vote(&self, request: Request<v1::CastVoteRequest>) -> Result<Response<v1::Approval>, Status> {
@@ -152,7 +168,7 @@ impl v1::ballot_service_server::BallotService for Ballots {
         };
         let acknowledged = call.answer_once(acknowledge).await?;
         let found = self.node.ballots.ballot_view(&acknowledged.id).await.map_err(status::of)?;
-        Ok(whole_ballot(found, &scope))
+        Ok(self.with_answers(found, &scope))
     }
 
     async fn place_hold(&self, request: Request<v1::PlaceHoldRequest>) -> Result<Response<v1::Approval>, Status> {

@@ -1,6 +1,6 @@
 //! `ListService`.
 
-use comity_app::{EntryView, ListWatch};
+use comity_app::{EntriesAmong, EntryView, ListWatch};
 use comity_core::access::Touched;
 use comity_core::list::EntryId;
 use comity_core::same_subject::NameSearch;
@@ -17,6 +17,9 @@ use crate::repeated::Repeatable;
 use crate::services::chunks::{Answers, chunks, whole_within, within};
 use crate::services::service::service;
 use crate::status;
+
+/// The most entries that one request names.
+const IDS_MAX: usize = 1_000;
 
 service!(Lists);
 
@@ -71,10 +74,22 @@ impl v1::list_service_server::ListService for Lists {
         };
         // A filter for entries that left the list implies `all`.
         let all = request.all || matches!(request.status.as_str(), "delisted" | "merged");
-        let (list, by_name) = (&self.node.agreed_list, sought.as_ref());
+        if request.ids.len() > IDS_MAX {
+            return Err(status::field("ids", FieldProblem::TooMany { max: IDS_MAX }));
+        }
+        let among = &EntriesAmong {
+            listed: matches!(request.status.as_str(), "" | "listed"),
+            unlisted: all,
+            ids: request.ids.iter().map(|id| convert::parse::<EntryId>("ids", id)).collect::<Result<_, _>>()?,
+            with_own_measure: request.with_own_measure,
+        };
+        let is_narrow = among.with_own_measure || !among.ids.is_empty() || !among.listed;
+        let is_chosen = among.with_own_measure || !among.ids.is_empty();
+        let (list, by_name) = (&self.node.agreed_list, sought.as_ref().filter(|_| !is_chosen));
         let read = |after, count| async move {
             match by_name {
                 Some(search) => list.entries_by_name(search, after, all, count).await,
+                None if is_narrow => list.entries_among(among, after, count).await,
                 None => list.entries(after, all, count).await,
             }
         };

@@ -22,6 +22,13 @@ service!(Nodes);
 
 #[tonic::async_trait]
 impl v1::node_service_server::NodeService for Nodes {
+    async fn report_refused_page(
+        &self,
+        request: Request<v1::ReportRefusedPageRequest>,
+    ) -> Result<Response<v1::ReportRefusedPageResponse>, Status> {
+        crate::services::refused_pages::report(&self.node, request).await
+    }
+
     async fn get_node_status(
         &self,
         request: Request<v1::GetNodeStatusRequest>,

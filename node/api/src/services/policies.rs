@@ -294,6 +294,15 @@ impl v1::policy_service_server::PolicyService for Policies {
         Ok(Response::new(convert::approval(asked, true, now())))
     }
 
+    async fn get_display_names(
+        &self,
+        _: Request<v1::GetDisplayNamesRequest>,
+    ) -> Result<Response<v1::DisplayNames>, Status> {
+        let names = self.node.policies.display_names().into_iter();
+        let names = names.map(|(name, display_name)| v1::DisplayName { name, display_name }).collect();
+        Ok(Response::new(v1::DisplayNames { names }))
+    }
+
     async fn get_people(&self, request: Request<v1::GetPeopleRequest>) -> Result<Response<v1::Policy>, Status> {
         let (_, scope) = context(&request)?;
         scope.touch(Touched::resource("people"));
@@ -305,12 +314,23 @@ impl v1::policy_service_server::PolicyService for Policies {
         &self,
         request: Request<v1::ListPoliciesRequest>,
     ) -> Result<Response<v1::ListPoliciesResponse>, Status> {
-        let (_, scope) = context(&request)?;
-        let v1::ListPoliciesRequest { page_size, page_token } = request.into_inner();
+        let (caller, scope) = context(&request)?;
+        let v1::ListPoliciesRequest { page_size, page_token, with_texts, with_blocked } = request.into_inner();
+        let blocked = match with_blocked {
+            true => self.node.policies.blocked_answers(&caller.peer.id).await.map_err(status::of)?,
+            false => Vec::new(),
+        };
+        scope.touch_all(blocked.iter().map(|it| Touched::record(it.record, None)));
+        let blocked = blocked.into_iter().map(|it| v1::BlockedAnswer {
+            record: it.record.to_string(),
+            party: it.party.to_string(),
+            banner: it.banner,
+        });
+        let blocked = blocked.collect();
         let all = self.node.policies.policies().await.map_err(status::of)?;
         let (all, next_page_token) = page(all, (page_size, &page_token), |view| view.applied.party.to_string())?;
         scope.touch_all(all.iter().map(|p| Touched::resource(format!("policy/{}", p.applied.party))));
-        let policies = all.into_iter().map(|p| convert::policy(p, false)).collect();
-        Ok(Response::new(v1::ListPoliciesResponse { policies, next_page_token }))
+        let policies = all.into_iter().map(|p| convert::policy(p, with_texts)).collect();
+        Ok(Response::new(v1::ListPoliciesResponse { policies, next_page_token, blocked }))
     }
 }

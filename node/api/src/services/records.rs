@@ -187,6 +187,13 @@ impl v1::record_service_server::RecordService for Records {
         Ok(Response::new(v1::ListRecordsResponse { records, next_page_token: page.next }))
     }
 
+    async fn list_titles(
+        &self,
+        request: Request<v1::ListTitlesRequest>,
+    ) -> Result<Response<v1::ListTitlesResponse>, Status> {
+        crate::services::titles::list(&self.node, request).await
+    }
+
     async fn list_drafts(
         &self,
         request: Request<v1::ListDraftsRequest>,

@@ -4,9 +4,11 @@ use std::collections::BTreeMap;
 
 use super::{Listener, RPCS};
 
-/// The prefixes of the names of read-only calls.
-const READS: [&str; 12] =
-    ["Get", "List", "Watch", "Read", "Export", "Check", "Test", "Explain", "Simulate", "Preview", "Diff", "Invite"];
+/// The prefixes of the names of calls that write only to the access log.
+const READS: [&str; 13] = [
+    "Get", "List", "Watch", "Read", "Export", "Check", "Test", "Explain", "Simulate", "Preview", "Diff", "Invite",
+    "Report",
+];
 
 /// Messages with their fields.
 type Messages = BTreeMap<String, Vec<String>>;

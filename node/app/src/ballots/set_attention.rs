@@ -60,8 +60,8 @@ impl Ballots {
     }
 
     fn decides(&self, item: &SetItem) -> Option<Attention> {
-        let CommandAction::Vote { choice, command_id, .. } = &item.action else { return None };
-        let adopts = item.ballot.as_ref()?.decided_by(self.members.member(), *choice, *command_id)?;
+        let CommandAction::Vote { .. } = &item.action else { return None };
+        let adopts = self.consequences_of_command(&item.action).first()?.adopts_now()?;
         Some(if adopts { Attention::VoteAdopts } else { Attention::VoteRejects })
     }
 

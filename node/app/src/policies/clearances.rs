@@ -1,11 +1,13 @@
-//! The clearances of this member's people, and the checks against them.
+//! The table of this member's people, and the checks against it.
 
 use comity_core::clearance::{Clearance, People};
+use comity_core::reason::Reason;
 use comity_core::release::{Action as View, RecordHeader};
 use comity_core::{Marking, MemberId, Role, SpiffeId, Tier, Timestamp};
 use comity_policy::Held;
 use comity_store::records::StoredRecord;
 
+use crate::error::AppError;
 use crate::fresh;
 use crate::policies::Policies;
 
@@ -13,9 +15,33 @@ impl Policies {
     /// How far a person of this member is cleared.
     pub(crate) fn clearance(&self, person: &SpiffeId) -> Clearance {
         match self.people.load().as_ref() {
-            Some(people) => people.of(person).clone(),
+            Some(people) => people.of(person),
             None => People::before_any(self.members.roster_row().ceiling).default,
         }
+    }
+
+    /// The names of the people who have a display name, each with it.
+    pub fn display_names(&self) -> Vec<(String, String)> {
+        let people = self.people.load_full();
+        let rows = people.iter().flat_map(|table| &table.people);
+        rows.filter_map(|(name, row)| Some((name.clone(), row.display_name.clone()?))).collect()
+    }
+
+    /// Whether this is an auditor who may see the titles of records.
+    pub fn audits_titles(&self, person: &SpiffeId) -> bool {
+        let people = self.people.load_full();
+        person.role() == Role::Auditor && people.iter().any(|table| table.row(person.name()).sees_titles)
+    }
+
+    /// INVARIANT: nobody approves a table that extends their own rights.
+    pub(crate) fn ensure_not_own_rights(&self, approver: &SpiffeId, document: &str) -> Result<(), AppError> {
+        let in_force = self.people.load_full().as_ref().clone();
+        let before = in_force.unwrap_or_else(|| People::before_any(self.members.roster_row().ceiling));
+        if !People::from_json(document.as_bytes())?.gives_more_to(approver.name(), &before) {
+            return Ok(());
+        }
+        let problem = "it would extend your own rights: another approver must approve it".to_owned();
+        Err(AppError::Forbidden { reason: Reason::OwnRights, problem })
     }
 
     /// Up to which tier a person of this member is cleared.

@@ -65,6 +65,10 @@ pub struct DelistingView {
     /// The petitioner; empty at other members, and if none was named.
     pub from: String,
     pub state: DelistingState,
+    /// The latest ballot on the delisting since the request was received, unless it was withdrawn.
+    pub ballot: Option<BallotId>,
+    /// Whether the entry has left the list, by that ballot or in another way.
+    pub has_left_list: bool,
 }
 
 /// The status of a request for delisting.
@@ -72,11 +76,11 @@ pub struct DelistingView {
 pub enum DelistingState {
     /// The proposer does not see it: nobody has approved it yet, no policy allows it, or the proposer's node cannot read it.
     NotSent,
-    /// The proposer has not answered.
+    /// The proposer has not answered. A rejected ballot is no answer, because the petitioner is owed a reason.
     Waiting,
-    /// The delisting is or was on a ballot.
-    Tabled(BallotId),
-    /// The entry is not on the list any more.
+    /// A ballot on the delisting is open, or was adopted.
+    Tabled,
+    /// The entry has left the list in another way.
     LeftList,
     /// The proposer keeps the entry, for this reason.
     Refused(String),
@@ -288,8 +292,9 @@ impl Records {
             let Some((_, proposer, is_listed)) = entry.filter(|(proposal, ..)| *proposal == request.about) else {
                 continue;
             };
-            let state = if let Some(ballot) = self.delisting_ballot(request) {
-                DelistingState::Tabled(ballot)
+            let ballot = self.delisting_ballot(request);
+            let state = if ballot.is_some_and(|(_, is_rejected)| !is_rejected) {
+                DelistingState::Tabled
             } else if !is_listed {
                 DelistingState::LeftList
             } else if let Some(because) = refusals.get(&(found.id, request.about)) {
@@ -300,7 +305,15 @@ impl Records {
                 DelistingState::Waiting
             };
             let from = wrote.remove(&found.id.to_string()).unwrap_or_default();
-            views.push(DelistingView { id: found.id, request: request.clone(), proposer, from, state });
+            views.push(DelistingView {
+                id: found.id,
+                request: request.clone(),
+                proposer,
+                from,
+                state,
+                ballot: ballot.map(|(id, _)| id),
+                has_left_list: !is_listed,
+            });
         }
         views.sort_by_key(|view| (view.request.due, view.id));
         Ok(views)
@@ -314,8 +327,8 @@ impl Records {
         Ok(requests.map(|it| (it.id, it.request.due_time())).collect())
     }
 
-    /// The ballot on an entry's delisting that was tabled after the request and not withdrawn.
-    fn delisting_ballot(&self, request: &DelistingRequest) -> Option<BallotId> {
+    /// The ballot on an entry's delisting that was tabled after the request and not withdrawn, and whether it was rejected.
+    fn delisting_ballot(&self, request: &DelistingRequest) -> Option<(BallotId, bool)> {
         let asked = request.received.to_zoned_datetime(jiff::tz::TimeZone::UTC).ok()?.timestamp();
         self.consensus.read(|list| {
             let since = list.ballots().rev().take_while(|ballot| ballot.tabled_at.to_jiff() >= asked);
@@ -323,7 +336,7 @@ impl Records {
                 matches!(&ballot.motion, Motion::Delist { entry, .. } if *entry == request.entry)
                     && ballot.state != BallotState::Withdrawn
             });
-            found.next().map(|ballot| ballot.id)
+            found.next().map(|ballot| (ballot.id, matches!(ballot.state, BallotState::Rejected(_))))
         })
     }
 

@@ -139,7 +139,7 @@ fn authority(materials: &Materials) -> Option<Finding> {
 }
 
 /// The days that are left, if they are few.
-fn warned_days(until: comity_core::Timestamp) -> Option<String> {
+pub(super) fn warned_days(until: comity_core::Timestamp) -> Option<String> {
     let left_s = until.as_seconds() - now().as_seconds();
     WARNED_DAYS.iter().any(|days| left_s <= i64::from(*days) * DAY_S).then(|| counted(left_s.max(0) / DAY_S, "day"))
 }

@@ -100,6 +100,11 @@ fn files(installation: &Installation<'_>) -> (Vec<PathBuf>, Vec<PathBuf>) {
         public.push(dns.certificate.clone());
         private.push(dns.key.clone());
     }
+    if let Some(console) = &config.console {
+        public.push(console.certificate.clone());
+        public.extend(console.emblem.clone());
+        private.push(console.key.clone());
+    }
     if let Some(tls) = config.metrics.as_ref().and_then(|metrics| metrics.tls.as_ref()) {
         public.extend([tls.certificate.clone(), tls.client_ca.clone()]);
         private.push(tls.key.clone());

@@ -46,6 +46,7 @@ impl Rules<'_> {
         }
         let own = [
             ("people", Some(&config.operator.listen)),
+            ("browsers", config.console.as_ref().map(|console| &console.listen)),
             ("monitoring", config.metrics.as_ref().map(|metrics| &metrics.listen)),
         ];
         for (who, address) in own {

@@ -89,6 +89,9 @@ pub(super) fn first_steps(layout: &Layout, config: &Config, folder: &Path, needs
         steps.push(format!("  comity --config {} approve yes APPROVAL", contexts("desk-2")));
     }
     steps.push(format!("give each person their folder in {}", folder.join("people").display()));
+    steps.push(
+        "to let them work in a browser with nothing to install, add [console]: see docs/console-server.md".to_owned(),
+    );
     steps.push("take the keys folder off this machine, and keep a second copy of it".to_owned());
     steps.push(
         "`comity-node firewall` prints the rules that the node needs, and `comity-node doctor` checks everything"

@@ -18,6 +18,7 @@ use serde::{Serialize, Serializer};
 use serde_json::Value;
 
 pub use self::counts::ApprovalSet;
+use crate::answer::consequences::Consequences;
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -93,6 +94,9 @@ pub struct Approval {
     /// What author and approver should know while it is pending. Not in lists.
     #[serde(skip)]
     pub warnings: Vec<ApprovalWarning>,
+    /// What the rules would do now with its answer or motion. Only while it is pending, and only after [`Self::get`].
+    #[serde(skip_serializing_if = "Consequences::is_empty")]
+    pub consequences: Consequences,
     #[serde(skip)]
     to_sign: Option<v1::SignedCommand>,
     #[serde(skip)]
@@ -221,6 +225,7 @@ impl TryFrom<v1::Approval> for Approval {
             etag: approval.etag,
             listed_already: approval.listed_already.into_iter().map(TryInto::try_into).collect::<Result<_, _>>()?,
             warnings: read_warnings(&approval.warnings.unwrap_or_default())?,
+            consequences: Consequences::read(approval.consequences),
             to_sign: approval.to_sign,
             tabled: approval.tabled,
             kind_name: approval.kind,

@@ -2,11 +2,12 @@
 
 mod calls;
 mod next;
+mod next_field;
 mod outcome;
 #[cfg(test)]
 mod tests;
 
-use comity_core::list::{BallotId, BallotOutcome, Choice, CommandId, EntryId};
+use comity_core::list::{BallotAnswer, BallotId, BallotOutcome, Choice, CommandId, EntryId};
 use comity_core::tabled_together::Tabling;
 use comity_core::{MemberId, RecordId, canonical};
 use comity_proto::v1;
@@ -14,6 +15,8 @@ use jiff::Timestamp;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
+pub use self::next::Next;
+use crate::answer::consequences::{Consequences, serialize_answers};
 use crate::coded::Coded;
 use crate::connection::Node;
 use crate::refusal::CallError;
@@ -82,6 +85,12 @@ pub struct Ballot {
     /// The text. Not in lists, and missing if it was erased.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub public_part: Option<Value>,
+    /// What happens if no member does anything more. Empty for a closed ballot, in most lists, and from older nodes.
+    #[serde(skip_serializing_if = "Consequences::is_empty")]
+    pub if_unanswered: Consequences,
+    /// The answers that the rules accept from this member now. They come with `if_unanswered`.
+    #[serde(skip_serializing_if = "Vec::is_empty", serialize_with = "serialize_answers")]
+    pub answers: Vec<(BallotAnswer, Consequences)>,
     #[serde(skip)]
     tabled: Option<v1::Tabled>,
 }
@@ -214,6 +223,12 @@ pub enum WrongBallot {
 }
 
 impl Ballot {
+    /// The proposal whose title can name it, if its own text was erased because it was not adopted.
+    pub fn proposal_with_name(&self) -> Option<RecordId> {
+        let is_erased = matches!(self.state, BallotState::Rejected | BallotState::Withdrawn);
+        self.proposal.filter(|_| is_erased && self.subject.is_empty())
+    }
+
     pub(crate) fn read(wire: v1::Ballot) -> Result<Self, CallError> {
         let state = BallotState::from(wire.state());
         let has_code = wire.outcome_code.is_some();
@@ -245,6 +260,8 @@ impl Ballot {
             subject: wire.subject,
             motion_json: embedded(&wire.motion_json),
             public_part: embedded(&wire.public_part),
+            if_unanswered: Consequences::read(wire.if_unanswered),
+            answers: Consequences::of_answers(wire.answers),
             tabled: wire.tabled,
         };
         ballot.next = ballot.next_in_english();
@@ -271,6 +288,11 @@ impl Ballot {
     pub fn tabling(&self) -> Option<Tabling> {
         let at = comity_core::Timestamp::from_jiff(self.table_time?);
         Some(Tabling { proposer: self.proposer, kind: self.kind.as_str().parse().ok()?, at })
+    }
+
+    /// What the rules would do with this answer now. `None` if they refuse it, or the node has not computed it.
+    pub fn consequences_of(&self, answer: BallotAnswer) -> Option<&Consequences> {
+        self.answers.iter().find(|(possible, _)| *possible == answer).map(|(_, consequences)| consequences)
     }
 
     pub fn is_open(&self) -> bool {

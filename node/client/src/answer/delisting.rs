@@ -1,5 +1,6 @@
 //! Requests for delisting.
 
+use comity_core::document::Document;
 use comity_core::list::{BallotId, EntryId};
 use comity_core::{MemberId, RecordId};
 use comity_proto::v1;
@@ -8,6 +9,7 @@ use jiff::civil::Date;
 use serde::Serialize;
 
 use super::approval::Approval;
+use super::entry::Entry;
 use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
@@ -34,6 +36,8 @@ pub struct DelistingRequest {
     /// The writer of the request. Only the member that registered it has this.
     pub from: String,
     pub state: DelistingState,
+    /// By its ballot or in another way. False from nodes before 0.4.0.
+    pub has_left_list: bool,
     /// The ballot on the delisting.
     #[serde(serialize_with = "crate::wire::or_empty")]
     pub ballot: Option<BallotId>,
@@ -48,12 +52,12 @@ states! {
     pub enum DelistingState from v1::DelistingState {
         /// The proposer does not see it: nobody has approved it yet, no policy allows it, or the proposer's node cannot read it.
         NotSent = "not_sent",
-        /// The proposer has to answer.
+        /// The proposer has to answer, also after a ballot on the delisting was rejected.
         Waiting = "waiting",
-        /// The delisting was tabled.
+        /// A ballot on the delisting is open, or was adopted.
         Tabled = "tabled",
         Refused = "refused",
-        /// The entry is no longer listed, for another reason than this request.
+        /// The entry has left the list in another way.
         LeftList = "left_list",
     }
 }
@@ -72,6 +76,24 @@ pub struct NewDelistingRequest {
 }
 
 impl DelistingRequest {
+    /// The request that an approval would refuse, and the name in its entry. `None` for any other approval.
+    ///
+    /// It is not in the approval's details, which must not change while it waits.
+    pub async fn refused_by(node: &Node, approval: &Approval) -> Result<Option<(Self, String)>, CallError> {
+        let mut documents =
+            approval.details.iter().flat_map(|details| &details.records).filter_map(|it| it.own_document());
+        let Some(id) =
+            documents.find_map(|it| if let Document::DelistingRefusal(it) = it { Some(it.request) } else { None })
+        else {
+            return Ok(None);
+        };
+        let Some(request) = Self::all(node).await?.into_iter().find(|request| request.id == id) else {
+            return Ok(None);
+        };
+        let name = Entry::get(node, &request.entry).await?.subject;
+        Ok(Some((request, name)))
+    }
+
     /// The requests that this member registered or has to answer, the earliest deadline first.
     pub async fn all(node: &Node) -> Result<Vec<Self>, CallError> {
         let pages = collect(usize::MAX, |_, page_token| async move {
@@ -112,6 +134,7 @@ impl DelistingRequest {
             due: parse("due", &request.due)?,
             due_time: instant(request.due_time.as_ref()),
             state: request.state().into(),
+            has_left_list: request.has_left_list,
             ballot: parse_optional("ballot", &request.ballot)?,
             note: request.note,
             from: request.from,

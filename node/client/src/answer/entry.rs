@@ -11,10 +11,13 @@ use serde_json::Value;
 
 use super::approval::Approval;
 use super::measure::Measure;
-use crate::connection::Node;
+use crate::connection::{Node, local_read};
 use crate::pages::{collect, full_page};
 use crate::refusal::CallError;
 use crate::wire::{embedded, instant, or_empty, parse, parse_all, parse_optional, states};
+
+/// The most entries that one request names.
+const IDS_MAX: usize = 1_000;
 
 /// All times are in list time.
 #[derive(Debug, Clone, Serialize)]
@@ -101,6 +104,33 @@ impl Entry {
         full_page(size, token, |size, token| list_entries(node, filter, size, token)).await
     }
 
+    /// Those of these entries that exist, whatever their status, without their texts. They are read from the node's own copy.
+    pub async fn several(node: &Node, ids: &[EntryId]) -> Result<Vec<Self>, CallError> {
+        let mut found = Vec::new();
+        for some in ids.chunks(IDS_MAX) {
+            let ids = some.iter().map(ToString::to_string).collect();
+            let entries = all_of(node, v1::ListEntriesRequest { all: true, ids, ..Default::default() }).await?;
+            // A released node sends all entries.
+            found.extend(entries.into_iter().filter(|entry| some.contains(&entry.id)));
+        }
+        Ok(found)
+    }
+
+    /// The delisted entries on which this member has a measure that is not over. They are read from the node's own copy.
+    pub async fn delisted_with_own_measure(node: &Node) -> Result<Vec<Self>, CallError> {
+        let status = EntryStatus::Delisted.as_str().to_owned();
+        let request = v1::ListEntriesRequest { status, with_own_measure: true, ..Default::default() };
+        let mut entries = all_of(node, request).await?;
+        // A released node sends more.
+        entries.retain(|it| it.status == EntryStatus::Delisted && it.measures_of(node.member()).next().is_some());
+        Ok(entries)
+    }
+
+    /// The measures of a member that it can still end.
+    pub fn measures_of(&self, member: MemberId) -> impl Iterator<Item = &Measure> {
+        self.measures.iter().filter(move |it| it.member == member && it.ended.is_none() && !it.status.is_over())
+    }
+
     /// Requests approval for recording that this member has reviewed an entry and keeps it.
     pub async fn review(node: &Node, id: &EntryId) -> Result<Approval, CallError> {
         let request = v1::ReviewEntryRequest { entry: id.to_string(), request_id: node.request_id() };
@@ -150,6 +180,17 @@ impl Entry {
     }
 }
 
+async fn all_of(node: &Node, request: v1::ListEntriesRequest) -> Result<Vec<Entry>, CallError> {
+    let pages = collect(usize::MAX, |page_size, page_token| {
+        let request = v1::ListEntriesRequest { page_size, page_token, ..request.clone() };
+        async move {
+            let page = node.list().list_entries(local_read(request)).await?.into_inner();
+            Ok((page.entries, page.next_page_token))
+        }
+    });
+    pages.await?.0.into_iter().map(Entry::read).collect()
+}
+
 async fn list_entries(
     node: &Node,
     filter: &EntryFilter,
@@ -157,7 +198,14 @@ async fn list_entries(
     page_token: String,
 ) -> Result<(Vec<Entry>, String), CallError> {
     let status = filter.status.map_or("", EntryStatus::as_str).to_owned();
-    let request = v1::ListEntriesRequest { page_size, page_token, all: filter.all, name: filter.name.clone(), status };
+    let request = v1::ListEntriesRequest {
+        page_size,
+        page_token,
+        all: filter.all,
+        name: filter.name.clone(),
+        status,
+        ..Default::default()
+    };
     let page = node.list().list_entries(request).await?.into_inner();
     Ok((page.entries.into_iter().map(Entry::read).collect::<Result<_, _>>()?, page.next_page_token))
 }

@@ -1,7 +1,7 @@
 //! The policy for a partner, and whether a new one is valid.
 
 use comity_core::clearance::People;
-use comity_core::{MemberId, SpiffeId, Violations, canonical};
+use comity_core::{MemberId, RecordId, SpiffeId, Violations, canonical};
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
@@ -11,6 +11,30 @@ use crate::connection::Node;
 use crate::pages::collect;
 use crate::refusal::CallError;
 use crate::wire::{instant, parse, text_or_empty};
+
+/// So many texts fit into one message.
+const TEXTS_PER_PAGE: i32 = 20;
+
+/// An approved answer or request that has never reached its partner, because no policy allows it.
+#[derive(Debug, Clone)]
+pub struct BlockedAnswer {
+    pub record: RecordId,
+    pub party: MemberId,
+    /// The marking, in one line.
+    pub banner: String,
+}
+
+impl BlockedAnswer {
+    /// A released node reports none.
+    pub async fn all(node: &Node) -> Result<Vec<Self>, CallError> {
+        let request = v1::ListPoliciesRequest { page_size: 1, with_blocked: true, ..Default::default() };
+        let blocked = node.policies().list_policies(request).await?.into_inner().blocked;
+        let read = |it: v1::BlockedAnswer| {
+            Ok(Self { record: parse("record", &it.record)?, party: parse("party", &it.party)?, banner: it.banner })
+        };
+        blocked.into_iter().map(read).collect()
+    }
+}
 
 #[derive(Debug, Clone, Serialize)]
 pub struct Policy {
@@ -38,9 +62,24 @@ impl Policy {
 
     /// The policy of each partner that has one.
     pub async fn in_force(node: &Node) -> Result<Vec<Self>, CallError> {
+        Self::list(node, false).await
+    }
+
+    /// As [`Self::in_force`], with their texts.
+    pub async fn in_force_with_texts(node: &Node) -> Result<Vec<Self>, CallError> {
+        let mut policies = Self::list(node, true).await?;
+        // A released node sends no texts in a list.
+        for policy in policies.iter_mut().filter(|policy| policy.text.is_empty()) {
+            *policy = Self::get(node, policy.party, 0).await?;
+        }
+        Ok(policies)
+    }
+
+    async fn list(node: &Node, with_texts: bool) -> Result<Vec<Self>, CallError> {
         let pages = collect(usize::MAX, |page_size, page_token| async move {
-            let page =
-                node.policies().list_policies(v1::ListPoliciesRequest { page_size, page_token }).await?.into_inner();
+            let page_size = if with_texts { TEXTS_PER_PAGE } else { page_size };
+            let request = v1::ListPoliciesRequest { page_size, page_token, with_texts, with_blocked: false };
+            let page = node.policies().list_policies(request).await?.into_inner();
             Ok((page.policies, page.next_page_token))
         });
         pages.await?.0.into_iter().map(Self::read).collect()

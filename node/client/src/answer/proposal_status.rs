@@ -72,6 +72,11 @@ impl ProposalStatus {
         Ok(records.iter().map(|record| Self::derive(record, search.found.get(&record.id))).collect())
     }
 
+    /// The status by the ballots of its case, which begin with the oldest.
+    pub fn among(record: &Record, ballots: &[Ballot]) -> Self {
+        Self::derive(record, ballots.iter().rev().find(|ballot| ballot.proposal == Some(record.id)))
+    }
+
     fn derive(record: &Record, latest: Option<&Ballot>) -> Self {
         match (record.state, latest) {
             (RecordState::Draft, _) => Self::Draft,

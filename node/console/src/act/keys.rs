@@ -9,7 +9,7 @@ use crate::texts::{fill, texts};
 
 texts! { struct Words {
     rotate: "From now on: {}", "Désormais : {}";
-    replace_node: "Replace the lost node of {} by its node {}: {}", "Remplacer le nœud perdu de cet État ({}) par son nœud {} : {}";
+    replace_node: "Replace the lost node {} with its node {}: {}", "Remplacer le nœud perdu {} par son nœud {} : {}";
     decision_key: "decision key {}", "clé de décision {}";
     node_key: "node key {}", "clé de nœud {}";
     authority: "certificate authority {}", "autorité de certification {}";
@@ -21,7 +21,7 @@ texts! { struct Words {
     enrol: "Enrol {} as {} with key {}", "Enregistrer {} comme {} avec la clé {}";
     revoke_person: "Revoke the personal key {}", "Révoquer la clé personnelle {}";
     require: "Require two people’s signatures from now on", "Exiger désormais la signature de deux personnes";
-    do_not_require: "No longer require people’s signatures", "Ne plus exiger de signatures personnelles";
+    do_not_require: "Stop requiring personal signatures", "Ne plus exiger de signatures personnelles";
 } }
 
 impl Language {
@@ -52,7 +52,7 @@ impl Language {
                 let [decision, node] =
                     [new.decision_key, Some(new.node_key)].map(|key| key.map(|key| KeyId::of(&key.0)));
                 let keys = keys(decision, node, &new.roots_pem, new.endpoint.as_ref().map(ToString::to_string));
-                fill(words.replace_node, &[self.member(new.member.as_str()), &new.incarnation.to_string(), &keys])
+                fill(words.replace_node, &[&self.of_state(new.member.as_str()), &new.incarnation.to_string(), &keys])
             }
             Command::RevokeKeys(revoke) => match (revoke.decision, revoke.node) {
                 (true, true) => words.revoke_both.to_owned(),

@@ -1,15 +1,17 @@
 //! Requests that need the approval of a second person.
 
 mod about;
-mod attention;
+pub(super) mod attention;
 mod consequence;
 mod content;
 mod decide;
 mod decision;
 mod documents;
+mod endings;
 mod items;
 pub(super) mod outcome;
 mod policies;
+mod recall;
 mod set;
 mod set_decision;
 mod show;
@@ -24,16 +26,16 @@ use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
 use comity_core::Role;
 use comity_core::list::BallotId;
 use comity_core::rpc::Rpc;
-use futures::future::join_all;
 use jiff::Timestamp;
 
 use self::status::state;
 use self::words::Words;
 use super::ballots::open::open_ballots;
 use super::subject::{Subject, Task};
+use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, NextPage, Table};
+use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::visit::Visit;
 
@@ -65,7 +67,10 @@ const PAGES: &[Page] = &[
 
 /// How many the start page shows. A list has the others.
 const TASKS_MAX: usize = 200;
-const PAGE_SIZE: usize = 50;
+/// How many the list reads at once. It sorts and filters those.
+const PAGE_SIZE: usize = 400;
+/// The name after `?` of the position where older approvals begin.
+const OLDER: &str = "older";
 
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     if visit.person.role != Role::Approver {
@@ -79,11 +84,11 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
         true => open_ballots(visit, "").await.unwrap_or_default().0,
         false => Vec::new(),
     };
-    let titles = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
+    let titles = visit.approval_sentences(&approvals).await;
     let deadlines = ballots.iter().filter_map(|ballot| Some((ballot.id, ballot.due_time?))).collect();
     let task = |(approval, text): (Approval, String)| Task {
         to: format!("/approvals/{}", approval.id),
-        note: visit.language.person(&approval.author.to_string()),
+        note: visit.colleague(&approval.author.to_string()),
         due: due(ballots_of(&approval), approval.expire_time, &deadlines),
         text,
         banner: approval.banner,
@@ -109,27 +114,30 @@ fn due(
 #[derive(Template)]
 #[template(path = "approvals/list.html")]
 struct List {
-    approvals: Table,
-    pages: NextPage,
+    listing: Listing,
+    /// The address of the older approvals. Empty if there are none.
+    older: String,
+    older_text: &'static str,
 }
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = ApprovalFilter { decided: true, about: None };
-    let (approvals, token) = Approval::page(visit.node(), &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
+    let (approvals, token) = Approval::page(visit.node(), &filter, PAGE_SIZE, visit.asked(OLDER)).await?;
     let marking = HighestMarking::of(approvals.iter().map(|approval| approval.banner.as_str()));
-    let titles = join_all(approvals.iter().map(|approval| visit.approval(approval))).await;
+    let titles = visit.approval_sentences(&approvals).await;
     let rows = approvals.iter().zip(titles).map(|(approval, title)| {
         vec![
             Cell::link(title, format!("/approvals/{}", approval.id)),
             state(language, approval),
-            language.person(&approval.author.to_string()).into(),
+            visit.colleague(&approval.author.to_string()).into(),
             language.time(approval.create_time).into(),
         ]
     });
     let columns = [words.what, words.state, words.asked_by, words.asked];
-    let approvals = Table::new(language, words.newest, &columns, rows.collect());
-    PageContent::new(words.title, marking, &List { approvals, pages: visit.next_page(&token) })
+    let listing = visit.listing(Table::new(language, words.newest, &columns, rows.collect()));
+    let older = if token.is_empty() { token } else { address("/approvals", [(OLDER, token.as_str())]) };
+    PageContent::new(words.title, marking, &List { listing, older, older_text: words.older })
 }
 
 #[cfg(test)]

@@ -4,9 +4,8 @@ use std::collections::HashSet;
 use std::fmt::Display;
 
 use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
-use comity_core::Role;
 use comity_core::approval::ApprovalKind;
-use futures::future::join_all;
+use comity_core::{MemberId, Role};
 use jiff::{SignedDuration, Timestamp};
 
 use super::approvals::outcome;
@@ -20,10 +19,9 @@ use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Requested, and not done", "Demandé, et non exécuté";
-    what: "What was requested", "Ce qui a été demandé";
+    title: "Pending and unsuccessful requests", "Demandes en attente ou sans suite";
+    what: "Request", "Demande";
     state: "Status", "Statut";
-    second: "a second person decides", "d’une seconde personne";
 } }
 
 /// How many waiting approvals are read.
@@ -85,12 +83,22 @@ impl Asked {
         covered
     }
 
+    /// The address of the first of them.
+    pub(super) fn address(&self) -> Option<String> {
+        self.0.first().map(|approval| format!("/approvals/{}", approval.id))
+    }
+
+    /// The partners for which a new policy was requested.
+    pub(super) fn policy_parties(&self) -> HashSet<MemberId> {
+        self.0.iter().flat_map(policy_parties).copied().collect()
+    }
+
     pub(super) fn marking(&self) -> HighestMarking {
         HighestMarking::of(self.0.iter().map(|approval| approval.banner.as_str()))
     }
 
     async fn links(&self, visit: &Visit) -> Vec<Cell> {
-        let text = join_all(self.0.iter().map(|approval| visit.approval(approval))).await;
+        let text = visit.approval_sentences(&self.0).await;
         self.0.iter().zip(text).map(|(it, text)| Cell::link(text, format!("/approvals/{}", it.id))).collect()
     }
 
@@ -99,13 +107,14 @@ impl Asked {
         let links = self.links(visit).await;
         let rows = self.0.iter().zip(links).map(|(approval, link)| {
             let note = match approval.state {
-                ApprovalState::Pending => words.second.to_owned(),
                 ApprovalState::Refused | ApprovalState::Failed | ApprovalState::Done => {
                     outcome::of(language, approval).unwrap_or_default()
                 }
-                ApprovalState::Running | ApprovalState::Expired | ApprovalState::Unknown => String::new(),
+                ApprovalState::Pending | ApprovalState::Running | ApprovalState::Expired | ApprovalState::Unknown => {
+                    String::new()
+                }
             };
-            vec![link.note(language.person(&approval.author.to_string())), state(language, approval).note(note)]
+            vec![link.note(visit.colleague(&approval.author.to_string())), state(language, approval).note(note)]
         });
         Table::new(language, words.title, &[words.what, words.state], rows.collect())
     }
@@ -123,6 +132,14 @@ impl Covered {
         let has = |ids: &HashSet<String>, page: &str| task.to.strip_prefix(page).is_some_and(|id| ids.contains(id));
         // A task with a deadline is shown until the vote is cast.
         has(&self.proposals, "/proposals/") || (task.due.is_none() && has(&self.ballots, "/ballots/"))
+    }
+}
+
+/// The partners whose policy it would replace.
+fn policy_parties(approval: &Approval) -> &[MemberId] {
+    match &approval.act {
+        Some(act) if approval.kind == Some(ApprovalKind::Policy) => &act.parties,
+        _ => &[],
     }
 }
 
@@ -144,12 +161,22 @@ impl PageContent {
         let about = about.to_string();
         let may_see = match visit.person.role {
             Role::Operator | Role::Approver => true,
-            role => role == Role::Policy && about.starts_with("policy/"),
+            role => role == Role::Policy && (about.starts_with("policy/") || about == "people"),
         };
         if !may_see {
             return Ok(self);
         }
         let asked = Asked::pending(visit, Some(about)).await?;
+        Ok(Self { undecided: asked.links(visit).await, marking: self.marking.and(&asked.marking()), ..self })
+    }
+
+    /// Adds links to the pending approvals of policies for any of these partners.
+    pub(super) async fn with_undecided_policies(self, visit: &Visit, parties: &[MemberId]) -> Result<Self, Problem> {
+        if !matches!(visit.person.role, Role::Policy | Role::Approver) {
+            return Ok(self);
+        }
+        let mut asked = Asked::pending(visit, None).await?;
+        asked.0.retain(|approval| policy_parties(approval).iter().any(|party| parties.contains(party)));
         Ok(Self { undecided: asked.links(visit).await, marking: self.marking.and(&asked.marking()), ..self })
     }
 }

@@ -1,8 +1,10 @@
 //! The access log: prepared questions, and tables with the answers.
 
 mod answer;
+mod check;
 mod proof;
 mod question;
+mod records;
 mod rows;
 #[cfg(test)]
 mod terms_tests;
@@ -33,6 +35,20 @@ const PAGES: &[Page] = &[
         in_navigation: Some(|language| Words::of(language).title),
         show: |visit| Box::pin(list(visit)),
         send: None,
+    },
+    Page {
+        path: "/audit/check",
+        call: Rpc::named("AuditService/ReadAccessLeaves"),
+        in_navigation: None,
+        show: |visit| Box::pin(check::show(visit)),
+        send: None,
+    },
+    Page {
+        path: "/audit/records",
+        call: Rpc::named(READ),
+        in_navigation: None,
+        show: |visit| Box::pin(records::show(visit)),
+        send: Some(|visit| Box::pin(question::send(visit, Kind::Records))),
     },
     Page {
         path: "/audit/record",
@@ -66,10 +82,11 @@ const PAGES: &[Page] = &[
 
 texts! { struct Words {
     title: "Access log", "Journal des accès";
-    intro: "Your ministry’s node logs every access before it answers. Your own searches are logged, too.", "Le nœud de votre ministère consigne chaque accès avant de répondre. Chacune de vos questions est consignée aussi.";
-    questions: "What do you want to know?", "Que voulez-vous savoir ?";
-    proof: "Has anybody changed the log?", "Le journal a-t-il été modifié ?";
-    whole: "If an earlier entry is changed, the log no longer matches the checkpoint that those states have cosigned. To verify every entry on this machine, run in a terminal:", "Si une entrée antérieure est modifiée, le journal ne correspond plus au point de contrôle que ces États ont cosigné. Pour vérifier chaque entrée sur cette machine, dans un terminal :";
+    intro: "Your ministry’s node logs every access before it answers, including your own searches.", "Le nœud de votre ministère consigne chaque accès avant de répondre, y compris vos propres recherches.";
+    questions: "Search the log", "Rechercher dans le journal";
+    proof: "Integrity of the log", "Intégrité du journal";
+    whole: "If an entry is changed or removed, the log no longer matches the checkpoint that other states have cosigned. Checking every entry can take up to two minutes.", "Si une entrée est modifiée ou supprimée, le journal ne correspond plus au point de contrôle cosigné par les autres États. Le contrôle de toutes les entrées peut prendre jusqu’à deux minutes.";
+    check: "Check the whole log", "Contrôler l’ensemble du journal";
 } }
 
 #[derive(Template)]
@@ -83,7 +100,7 @@ struct List {
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let words = Words::of(visit.language);
     let proof = proof::of_log(visit).await?;
-    let questions = Kind::ALL.map(|kind| question_link(visit.language, kind));
+    let questions = Kind::OFFERED.map(|kind| question_link(visit.language, kind));
     PageContent::new(words.title, HighestMarking::default(), &List { words, questions: questions.into(), proof })
 }
 

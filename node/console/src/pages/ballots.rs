@@ -2,14 +2,15 @@
 
 mod acknowledge;
 mod answer;
-mod next;
+mod names;
+pub(super) mod next;
 pub(super) mod open;
-mod position;
+pub(super) mod position;
 mod read;
 mod row;
 mod show;
 mod together;
-mod words;
+pub(super) mod words;
 
 use askama::Template;
 use comity_client::answer::{Ballot, BallotFilter};
@@ -20,9 +21,8 @@ use self::open::{groups, open_ballots};
 use self::words::Words;
 use super::asked::Asked;
 use super::subject::{Subject, Task};
-use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, NextPage, Search, Table};
+use crate::parts::{Cell, Listing, Search, Table};
 use crate::problem::Problem;
 use crate::visit::Visit;
 
@@ -52,8 +52,8 @@ const PAGES: &[Page] = &[
     },
 ];
 
-/// How many ballots one page of the complete list has.
-const PAGE: usize = 50;
+/// How many of the newest ballots the complete list has.
+const ALL_MAX: usize = 1_000;
 
 async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     // Recipients have no vote.
@@ -76,40 +76,42 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
 #[derive(Template)]
 #[template(path = "ballots/list.html")]
 struct List {
-    search: Search,
-    ballots: Table,
-    /// The link to the other ballots.
-    others: Cell,
+    /// Only if the list does not have all ballots, so that its own filter may miss one.
+    search: Option<Search>,
+    ballots: Listing,
+    buttons: Vec<Cell>,
     more: &'static str,
-    pages: NextPage,
 }
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let name = visit.asked(Search::NAME).to_owned();
+    let name = visit.asked(Search::NAME);
     let is_all = visit.asked("all") == "yes";
-    let (rows, more, pages): (Vec<_>, _, _) = if is_all {
-        let filter = BallotFilter { name, ..BallotFilter::default() };
-        let (ballots, token) = Ballot::page(visit.node(), &filter, PAGE, visit.asked(NextPage::TOKEN)).await?;
-        (ballots.iter().map(|ballot| row::of(visit, ballot)).collect(), false, visit.next_page(&token))
+    let (mut ballots, more) = if is_all {
+        Ballot::list(visit.node(), &BallotFilter { name: name.to_owned(), ..BallotFilter::default() }, ALL_MAX).await?
     } else {
-        let (ballots, more) = open_ballots(visit, &name).await?;
-        // A search shows each ballot that it finds.
-        let groups = if name.is_empty() { groups(ballots) } else { ballots.into_iter().map(|it| vec![it]).collect() };
-        let (shown, pages) = visit.part_of(groups);
-        (shown.iter().filter_map(|group| together::row_of(visit, group)).collect(), more, pages)
+        open_ballots(visit, name).await?
     };
-    let (caption, next) = if is_all { (words.all, words.result) } else { (words.open, words.next) };
+    let marking = names::from_proposals(visit, &mut ballots).await?;
+    let unanswered = ballots.iter().filter(|ballot| together::can_answer_in_set(visit, ballot)).count();
+    let many = (unanswered > 1).then(|| Cell::button(words.answer_many, "/sets/votes"));
+    // A search or a filter shows each ballot that it finds.
+    let rows = if is_all || [name, visit.asked("filter"), visit.asked("tag")].iter().any(|asked| !asked.is_empty()) {
+        ballots.iter().map(|ballot| row::of(visit, ballot)).collect()
+    } else {
+        groups(ballots).iter().filter_map(|group| together::row_of(visit, group)).collect()
+    };
+    let (caption, others) = if is_all {
+        (words.all, Cell::button(words.show_open, "/ballots"))
+    } else {
+        (words.open, Cell::button(words.show_all, "/ballots?all=yes"))
+    };
+    let search = visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] });
     let page = List {
-        search: visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] }),
-        ballots: Table::new(language, caption, &[words.what, next, words.own], rows),
-        others: if is_all {
-            Cell::link(words.show_open, "/ballots")
-        } else {
-            Cell::link(words.show_all, "/ballots?all=yes")
-        },
+        search: (more || !name.is_empty()).then_some(search),
+        ballots: visit.listing(Table::new(language, caption, &row::columns(language), rows)),
+        buttons: many.into_iter().chain([others]).collect(),
         more: if more { words.more } else { "" },
-        pages,
     };
-    PageContent::new(words.title, HighestMarking::default(), &page)
+    PageContent::new(words.title, marking, &page)
 }

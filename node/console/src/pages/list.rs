@@ -1,33 +1,46 @@
 //! The agreed list: entries, measures, reviews.
 
-mod attach;
+pub(super) mod attach;
 mod delist;
+mod end;
 mod entry;
 mod history;
 mod measures;
 mod own;
-mod show;
+pub(super) mod show;
+mod to_end;
 mod words;
 
 use askama::Template;
 use comity_client::answer::{Entry, EntryFilter};
+use comity_core::Role;
 use comity_core::list::EntryId;
 use comity_core::reason::Reason;
 use comity_core::rpc::Rpc;
 
+pub(super) use self::entry::breadcrumbs;
 use self::entry::{name, status};
+pub(super) use self::to_end::measures_to_end;
 use self::words::Words;
-use super::subject::{Subject, nothing_waits};
+use super::subject::Subject;
+use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, NextPage, Search, Table};
+use crate::parts::{Cell, Listing, NextPage, Search, Table};
 use crate::problem::Problem;
+use crate::texts::fill;
 use crate::visit::Visit;
 
-pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
+pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(to_end::waiting(visit)) };
 
-/// How many entries one page has.
-const PAGE: usize = 50;
+/// How many entries are fetched while the list is neither sorted nor filtered. A longer list is shown in parts.
+const PART: usize = 1_000;
+/// How many entries are fetched to sort or filter them.
+const SORTED_MAX: usize = 20_000;
+/// The values after `?` with which the list of entries is sorted or filtered.
+const SORT_AND_FILTER: [&str; 3] = ["entries-sort", "entries-filter", "entries-tag"];
+/// How many states a row names.
+const STATES_MAX: usize = 5;
 
 const PAGES: &[Page] = &[
     Page {
@@ -38,18 +51,25 @@ const PAGES: &[Page] = &[
         send: None,
     },
     Page {
-        path: "/list/{id}",
-        call: Rpc::named("ListService/GetEntry"),
-        in_navigation: None,
-        show: |visit| Box::pin(show::show(visit)),
-        send: None,
-    },
-    Page {
         path: "/list/{id}/measure",
         call: Rpc::named("ListService/AttachMeasure"),
         in_navigation: None,
         show: |visit| Box::pin(attach::show(visit)),
         send: Some(|visit| Box::pin(attach::send(visit))),
+    },
+    Page {
+        path: "/list/{id}/end",
+        call: Rpc::named("ListService/EndMeasure"),
+        in_navigation: None,
+        show: |visit| Box::pin(end::show(visit)),
+        send: Some(|visit| Box::pin(end::send(visit))),
+    },
+    Page {
+        path: "/measures",
+        call: Rpc::named("ListService/ListEntries"),
+        in_navigation: None,
+        show: |visit| Box::pin(to_end::list(visit)),
+        send: None,
     },
     Page {
         path: "/list/{id}/review",
@@ -71,49 +91,74 @@ const PAGES: &[Page] = &[
 #[template(path = "list/list.html")]
 struct List {
     search: Search,
-    entries: Table,
-    others: Cell,
-    pages: NextPage,
+    entries: Listing,
+    /// Says that the list is shown in parts. Empty if it is complete.
+    in_parts: String,
+    links: Vec<Cell>,
 }
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let is_all = visit.asked("all") == "yes";
-    let (entries, token) = found(visit, is_all).await?;
-    let rows = entries.iter().map(|entry| {
-        let mut states: Vec<&str> =
-            entry.measures.iter().filter(|it| it.is_in_force()).map(|it| language.member(it.member.as_str())).collect();
-        states.sort_unstable();
-        states.dedup();
-        let states = if states.is_empty() { words.no_measure.to_owned() } else { states.join(", ") };
-        let id = &entry.id;
-        let note = entry
-            .subject_kind
-            .map_or_else(|| id.to_string(), |kind| format!("{}, {id}", language.term("kind", kind.as_str())));
-        vec![
-            Cell::link(name(entry), format!("/list/{id}")).note(note),
-            status(language, entry),
-            states.into(),
-            language.time(entry.list_time).into(),
-        ]
-    });
+    let is_whole = SORT_AND_FILTER.iter().any(|name| !visit.asked(name).is_empty());
+    let (size, from) = if is_whole { (SORTED_MAX, "") } else { (PART, visit.asked(NextPage::TOKEN)) };
+    let (entries, token) = found(visit, is_all, size, from).await?;
     let columns = [words.name, words.status, words.measures, words.since];
     let caption = if is_all { words.all } else { words.listed };
+    let table = Table::new(language, caption, &columns, entries.iter().map(|entry| row(visit, entry)).collect());
+    let (is_first, is_last) = (from.is_empty(), token.is_empty());
+    let limit = if is_whole { words.too_many } else { words.in_parts };
+    let part = |token: &str| {
+        let values = [("all", visit.asked("all")), (Search::NAME, visit.asked(Search::NAME)), (NextPage::TOKEN, token)];
+        address("/list", values.into_iter().filter(|(_, value)| !value.is_empty()))
+    };
+    let links = [
+        (!is_first, words.first_part, part("")),
+        (!is_last && !is_whole, words.next_part, part(&token)),
+        (is_all, words.show_listed, "/list".to_owned()),
+        (!is_all, words.show_all, "/list?all=yes".to_owned()),
+        (visit.person.role == Role::Operator, words.several, "/sets/measures".to_owned()),
+    ];
     let page = List {
         search: visit.search(words.search, words.search_hint).kept(if is_all { &[("all", "yes")] } else { &[] }),
-        entries: Table::new(language, caption, &columns, rows.collect()),
-        others: if is_all {
-            Cell::link(words.show_listed, "/list")
-        } else {
-            Cell::link(words.show_all, "/list?all=yes")
-        },
-        pages: visit.next_page(&token),
+        entries: visit.named_listing("entries", table),
+        in_parts: if is_first && is_last { String::new() } else { fill(limit, &[&size.to_string()]) },
+        links: links
+            .into_iter()
+            .filter(|(is_shown, ..)| *is_shown)
+            .map(|(_, text, to)| Cell::button(text, to))
+            .collect(),
     };
     PageContent::new(words.title, HighestMarking::default(), &page)
 }
 
+fn row(visit: &Visit, entry: &Entry) -> Vec<Cell> {
+    let (language, words, id) = (visit.language, Words::of(visit.language), &entry.id);
+    let in_force = || entry.measures.iter().filter(|it| it.is_in_force());
+    let mut states: Vec<&str> = in_force().map(|it| language.member(it.member.as_str())).collect();
+    states.sort_unstable();
+    states.dedup();
+    let measures = match states.len() {
+        0 => words.no_measure.to_owned(),
+        1..=STATES_MAX => states.join(", "),
+        count => {
+            let has_own = in_force().any(|it| it.member == visit.person.member);
+            fill(if has_own { words.states_with_own } else { words.states }, &[&count.to_string()])
+        }
+    };
+    let note = entry
+        .subject_kind
+        .map_or_else(|| id.to_string(), |kind| format!("{}, {id}", language.term("kind", kind.as_str())));
+    vec![
+        Cell::link(name(entry), format!("/list/{id}")).note(note),
+        status(language, entry),
+        Cell::from(measures).sorted_by(i64::try_from(states.len()).unwrap_or(i64::MAX)),
+        language.time(entry.list_time).into(),
+    ]
+}
+
 /// The entries with a name, or the entry with a number.
-async fn found(visit: &Visit, all: bool) -> Result<(Vec<Entry>, String), Problem> {
+async fn found(visit: &Visit, all: bool, size: usize, token: &str) -> Result<(Vec<Entry>, String), Problem> {
     let name = visit.asked(Search::NAME).to_owned();
     if let Some(id) = entry_number(&name) {
         match Entry::get(visit.node(), &id).await {
@@ -124,7 +169,7 @@ async fn found(visit: &Visit, all: bool) -> Result<(Vec<Entry>, String), Problem
         }
     }
     let filter = EntryFilter { all, name, status: None };
-    Ok(Entry::page(visit.node(), &filter, PAGE, visit.asked(NextPage::TOKEN)).await?)
+    Ok(Entry::page(visit.node(), &filter, size, token).await?)
 }
 
 /// The number of an entry, with any punctuation, and with or without its leading zeros.

@@ -10,17 +10,19 @@ use askama::Template;
 use comity_client::answer::DelistingRequest;
 use comity_core::Role;
 use comity_core::rpc::Rpc;
-use futures::future::join_all;
-use jiff::tz::TimeZone;
 
-use self::status::{is_to_answer, name_of, status, why_not_sent};
+pub(super) use self::show::facts;
+pub(super) use self::status::status_cell;
+use self::status::{Names, NotSent, is_to_answer};
 use self::words::Words;
 use super::subject::{Subject, Task};
+use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Page, PageContent};
-use crate::parts::{Cell, NextPage, Table};
+use crate::parts::{Cell, Listing, Table};
 use crate::problem::Problem;
 use crate::texts::fill;
+use crate::time_zone;
 use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: |visit| Box::pin(waiting(visit)) };
@@ -55,49 +57,60 @@ async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
     if visit.person.role != Role::Operator || !visit.node().row().voting {
         return Ok(Vec::new());
     }
-    let requests = DelistingRequest::all(visit.node()).await?;
-    Ok(join_all(requests.into_iter().map(|request| task(visit, request))).await.into_iter().flatten().collect())
+    let mut requests = DelistingRequest::all(visit.node()).await?;
+    let not_sent = NotSent::of(visit, &requests).await?;
+    requests.retain(|request| is_to_answer(visit, request) || not_sent.contains_key(&request.id));
+    let names = Names::get(visit, &requests).await?;
+    let task_of = |request: DelistingRequest| {
+        let (name, why) = (names.of(&request.entry), not_sent.get(&request.id).copied());
+        task(visit.language, request, &name, why)
+    };
+    Ok(requests.into_iter().map(task_of).collect())
 }
 
-async fn task(visit: &Visit, request: DelistingRequest) -> Option<Task> {
-    let (language, words) = (visit.language, Words::of(visit.language));
-    let (text, note) = if is_to_answer(visit, &request) {
-        let text = fill(words.task, &[&name_of(visit, &request.entry).await]);
-        (text, fill(words.registered_by, &[language.member(request.member.as_str())]))
-    } else {
-        let why = why_not_sent(visit, &request).await?;
-        let name = name_of(visit, &request.entry).await;
-        (fill(words.not_reached, &[&name, language.member(request.proposer.as_str())]), why)
+fn task(language: Language, request: DelistingRequest, name: &str, not_sent: Option<NotSent>) -> Task {
+    let words = Words::of(language);
+    let (text, note) = match not_sent {
+        Some(why) => {
+            let (text, to) = if why.is_refusal() {
+                (words.refusal_not_reached, request.member.as_str())
+            } else {
+                (words.not_reached, request.proposer.as_str())
+            };
+            let state = if language == Language::French { language.to_state(to) } else { language.the(to) };
+            (fill(text, &[name, &state]), why.in_words(language).to_owned())
+        }
+        None if request.ballot.is_some() => (fill(words.task, &[name]), words.after_ballot.to_owned()),
+        None => (fill(words.task, &[name]), fill(words.registered_by, &[&language.the(request.member.as_str())])),
     };
     // The end of the day in the reader's time zone, so that every page names the same day.
     let next_day = request.due.tomorrow();
-    let due = next_day.and_then(|day| day.to_zoned_datetime(TimeZone::system())).ok().map(|end| end.timestamp());
-    Some(Task { text, to: format!("/requests/{}", request.id), note, due, banner: request.banner })
+    let due = next_day.and_then(|day| day.to_zoned_datetime(time_zone::local())).ok().map(|end| end.timestamp());
+    Task { text, to: format!("/requests/{}", request.id), note, due, banner: request.banner }
 }
 
 #[derive(Template)]
 #[template(path = "requests/list.html")]
 struct List {
     words: &'static Words,
-    requests: Table,
-    pages: NextPage,
+    requests: Listing,
 }
 
 async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (requests, pages) = visit.part_of(DelistingRequest::all(visit.node()).await?);
-    let names = join_all(requests.iter().map(|request| name_of(visit, &request.entry))).await;
-    let rows = requests.iter().zip(names).map(|(request, name)| {
-        let registered = fill(words.registered_by, &[language.member(request.member.as_str())]);
+    let requests = DelistingRequest::all(visit.node()).await?;
+    let names = Names::get(visit, &requests).await?;
+    let rows = requests.iter().map(|request| {
+        let registered = fill(words.registered_by, &[&language.the(request.member.as_str())]);
         vec![
-            Cell::link(name, format!("/requests/{}", request.id)).note(registered),
-            status(language, request),
+            Cell::link(names.of(&request.entry), format!("/requests/{}", request.id)).note(registered),
+            status_cell(language, request),
             language.day(request.due).into(),
             language.member(request.proposer.as_str()).into(),
         ]
     });
     let columns = [words.entry, words.status, words.due, words.answers];
     let marking = HighestMarking::of(requests.iter().map(|request| request.banner.as_str()));
-    let page = List { words, requests: Table::new(language, words.by_due, &columns, rows.collect()), pages };
+    let page = List { words, requests: visit.listing(Table::new(language, words.by_due, &columns, rows.collect())) };
     PageContent::new(words.title, marking, &page)
 }

@@ -1,14 +1,15 @@
-//! The start page: the tasks of this person, the earliest deadline first.
+//! The start page: the tasks of this person, the earliest deadline first, and the news.
 
 use askama::Template;
 use comity_client::answer::NodeStatus;
 use comity_core::rpc::Rpc;
-use futures::future::{join_all, join3};
+use futures::future::{join_all, join4};
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 
 use super::asked::Asked;
 use super::navigation::SUBJECTS;
+use super::news::Headlines;
 use super::subject::{Subject, nothing_waits};
 use crate::language::Language;
 use crate::marking::HighestMarking;
@@ -17,6 +18,7 @@ use crate::page::{Page, PageContent};
 use crate::parts::{Cell, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
+use crate::time_zone;
 use crate::visit::Visit;
 
 pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
@@ -30,19 +32,20 @@ const PAGES: &[Page] = &[Page {
 }];
 
 texts! { struct Words {
-    navigation: "Start", "Accueil";
-    title: "What waits for you", "Ce qui vous attend";
-    by_due: "The earliest deadline first", "Les échéances les plus proches en premier";
-    what: "What", "Quoi";
-    until: "Due", "Échéance";
-    nothing: "Nothing waits for you. The links above lead to everything that you can read and do.", "Rien ne vous attend. Les liens ci-dessus mènent à tout ce que vous pouvez lire et faire.";
-    no_end: "no date is set", "aucune date fixée";
+    navigation: "Home", "Accueil";
+    title: "Your work", "Votre espace de travail";
+    tasks: "Tasks", "Tâches";
+    by_due: "Most urgent first", "Par ordre d’urgence";
+    what: "Task", "Tâche";
+    until: "Deadline", "Échéance";
+    nothing: "You have no outstanding tasks.", "Vous n’avez aucune tâche en attente.";
+    no_end: "None", "Aucune";
     overdue: "overdue", "en retard";
     today: "today", "aujourd’hui";
     tomorrow: "tomorrow", "demain";
     days_left: "{} days left", "encore {} jours";
-    certificate: "Your own certificate expires on {}. After that you cannot work here. Ask your administrator for a new one now.", "Votre propre certificat expire le {}. Ensuite, vous ne pourrez plus travailler ici. Demandez-en dès maintenant un nouveau à votre administrateur.";
-    not_asked: "Not everything could be looked up, so this list may lack something.", "Tout n’a pas pu être consulté ; il peut manquer quelque chose à cette liste.";
+    certificate: "Your certificate expires on {}, after which you will be unable to sign in. Ask your administrator for a new one now.", "Votre certificat expire le {}. Passé cette date, vous ne pourrez plus vous connecter. Demandez-en dès maintenant un nouveau à votre administrateur.";
+    not_asked: "Some information could not be retrieved, so this page may be incomplete.", "Certaines informations n’ont pas pu être obtenues : cette page peut être incomplète.";
     warnings: "Warnings for your administrator", "Avertissements pour votre administrateur";
 } }
 
@@ -52,6 +55,7 @@ struct Start {
     words: &'static Words,
     tasks: Table,
     asked: Table,
+    news: Option<Headlines>,
     /// A warning, if the certificate of this person expires soon.
     certificate: Option<String>,
     /// Lists that could not be read, and what to do.
@@ -61,8 +65,9 @@ struct Start {
 
 async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (status, asked, waiting) = join3(
+    let (status, news, asked, waiting) = join4(
         NodeStatus::get(visit.node()),
+        Box::pin(Headlines::latest(visit)),
         Box::pin(Asked::of_person(visit)),
         join_all(SUBJECTS.iter().map(|subject| (subject.waiting)(visit))),
     )
@@ -79,6 +84,10 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         problems.push(problem.explain(language).join(" "));
         Asked::default()
     });
+    let news = news.unwrap_or_else(|problem| {
+        problems.push(problem.explain(language).join(" "));
+        None
+    });
     let covered = asked.covered();
     tasks.retain(|task| !covered.contains(task));
     // Tasks without a deadline come last.
@@ -86,8 +95,9 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     problems.dedup();
     let waiting = tasks.len();
     let marking = HighestMarking::of(tasks.iter().map(|task| task.banner.as_str())).and(&asked.marking());
+    let marking = news.iter().fold(marking, |marking, news| marking.and(&news.marking));
     let asked = asked.table(visit).await;
-    let (now, zone) = (Timestamp::now(), TimeZone::system());
+    let (now, zone) = (Timestamp::now(), time_zone::local());
     let rows = tasks.into_iter().map(|task| {
         let due = match task.due {
             Some(due) => Cell::from(language.end(task.due)).note(days_left(language, now, due, &zone)),
@@ -99,6 +109,7 @@ async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         words,
         tasks: Table::new(language, words.by_due, &[words.what, words.until], rows.collect()),
         asked,
+        news,
         certificate: visit.node().ending().map(|it| fill(words.certificate, &[&language.end(Some(it.ends.to_jiff()))])),
         problems,
         warnings: status.warnings.iter().map(|warning| node_warning::sentence(language, warning)).collect(),

@@ -4,16 +4,16 @@ use comity_client::changes::Difference;
 
 use super::run::Run;
 use crate::language::Language;
-use crate::permission::Permission;
+use crate::permission::Access;
 use crate::texts::texts;
 
 texts! { pub(crate) struct Words {
     field: "Field", "Champ";
-    before: "Now", "Actuellement";
-    after: "Afterwards", "Ensuite";
+    before: "Current text", "Texte actuel";
+    after: "Proposed text", "Texte proposé";
     all: "The whole text", "Tout le texte";
     nothing: "nothing", "rien";
-    same: "Nothing: the new text is the old one.", "Rien : le nouveau texte est identique à l’ancien.";
+    same: "No change: the two texts are identical.", "Aucune modification : les deux textes sont identiques.";
 } }
 
 #[derive(Debug)]
@@ -75,6 +75,6 @@ impl Row {
 
 /// Adds a sentence with the meaning above each policy that a form wrote.
 fn explained(language: Language, texts: Vec<String>) -> Vec<String> {
-    let sentence = |text: &String| Permission::of_policy(text).map(|permission| permission.in_words(language));
+    let sentence = |text: &String| Access::of_policy(text).map(|(party, access)| access.in_words(language, party));
     texts.into_iter().flat_map(|text| [sentence(&text), Some(text)]).flatten().collect()
 }

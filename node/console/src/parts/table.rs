@@ -1,11 +1,13 @@
 //! Tables, lists of facts, and their cells.
 
+use comity_core::marking::Tier;
 use comity_core::word_runs::WordRuns;
 use serde_json::Value;
 
 use super::run::Run;
 use super::words::PartWords;
 use crate::language::Language;
+use crate::marking::HighestMarking;
 
 /// A table with a caption: `parts/table.html`.
 #[derive(Debug)]
@@ -67,22 +69,46 @@ pub(crate) struct Cell {
     pub(crate) saved: String,
     /// A note that only a saved table has.
     pub(crate) saved_note: String,
+    /// The tier that gives it its colour, if it is a marking.
+    pub(crate) tier: Option<Tier>,
+    /// Whether its link looks like a button.
+    pub(crate) is_button: bool,
+    /// Its place in a sorted column, if its text does not tell.
+    pub(crate) order: Option<i64>,
+    pub(crate) tick: Option<Box<Tick>>,
 }
 
-/// How urgent a state is. The text of the tag says it too, so that nobody depends on the colour.
+/// A checkbox before a cell, which selects its row in the form around the table.
+#[derive(Debug)]
+pub(crate) struct Tick {
+    pub(crate) name: &'static str,
+    pub(crate) value: String,
+    pub(crate) is_ticked: bool,
+}
+
+/// The colour of a status. The text of the tag says it too, so that nobody depends on the colour.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Tone {
-    /// Nothing to do.
-    Calm,
-    /// Somebody must do something.
+    /// Grey: draft, not started, withdrawn, expired, ended.
+    Neutral,
+    /// Blue: shared, tabled, open, in progress.
+    Active,
+    /// Amber: somebody must act.
     Waiting,
-    /// Something has failed or will fail.
+    /// Green: adopted, listed, approved, in force, completed.
+    Calm,
+    /// Red: rejected, refused, blocked, failed.
     Alarm,
+    /// Purple: delisted, annulled, recalled.
+    Removed,
 }
 
 impl Tone {
     pub(crate) const fn class(self) -> &'static str {
         match self {
+            Self::Neutral => "neutral",
+            Self::Active => "active",
+            Self::Removed => "removed",
             Self::Calm => "calm",
             Self::Waiting => "waiting",
             Self::Alarm => "alarm",
@@ -99,6 +125,34 @@ impl Cell {
     /// The tag of a state.
     pub(crate) fn tag(text: impl Into<String>, tone: Tone) -> Self {
         Self { text: text.into(), tone: Some(tone), ..Self::default() }
+    }
+
+    /// A marking in the colour of its tier. An empty line gives an empty cell.
+    pub(crate) fn marking(banner: impl Into<String>) -> Self {
+        let text = banner.into();
+        let tier = HighestMarking::of([text.as_str()]).tier();
+        Self { text, tier, order: tier.map(|tier| tier as i64), ..Self::default() }
+    }
+
+    /// A link that begins an action.
+    pub(crate) fn button(text: impl Into<String>, to: impl Into<String>) -> Self {
+        Self { is_button: true, ..Self::link(text, to) }
+    }
+
+    /// Sets its place in a sorted column.
+    #[must_use]
+    pub(crate) fn sorted_by(self, order: i64) -> Self {
+        Self { order: Some(order), ..self }
+    }
+
+    /// Adds a checkbox.
+    #[must_use]
+    pub(crate) fn tick(self, name: &'static str, value: impl Into<String>, is_ticked: bool) -> Self {
+        Self { tick: Some(Box::new(Tick { name, value: value.into(), is_ticked })), ..self }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.text.is_empty() && self.note.is_empty()
     }
 
     /// Marks the words that another text has too.

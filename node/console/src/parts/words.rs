@@ -10,6 +10,11 @@ texts! { pub(crate) struct PartWords {
     first_page: "Back to the first page", "Retour à la première page";
     search: "Search", "Rechercher";
     more: "{}, more", "{}, précisions";
-    save: "Save the whole table for a spreadsheet (CSV)", "Enregistrer tout le tableau pour un tableur (CSV)";
+    save: "Download the whole table (CSV)", "Télécharger le tableau complet (CSV)";
+    stages: "Stages", "Étapes";
+    stage_done: "completed", "étape terminée";
+    stage_current: "current stage", "étape en cours";
+    stage_ahead: "not reached", "étape non atteinte";
+    stage_stopped: "ended here", "fin de la procédure";
     pages: "Pages of this list", "Pages de cette liste";
 } }

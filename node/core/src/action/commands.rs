@@ -7,7 +7,7 @@ use crate::action::act::{Act, ActKind};
 use crate::approval_kind::ApprovalKind;
 use crate::canonical::Hex32;
 use crate::edtf::PartialDate;
-use crate::list::{BallotId, Choice, CommandId, EntryId, Measure, MeasureId, Motion};
+use crate::list::{BallotAnswer, BallotId, Choice, CommandId, EntryId, Hypothesis, Measure, MeasureId, Motion};
 use crate::{KeyId, MemberId, RecordId, Role, VersionId};
 
 /// A command that needs two people.
@@ -121,6 +121,46 @@ impl CommandAction {
             Self::Review { entry, .. } => About::entry(ApprovalKind::Review, entry),
             Self::Keys { .. } => About { also_for: Some(Role::Admin), ..About::new(ApprovalKind::Keys, "keys") },
         }
+    }
+
+    /// `None` for a command that was prepared outside the node.
+    pub const fn command_id(&self) -> Option<CommandId> {
+        match self {
+            Self::Table { command_id, .. }
+            | Self::Motion { command_id, .. }
+            | Self::Vote { command_id, .. }
+            | Self::Withdraw { command_id, .. }
+            | Self::Hold { command_id, .. }
+            | Self::ExtendHold { command_id, .. }
+            | Self::LiftHold { command_id, .. }
+            | Self::Object { command_id, .. }
+            | Self::AttachMeasure { command_id, .. }
+            | Self::EndMeasure { command_id, .. }
+            | Self::Review { command_id, .. } => Some(*command_id),
+            Self::Keys { .. } => None,
+        }
+    }
+
+    /// What it would do about a ballot. `None` if it neither tables nor answers one.
+    pub fn hypothesis(&self) -> Option<Hypothesis> {
+        let (ballot, answer) = match self {
+            Self::Table { proposal, amends, .. } => {
+                let proposal = *proposal;
+                let amendment = |entry| Motion::Amend { entry, proposal };
+                return Some(Hypothesis::Table(amends.clone().map_or(Motion::List { proposal }, amendment)));
+            }
+            Self::Motion { motion, .. } => return Some(Hypothesis::Table(motion.clone())),
+            Self::Vote { ballot, choice, .. } => (ballot, BallotAnswer::Vote { choice: *choice }),
+            Self::Withdraw { ballot, .. } => (ballot, BallotAnswer::Withdraw),
+            Self::Hold { ballot, .. } => (ballot, BallotAnswer::Hold),
+            Self::ExtendHold { ballot, holder, .. } => (ballot, BallotAnswer::ExtendHold { holder: *holder }),
+            Self::LiftHold { ballot, .. } => (ballot, BallotAnswer::LiftHold),
+            Self::Object { ballot, .. } => (ballot, BallotAnswer::Object),
+            Self::AttachMeasure { .. } | Self::EndMeasure { .. } | Self::Review { .. } | Self::Keys { .. } => {
+                return None;
+            }
+        };
+        Some(Hypothesis::Answer(*ballot, answer))
     }
 
     pub(super) fn act(&self) -> Act {

@@ -1,8 +1,10 @@
 //! Applies commands to the state. The result depends on nothing else: no clock, random number, file or setting.
 
 mod authorize;
+mod consequences;
 mod contact;
 mod enact;
+mod excerpt;
 mod keys;
 mod measures;
 mod motions;
@@ -90,33 +92,38 @@ impl ListState {
         }
         let needed_old_ids = self.needs_old_ids();
         let mut step = Step { checked, decision_key, leaf, events: Vec::new() };
-        match command {
-            Command::Table(c) => self.table(c, &mut step)?,
-            Command::Vote(c) => self.vote(c, &mut step)?,
-            Command::Withdraw(c) => self.withdraw(c, &mut step)?,
-            Command::AttestTime(c) => self.attest(c, &mut step)?,
-            Command::Acknowledge(c) => self.acknowledge(c, &mut step)?,
-            Command::Hold(c) => self.hold(c, &mut step)?,
-            Command::ExtendHold(c) => self.extend_hold(c, &mut step)?,
-            Command::LiftHold(c) => self.lift_hold(c, &mut step)?,
-            Command::Object(c) => self.object(c, &mut step)?,
-            Command::AttachMeasure(c) => self.attach_measure(c, &mut step)?,
-            Command::EndMeasure(c) => self.end_measure(c, &mut step)?,
-            Command::Review(c) => self.review(c, &mut step)?,
-            Command::RotateKeys(c) => self.rotate_keys(c, &mut step)?,
-            Command::RevokeKeys(c) => self.revoke_keys(c, &mut step)?,
-            Command::ReplaceNode(c) => self.replace_node(c, &mut step)?,
-            Command::ChangeContact(c) => self.change_contact(c, &mut step)?,
-            Command::EnrollPerson(c) => self.enroll_person(c, &mut step)?,
-            Command::RevokePerson(c) => self.revoke_person(c, &mut step)?,
-            Command::RequireSignatures(c) => self.require_signatures(c, &mut step)?,
-        }
+        self.execute(command, &mut step)?;
         // INVARIANT: a command that gets here was applied; one that was refused has changed nothing. So the leaf is added now.
         self.append(used, command);
         if needed_old_ids && !self.needs_old_ids() {
             self.ids.drop_below(u64::MAX);
         }
         Ok(Accepted { leaf, command: id, events: step.events, repeated: false })
+    }
+
+    /// Checks a command against the state and carries it out. Its member and signatures were checked before.
+    fn execute(&mut self, command: &Command, step: &mut Step<'_>) -> Result<(), Refusal> {
+        match command {
+            Command::Table(c) => self.table(c, step),
+            Command::Vote(c) => self.vote(c, step),
+            Command::Withdraw(c) => self.withdraw(c, step),
+            Command::AttestTime(c) => self.attest(c, step),
+            Command::Acknowledge(c) => self.acknowledge(c, step),
+            Command::Hold(c) => self.hold(c, step),
+            Command::ExtendHold(c) => self.extend_hold(c, step),
+            Command::LiftHold(c) => self.lift_hold(c, step),
+            Command::Object(c) => self.object(c, step),
+            Command::AttachMeasure(c) => self.attach_measure(c, step),
+            Command::EndMeasure(c) => self.end_measure(c, step),
+            Command::Review(c) => self.review(c, step),
+            Command::RotateKeys(c) => self.rotate_keys(c, step),
+            Command::RevokeKeys(c) => self.revoke_keys(c, step),
+            Command::ReplaceNode(c) => self.replace_node(c, step),
+            Command::ChangeContact(c) => self.change_contact(c, step),
+            Command::EnrollPerson(c) => self.enroll_person(c, step),
+            Command::RevokePerson(c) => self.revoke_person(c, step),
+            Command::RequireSignatures(c) => self.require_signatures(c, step),
+        }
     }
 
     /// Adds an applied command to the command log and to the used ids.

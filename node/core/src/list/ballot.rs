@@ -265,18 +265,6 @@ impl Ballot {
         }
     }
 
-    /// Whether this vote would adopt the ballot (`true`) or reject it (`false`). `None` if the ballot would stay open.
-    pub fn decided_by(&self, member: MemberId, choice: Choice, command: CommandId) -> Option<bool> {
-        let mut after = self.clone();
-        let vote = CastVote { command, choice, reason: None, leaf: self.leaf, public_hash: self.public_hash };
-        after.votes.insert(member, vote);
-        match after.verdict() {
-            Verdict::Undecided => None,
-            Verdict::Adopted => Some(true),
-            Verdict::Rejected(_) => Some(false),
-        }
-    }
-
     /// Whether every member voted to delist. From version 2 of the rules on, nobody waits for the end of the period then.
     fn is_delisted_by_all(&self) -> bool {
         let is_delisting = matches!(self.motion, Motion::Delist { .. });

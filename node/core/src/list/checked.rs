@@ -40,6 +40,14 @@ enum Verified {
 }
 
 impl Checked {
+    /// A command that is only tried. It has no signature, so it is never accepted.
+    pub(super) fn unsigned(command: Command) -> Self {
+        let (payload_type, payload) = (command.payload_type().to_owned(), command.to_payload());
+        let payload_hash = Hex32(crate::sha256(&payload));
+        let envelope = Envelope { payload_type, payload, signatures: Vec::new() };
+        Self { command, envelope, leaf_hash: payload_hash, payload_hash, verified: Verified::By(Vec::new()) }
+    }
+
     pub fn command(&self) -> &Command {
         &self.command
     }
@@ -62,7 +70,7 @@ impl Checked {
     /// keys of people.
     pub fn public_hash(&self, key: &PublicKey) -> Hex32 {
         match self.envelope.signatures.len() {
-            1 => self.leaf_hash,
+            0 | 1 => self.leaf_hash,
             _ => merkle::leaf_hash(&self.envelope.reduced_to(KeyId::of(&key.0)).to_bytes()),
         }
     }

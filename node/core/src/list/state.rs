@@ -161,8 +161,14 @@ impl ListState {
 
     /// The state before any command.
     pub fn new(genesis: Arc<Genesis>) -> Self {
+        let roster = Roster::new(&genesis);
+        Self::with_roster(genesis, roster)
+    }
+
+    /// An empty list with these members.
+    pub(crate) fn with_roster(genesis: Arc<Genesis>, roster: Roster) -> Self {
         Self {
-            roster: Roster::new(&genesis),
+            roster,
             rules_version: genesis.document().rules_version,
             list_time: genesis.document().created,
             genesis,

@@ -1,7 +1,7 @@
 //! The canonical bytes of a state: what a node stores for its restart, and what the members cosign the digest of.
 //!
 //! INVARIANT: the same commands give the same bytes on every node. Nothing in them is in the order of a hash table, or depends on which ids
-//! a node has moved to its index. Once version 3 of the rules is released, another form needs another version.
+//! a node has moved to its index. Another form needs another version of the rules (`a_state_has_the_released_bytes`).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;

@@ -1,6 +1,7 @@
 //! What every node must refuse alike, and that what it accepts is what the members said.
 
 mod attempts;
+mod consequences;
 mod contact;
 mod entries;
 mod expected;

@@ -4,6 +4,7 @@ use comity_core::marking::{Caveat, Handling};
 use comity_core::release::{Action, Party, PartyStatus, RecordHeader};
 use comity_core::testing::tries;
 use comity_core::{Marking, MemberId, RecordId, RecordKind, Tier};
+use comity_testkit::{Need, need};
 use proptest::prelude::*;
 
 use crate::by_action::ByAction;
@@ -238,12 +239,17 @@ fn allowed(policies: &[String], questions: &[(RecordHeader, bool)]) -> Vec<bool>
     answers.flat_map(|answer| Action::ALL.map(|action| answer.on(action).allow)).collect()
 }
 
+#[test]
+fn notes_are_true_and_none_is_missing() {
+    let Some(_) = need(Need::Slow) else { return };
+    compare_notes_with_answers();
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { cases: tries(24), max_shrink_iters: 50, ..ProptestConfig::default() })]
 
     /// Each note, and each silence, against every question.
-    #[test]
-    fn notes_are_true_and_none_is_missing(policies in proptest::collection::vec(policy(), 1..4)) {
+    fn compare_notes_with_answers(policies in proptest::collection::vec(policy(), 1..4)) {
         let questions = questions();
         let with_ids: Vec<String> = policies.iter().enumerate().map(|(n, text)| format!("@id(\"{n}\") {text}\n")).collect();
         let notes = notes(&with_ids.concat());

@@ -65,6 +65,8 @@ async fn states_change_in_order_and_repeated_calls_change_nothing() {
     assert_eq!(again.ballot, Some(Hex32([6; 32])));
     let revised = records.revise(id, version(1), revision(2, "x")).await.unwrap_err();
     assert_eq!(revised.to_string(), format!("{id} is tabled: expected draft or shared"));
+    let after_first = records.revise_after_ballot(id, version(1), revision(2, "x"), ballot).await;
+    assert!(matches!(after_first, Err(RecordError::WrongState { .. })), "it was tabled again: {after_first:?}");
     let withdrawn = records.withdraw(id, at(6)).await.unwrap();
     assert_eq!(withdrawn.state, RecordState::Withdrawn);
     assert_eq!(records.withdraw(id, at(7)).await.unwrap(), withdrawn);

@@ -15,6 +15,12 @@ const BATCH_ENTRIES: u64 = 10_000;
 
 /// Writes three commands for each entry, for all nodes except the one that starts `late`. The nodes must never have run.
 pub(super) async fn load(federation: &Federation, late: usize, entries: u64) -> Result<(), Problem> {
+    write(federation, entries).await?;
+    Ok(std::fs::remove_dir_all(federation.hosts.get(late).ok_or("no host")?.folder.join("data"))?)
+}
+
+/// The same for all nodes.
+pub(in crate::bench) async fn write(federation: &Federation, entries: u64) -> Result<(), Problem> {
     let mut database = Database::create(federation).await?;
     let authors = Authors::of(federation)?;
     let mut random = SeededRandom::fresh()?;
@@ -30,8 +36,7 @@ pub(super) async fn load(federation: &Federation, late: usize, entries: u64) -> 
         note(&format!("fixture: {listed} of {entries} entries"));
     }
     database.finish(0).await?;
-    copy_list(federation).await?;
-    Ok(std::fs::remove_dir_all(federation.hosts.get(late).ok_or("no host")?.folder.join("data"))?)
+    copy_list(federation).await
 }
 
 /// One entry: tables and votes twice.

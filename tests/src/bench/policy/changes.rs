@@ -54,7 +54,7 @@ struct Pulled {
 
 /// Rows for each policy: until the outbox is rebuilt, the first page is made, and everything is decided.
 pub(super) async fn apply(records: usize) -> Result<Vec<Row>, Problem> {
-    let mut field = StockedNode::stocked(records).await?;
+    let mut field = Box::pin(StockedNode::stocked(records)).await?;
     let (officer, approver) = (field.person("policy", "legal-1")?, field.person("approver", "desk-2")?);
     let mut rows = Vec::new();
     for (name, text) in APPLIED {
@@ -84,7 +84,7 @@ pub(super) async fn apply(records: usize) -> Result<Vec<Row>, Problem> {
 
 /// A row for editing one of many records again and again, with what one edit reads and writes.
 pub(super) async fn one(records: usize) -> Result<(Row, String), Problem> {
-    let mut field = StockedNode::stocked(records).await?;
+    let mut field = Box::pin(StockedNode::stocked(records)).await?;
     let author = field.person("operator", "desk-1")?;
     let document = serde_json::json!({
         "title": "An incident that was edited",

@@ -11,6 +11,7 @@ mod plan;
 mod play;
 mod suspension;
 
+use comity_testkit::{Need, need};
 use oracle::Marking;
 use plan::{Case, End, Rule, Step};
 use proptest::prelude::any;
@@ -23,6 +24,7 @@ const CASES: u32 = 20;
 
 #[test]
 fn a_partner_holds_after_each_exchange_exactly_what_it_may_see() {
+    let Some(_) = need(Need::Slow) else { return };
     let mut config = Config { failure_persistence: None, ..Config::default() };
     if std::env::var_os("PROPTEST_CASES").is_none() {
         config.cases = comity_core::testing::tries(CASES);

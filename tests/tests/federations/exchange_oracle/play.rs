@@ -36,7 +36,7 @@ const PAIRS: [(Member, Member); 6] = [(0, 1), (0, 2), (1, 0), (1, 2), (2, 0), (2
 
 pub async fn play(case: &Case) {
     let mut play = Play {
-        cluster: Cluster::build().await,
+        cluster: Box::pin(Cluster::build()).await,
         oracle: Oracle { upgraded: [1].into(), ..Oracle::default() },
         connections: Connections::default(),
         requests: Vec::new(),

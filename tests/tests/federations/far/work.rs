@@ -4,6 +4,7 @@ use std::process::Stdio;
 use std::time::Instant;
 
 use comity_core::Role::{Admin, Operator, Policy};
+use comity_testkit::{Need, need};
 use comity_tests::seed::Seed;
 use futures::future::join_all;
 use serde_json::Value;
@@ -30,6 +31,7 @@ impl Clock {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn seven_members_do_everything_over_long_connections_that_break() {
+    let Some(_) = need(Need::Slow) else { return };
     let seed = Seed::take().unwrap();
     let mut clock = Clock(Instant::now());
     let Far { setup, mut net } = {

@@ -28,6 +28,7 @@ async fn open(url: &str, folder: &TempDir) -> Result<NationalStore, OpenError> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn after_a_failover_that_lost_commits_nothing_is_served_until_the_loss_is_declared() {
+    let Some(_) = need(Need::Slow) else { return };
     if need(Need::Program("initdb")).is_none() {
         return;
     }
@@ -88,6 +89,7 @@ async fn declare_loss(setup: &mut Setup, reason: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_store_goes_on_after_its_address_led_to_a_standby_and_after_a_connection_went_silent() {
+    let Some(_) = need(Need::Slow) else { return };
     if need(Need::Program("initdb")).is_none() {
         return;
     }
@@ -121,6 +123,7 @@ async fn a_store_goes_on_after_its_address_led_to_a_standby_and_after_a_connecti
 
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_authority_in_sslrootcert_is_trusted() {
+    let Some(_) = need(Need::Slow) else { return };
     if need(Need::Program("initdb")).is_none() {
         return;
     }

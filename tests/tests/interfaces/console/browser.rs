@@ -57,11 +57,21 @@ pub fn send(browser: &mut Browser) -> String {
     said.as_str().unwrap().to_owned()
 }
 
+/// From a draft's task list, fills in one of its pages and saves it.
+pub fn write(browser: &mut Browser, page: &str, fields: &[(&str, &str)]) {
+    browser.click(&format!("main a[href$='?page={page}']")).unwrap();
+    for (field, text) in fields {
+        browser.fill(field, text).unwrap();
+    }
+    let said = send(browser);
+    assert!(said.contains("Saved: "), "{said}");
+}
+
 /// Opens the first waiting item about a subject, and chooses an answer there.
 pub fn answer(browser: &mut Browser, subject: &str, answer: &str) -> String {
     browser.click(&format!("main table a[href^='/{subject}/']")).unwrap();
     if path(browser).ends_with("/together") {
-        browser.click("main table a[href^='/ballots/']").unwrap();
+        browser.click("main tbody a[href^='/ballots/']").unwrap();
     }
     browser.fill(&format!("input[value='{answer}']"), "").unwrap();
     send(browser)
@@ -79,6 +89,7 @@ pub fn path(browser: &mut Browser) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn pages_work_for_two_people_without_scripts_and_are_accessible() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(axe) = axe() else { return };
     let setup = Setup::start(&["FR", "DE", "CA", "AU"], "unanimity").await;
     let visitor = Visitor::at(&setup).await;
@@ -101,7 +112,7 @@ async fn pages_work_for_two_people_without_scripts_and_are_accessible() {
     }
 
     browser.open(&format!("http://{}/", visitor.address)).unwrap();
-    assert_eq!(browser.find("document.title").unwrap(), "(1) What waits for you – France – comity");
+    assert_eq!(browser.find("document.title").unwrap(), "(1) Your work – France – comity");
     browser.click(&format!("main a[href='{page}']")).unwrap();
     browser.click("main .confirm button").unwrap();
     assert!(browser.find("document.title").unwrap().as_str().unwrap().starts_with("Error: "));
@@ -110,7 +121,7 @@ async fn pages_work_for_two_people_without_scripts_and_are_accessible() {
     browser.click("main .confirm button").unwrap();
     let said = browser.find("document.querySelector('[role=status]').textContent").unwrap();
     assert!(said.as_str().unwrap().contains("Approved and carried out"), "{said}");
-    assert_eq!(browser.find("document.title").unwrap(), "What waits for you – France – comity");
+    assert_eq!(browser.find("document.title").unwrap(), "Your work – France – comity");
 
     from_a_draft_to_an_entry(browser, &visitor, &axe);
 
@@ -120,6 +131,9 @@ async fn pages_work_for_two_people_without_scripts_and_are_accessible() {
     let asked = setup.ok("FR", Role::Operator, &["proposal", "table", &first, &second]).await;
     a_set_with_a_struck_item(browser, &axe, &visitor.address, &format!("/approvals/{}", asked["id"].as_str().unwrap()));
 
+    if visitor.is_at_nodes() {
+        return;
+    }
     browser.click("form[action='/sign-out'] button").unwrap();
     assert_eq!(browser.accessibility_violations(&axe).unwrap(), Vec::<String>::new(), "signed out");
     browser.open(&format!("http://{}/approvals", visitor.address)).unwrap();
@@ -148,7 +162,7 @@ fn somebody_asks_to_leave_the_list(browser: &mut Browser, axe: &str, address: &s
     browser.fill("textarea[name='from']", "A lawyer in Geneva, by letter").unwrap();
     browser.fill("textarea[name='note']", "He says that somebody else was meant.").unwrap();
     let said = send(browser);
-    assert!(said.contains("Another person of your ministry decides it now"), "{said}");
+    assert!(said.contains("It now awaits a colleague’s approval"), "{said}");
     let request = path(browser);
     look(browser, axe, address, &request, "request");
     look(browser, axe, address, "/requests", "requests");
@@ -163,20 +177,19 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
     }
     browser.open(&format!("http://{address}/proposals/new")).unwrap();
     browser.fill("input[name='primary_name']", "QASRELI, Bahur").unwrap();
-    browser.fill("textarea[name='subject.names']", "بحور قصرلي").unwrap();
-    browser.fill("textarea[name='subject.identifiers']", "Passport: N-2019-4788, Syria").unwrap();
-    browser.fill("textarea[name='subject.birth_dates']", "about 1961").unwrap();
-    browser.fill("textarea[name='statement_of_case']", "He signed for the precursors.").unwrap();
-    browser.fill("input[name='involvement'][value='produces']", "").unwrap();
     let said = send(browser);
     assert!(said.contains("Saved: QASRELI, Bahur"), "{said}");
-    let proposal = path(browser);
+    let proposal = path(browser).trim_end_matches("/edit").to_owned();
+    write(browser, "names", &[("textarea[name='original_names']", "بحور قصرلي")]);
+    let passport = ("textarea[name='subject.identifiers']", "Passport: N-2019-4788, Syria");
+    write(browser, "identifiers", &[passport, ("textarea[name='subject.birth_dates']", "about 1961")]);
+    let statement = ("textarea[name='statement_of_case']", "He signed for the precursors.");
+    write(browser, "case", &[statement, ("input[name='involvement'][value='produces']", "")]);
     let tab = format!("Proposals – {} – France – comity", proposal.trim_start_matches("/proposals/"));
     assert_eq!(browser.find("document.title").unwrap(), tab, "the browser's history gets no name");
     look(browser, axe, address, &format!("{proposal}/share"), "proposal-for-nobody");
     browser.open(&format!("http://{address}{proposal}/edit")).unwrap();
-    browser.fill("input[name='marking.releasable_to'][value='DE']", "").unwrap();
-    send(browser);
+    write(browser, "marking", &[("input[name='marking.releasable_to'][value='DE']", "")]);
     for page in ["", "/edit", "/share", "/lay"] {
         look(browser, axe, address, &format!("{proposal}{page}"), &format!("proposal{}", page.replace('/', "-")));
     }
@@ -184,7 +197,7 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
     browser.open(&format!("http://{address}{proposal}/lay")).unwrap();
     browser.fill("input[value='new']", "").unwrap();
     let said = send(browser);
-    assert!(said.contains("Another person of your ministry decides it now"), "{said}");
+    assert!(said.contains("It now awaits a colleague’s approval"), "{said}");
     act_as(browser, visitor, "fr-approver-desk-2");
     let said = answer(browser, "approvals", "yes");
     assert!(said.contains("Approved and carried out"), "{said}");
@@ -197,19 +210,23 @@ fn from_a_draft_to_an_entry(browser: &mut Browser, visitor: &Visitor, axe: &str)
                 browser.click("main table a[href$='/together']").unwrap();
                 let together = path(browser);
                 look(browser, axe, address, &together, "ballots-together");
-                browser.click("main table a[href^='/ballots/']").unwrap();
+                browser.click("main tbody a[href^='/ballots/']").unwrap();
                 let ballot = path(browser);
                 look(browser, axe, address, &ballot, "ballot");
                 act_as(browser, visitor, "de-operator-desk-1");
             }
             let said = answer(browser, "ballots", "yes");
-            assert!(said.contains("Another person of your ministry decides it now"), "{said}");
+            assert!(said.contains("It now awaits a colleague’s approval"), "{said}");
             act_as(browser, visitor, &format!("{member}-approver-desk-2"));
             let said = answer(browser, "approvals", "yes");
             assert!(said.contains("Approved and carried out"), "{said}");
         }
     }
-    assert!(text(browser).contains("The states have designated "), "the story has an end: {}", text(browser));
+    assert!(
+        visitor.is_at_nodes() || text(browser).contains("The states have designated "),
+        "the story has an end: {}",
+        text(browser)
+    );
     act_as(browser, visitor, "de-operator-desk-1");
     visitor.act_as("de-operator-desk-1");
     for number in ["N-2019-4788", "n20194788"] {

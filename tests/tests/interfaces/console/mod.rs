@@ -2,9 +2,21 @@
 
 mod acknowledge;
 mod browser;
+mod cases;
+mod consequences;
+mod demonstration;
+mod design;
+mod drafts;
 mod officers;
 mod own;
+mod policies;
 mod proposals;
+mod records;
 mod refusals;
+mod relay;
+mod served;
+mod set_requests;
 mod sets;
+mod staff;
+mod states;
 mod visitor;

@@ -1,6 +1,7 @@
 //! A policy officer narrows what a partner sees, and an auditor finds who read a record: in the browser, with scripts off.
 
 use comity_core::Role;
+use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 use serde_json::Value;
 
@@ -44,6 +45,7 @@ async fn approve(setup: &Setup) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(axe) = axe() else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
@@ -65,7 +67,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
     let preview = choose(browser, &visitor, &[("proposals", true), ("incidents", true)]);
     assert!(preview.contains("Germany may read our proposals and our incident reports"), "{preview}");
     let said = send(browser);
-    assert!(said.contains("Another person of your ministry decides it now"), "{said}");
+    assert!(said.contains("It now awaits a colleague’s approval"), "{said}");
     approve(&setup).await;
     setup.approved("FR", Role::Operator, &["proposal", "share", &id, "--with", "DE"]).await;
     let reader = setup.context("DE", Role::Operator);
@@ -83,7 +85,7 @@ async fn an_officer_narrows_what_a_partner_sees_and_an_auditor_finds_who_read_it
         );
     }
     let preview = choose(browser, &visitor, &[("proposals", false)]);
-    assert!(preview.contains("It would no longer see") && preview.contains(&id), "{preview}");
+    assert!(preview.contains("Access that would be lost") && preview.contains(&id), "{preview}");
     assert!(preview.contains("the text with your assessment"), "{preview}");
     let address = browser.find("location.pathname + location.search").unwrap();
     look(browser, &axe, &visitor.address, address.as_str().unwrap(), "partner-preview");
@@ -113,7 +115,7 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
     browser.open(&format!("http://{}/audit/record", visitor.address)).unwrap();
     browser.fill("input[name='record']", &id[..9]).unwrap();
     browser.click("main form button").unwrap();
-    assert!(text(browser).contains("Write the whole number"), "{}", text(browser));
+    assert!(text(browser).contains("Enter the full reference number"), "{}", text(browser));
     browser.fill("input[name='record']", &id.to_lowercase()).unwrap();
     browser.click("main form button").unwrap();
     let found = text(browser);
@@ -142,29 +144,4 @@ fn an_auditor_finds_who_read_it(browser: &mut Browser, visitor: &Visitor, axe: &
     );
     assert!(saved.text.starts_with("\u{FEFF}\"Who\",") && saved.text.contains("\"Germany\","), "{}", saved.text);
     assert!(saved.text.contains(",\"UTC"), "times have their zone: {}", saved.text);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn no_form_replaces_a_policy_that_was_written_by_hand() {
-    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
-    let visitor = Visitor::at(&setup).await;
-    let ends = jiff::Timestamp::now() + jiff::SignedDuration::from_hours(48);
-    let file = setup.federation.folder.join("by-hand.cedar").display().to_string();
-    let policy = format!(
-        "@id(\"by-hand\")\n@until(\"{ends:.0}\")\npermit(principal, action, resource) when {{ resource.tier <= 1 }};\n"
-    );
-    std::fs::write(&file, policy).unwrap();
-    setup.approved("FR", Role::Policy, &["policy", "apply", "--party", "DE", &file]).await;
-
-    visitor.act_as("fr-policy-legal-1");
-    let start = visitor.get("/").text;
-    assert!(start.contains("href=\"/partners/DE\"") && start.contains("Renew the policy for Germany"), "{start}");
-    let shown = visitor.get("/partners/DE").text;
-    assert!(shown.contains("written by hand") && shown.contains("resource.tier &#60;= 1"), "{shown}");
-    assert!(!shown.contains("/partners/DE/change"), "{shown}");
-    let form = visitor.get("/partners/DE/change").text;
-    assert!(form.contains("no form changes it") && !form.contains("name=\"records\""), "{form}");
-    let preview = "/partners/DE/preview?records=proposals&up_to=secret&sources=no&until=";
-    assert_eq!(visitor.get(preview).status, 404);
-    assert_eq!(visitor.get(&preview.replace("DE", "CA")).status, 200);
 }

@@ -3,10 +3,11 @@
 
 use std::path::PathBuf;
 
-use comity_console::Console;
+use comity_console::{Console, ConsoleSettings};
 use comity_core::Role;
 use comity_core::rule::BallotKind;
 use comity_demo::console::people;
+use comity_testkit::{Need, need};
 use comity_tests::browser::Browser;
 
 use crate::console::browser::{PICTURES, text};
@@ -38,10 +39,10 @@ async fn case(setup: &Setup, member: &str, names: [&str; 2], releasable_to: &[&s
 /// Opens the file with the link to one person's console. Returns the address of its pages.
 async fn enter(browser: &mut Browser, setup: &Setup, person: &str) -> String {
     let person = people(&setup.federation).into_iter().find(|known| known.id == person).unwrap();
-    let (console, mut files) = Console::for_one(person).await.unwrap();
+    let (console, mut files) = Console::for_one(person, ConsoleSettings::default()).await.unwrap();
     // It ends with the test.
     tokio::spawn(async { console.serve().await.unwrap() });
-    let file = files.recv().await.unwrap();
+    let file = files.recv().await.unwrap().file;
     browser.open(&format!("file://{}", file.display())).unwrap();
     browser.arrive_at("/").unwrap();
     assert!(!file.exists(), "the link worked, and lies there no more");
@@ -60,6 +61,7 @@ fn show(browser: &mut Browser, page: &str, words: &str, name: &str) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
+    let Some(_) = need(Need::Slow) else { return };
     if !Browser::is_there() {
         return;
     }
@@ -85,7 +87,7 @@ async fn a_person_logs_in_with_a_file_and_sees_what_waits_for_them() {
 
     let console = enter(browser, &setup, &setup.context("FR", Role::Approver)).await;
     let approval = format!("{console}/approvals/{}", asked["id"].as_str().unwrap());
-    show(browser, &approval, "all these states receive this text at once", "approval");
+    show(browser, &approval, "this text is sent immediately to", "approval");
 
     let console = enter(browser, &setup, &setup.context("FR", Role::Policy)).await;
     let preview = format!("{console}/partners/DE/preview?records=proposals&up_to=confidential&sources=no&until=");

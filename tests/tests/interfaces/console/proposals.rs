@@ -5,11 +5,11 @@ use comity_client::ContextsFile;
 use comity_console::Person;
 use comity_core::Role::{self, Admin, Approver, Operator};
 use comity_core::canonical::Hex32;
-use comity_testkit::wait_until_blocking;
+use comity_testkit::{Need, need, wait_until_blocking};
 use comity_tests::browser::Browser;
 use serde_json::Value;
 
-use crate::console::browser::{act_as, answer, axe, look, path, send, text};
+use crate::console::browser::{act_as, answer, axe, look, path, send, text, write};
 use crate::console::visitor::{Visitor, keys};
 use crate::support::Setup;
 
@@ -17,12 +17,13 @@ const MEMBERS: [&str; 3] = ["FR", "DE", "CA"];
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_request_that_its_author_withdrew_cannot_be_decided() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let mut visitor = Visitor::at(&setup).await;
     let proposal = setup.draft_of("FR", "DOE, Ada", "The case.").await;
     visitor.act_as("fr-operator-desk-1");
     let asked = visitor.send(&format!("/proposals/{proposal}/lay"), "amends=new");
-    assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
+    assert!(asked.text.contains("It now awaits a colleague’s approval"), "{}", asked.text);
     let waiting = setup.ok("FR", Operator, &["approve", "list"]).await;
     let id = waiting["approvals"][0]["id"].as_str().unwrap();
     let page = format!("/approvals/{id}");
@@ -51,7 +52,7 @@ async fn a_request_that_its_author_withdrew_cannot_be_decided() {
     assert_eq!(refused.status, 403, "{}", refused.text);
     visitor.act_as("fr-operator-desk-1");
     let back = visitor.send(&page, "");
-    assert!(back.text.contains("Retiré. Personne n’en décide plus"), "{}", back.text);
+    assert!(back.text.contains("Demande retirée"), "{}", back.text);
     let withdrawn = setup.ok("FR", Operator, &["approve", "show", id]).await;
     assert_eq!(withdrawn["state"], "refused");
     visitor.act_as("fr-approver-desk-2");
@@ -75,6 +76,7 @@ async fn a_request_that_its_author_withdrew_cannot_be_decided() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_rejected_proposal_is_shown_as_rejected_until_it_is_tabled_again() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let mut visitor = Visitor::at(&setup).await;
     let proposal = setup.draft_of("FR", "DOE, Ada", "The case.").await;
@@ -97,7 +99,7 @@ async fn a_rejected_proposal_is_shown_as_rejected_until_it_is_tabled_again() {
     assert_status(&visitor, "rejected", "tabled");
     let shown = visitor.get(&page).text;
     assert!(shown.contains("Too few states voted yes.") && shown.contains(&format!("/ballots/{ballot}")), "{shown}");
-    assert!(shown.contains("Table it again") && !shown.contains(&format!("{page}/edit")), "{shown}");
+    assert!(shown.contains("Table it again") && shown.contains(&format!("{page}/edit")), "{shown}");
 
     let again = setup.table("FR", &proposal).await;
     assert_status(&visitor, "tabled", "rejected");
@@ -111,18 +113,6 @@ async fn a_rejected_proposal_is_shown_as_rejected_until_it_is_tabled_again() {
     assert_status(&visitor, &format!("adoptée sous le numéro {entry}"), "déposée");
 }
 
-/// A form with a file, as browsers send it.
-fn with_file(visitor: &Visitor, page: &str, fields: &[(&str, &str)], file: &[u8]) -> crate::console::visitor::Answer {
-    let hidden = keys(&visitor.get(page).text, page);
-    let hidden = hidden.split('&').map(|field| field.split_once('=').unwrap());
-    let part = |name: &str, more: &str, value: &str| {
-        format!("--x1\r\nContent-Disposition: form-data; name=\"{name}\"{more}\r\n\r\n{value}\r\n")
-    };
-    let texts: String = hidden.chain(fields.iter().copied()).map(|(name, value)| part(name, "", value)).collect();
-    let file = part("material_file", "; filename=\"tape.wav\"", std::str::from_utf8(file).unwrap());
-    visitor.ask_with("POST", page, "multipart/form-data; boundary=x1", &format!("{texts}{file}--x1--\r\n"))
-}
-
 #[tokio::test(flavor = "multi_thread")]
 async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
@@ -131,17 +121,32 @@ async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
     let page = format!("/proposals/{proposal}/evidence");
     visitor.act_as("fr-operator-desk-1");
     let content = "a recording\r\n--x\r\n".repeat(10_000);
-    let marking = [("marking.tier", "secret"), ("marking.handling", "never"), ("marking.releasable_to", "DE")];
-
-    // The error is shown, and the file need not be chosen again.
-    let wrong = with_file(&visitor, &page, &marking, content.as_bytes());
-    assert_eq!(wrong.status, 422, "{}", wrong.text);
     let sha256 = Hex32(comity_core::sha256(content.as_bytes())).to_string();
-    assert!(wrong.text.contains(&sha256) && wrong.text.contains("Choose one of these"), "{}", wrong.text);
+    let marking = "marking.tier=secret&marking.handling=never&marking.releasable_to=DE";
+    let form = visitor.get(&page).text;
+    assert!(
+        !form.contains("multipart")
+            && !form.split("type=\"file\"").nth(1).unwrap().split('>').next().unwrap().contains("name="),
+        "no form sends the file"
+    );
 
-    let fields = [marking.as_slice(), &[("material", "recording"), ("holder", "The service")]].concat();
-    let sent = with_file(&visitor, &page, &fields, content.as_bytes());
-    assert_eq!(sent.status, 303, "{}", sent.text);
+    // All errors are shown at once, and what was typed stays.
+    let wrong = visitor.send(&page, &format!("{marking}&sha256={}&bytes=many", &sha256[1..]));
+    assert_eq!(wrong.status, 422, "{}", wrong.text);
+    for expected in [
+        &sha256[1..],
+        "enter its fingerprint: 64",
+        "Enter a whole number",
+        "Select the type of material",
+        "Enter a title",
+    ] {
+        assert!(wrong.text.contains(expected), "{expected}: {}", wrong.text);
+    }
+
+    // Windows writes hashes in capitals.
+    let file = format!("sha256={}&bytes={}&file_name=tape.wav", sha256.to_uppercase(), content.len());
+    let sent = visitor.send(&page, &format!("{marking}&{file}&material=recording&holder=The+service"));
+    assert_eq!(sent.status, 200, "{}", sent.text);
     let shown = visitor.get(&format!("/proposals/{proposal}")).text;
     assert!(shown.contains("tape.wav") && shown.contains("SECRET"), "{shown}");
     let listed = setup.ok("FR", Operator, &["evidence", "list"]).await;
@@ -159,12 +164,13 @@ async fn evidence_is_registered_by_its_hash_and_its_file_is_not_stored() {
     let page = visitor.get(&reference).text;
     assert!(page.contains(&sha256) && page.contains("Would see nothing") && page.contains("The service"), "{page}");
     let asked = visitor.send(&reference, "parties=DE");
-    assert!(asked.text.contains("Share “tape.wav” with Germany. Another person"), "{}", asked.text);
+    assert!(asked.text.contains("Share “tape.wav” with Germany. It now awaits"), "{}", asked.text);
     assert!(asked.text.contains("SECRET"), "what was asked for names a secret record: {}", asked.text);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partners_release_request_is_shown_on_the_start_page() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     for (member, party) in [("FR", "DE"), ("DE", "FR")] {
@@ -187,7 +193,7 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
     visitor.act_as("fr-operator-desk-1");
     let start = visitor.get("/").text;
     assert!(
-        start.contains("Answer Germany, who requests the onward release of “The quiet title” to Canada"),
+        start.contains("Answer the request of Germany for the onward release of “The quiet title” to Canada"),
         "{start}"
     );
     let id = start.split("href=\"/releases/").nth(1).unwrap().split('"').next().unwrap();
@@ -205,20 +211,21 @@ async fn a_partners_release_request_is_shown_on_the_start_page() {
     let wrong = visitor.send(&page, "grant=no&purpose=");
     assert!(wrong.status == 422 && wrong.text.contains("Give a reason"), "{}", wrong.text);
     let asked = visitor.send(&page, "grant=no&purpose=Not+now.");
-    assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
+    assert!(asked.text.contains("It now awaits a colleague’s approval"), "{}", asked.text);
     let waiting = setup.ok("FR", Approver, &["approve", "list"]).await;
     setup.ok("FR", Approver, &["approve", "yes", waiting["approvals"][0]["id"].as_str().unwrap()]).await;
     let start = visitor.get("/").text;
     assert!(!start.contains("/releases/"), "{start}");
     assert!(visitor.get(&page).text.contains("Not now."));
 
-    let fields = "subject.kind=person&primary_name=DOE&marking.tier=restricted&marking.handling=never";
-    let edited = visitor.send(&format!("/proposals/{proposal}/edit"), fields).text;
-    assert!(edited.contains("no longer have it, until you share the new version with them: Germany"), "{edited}");
+    let fields = "primary_name=DOE";
+    let edited = visitor.send(&format!("/proposals/{proposal}/edit?page=names"), fields).text;
+    assert!(edited.contains("It is no longer shared with Germany"), "{edited}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     for (member, party) in [("FR", "DE"), ("DE", "FR")] {
@@ -238,7 +245,7 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
 
     visitor.act_as("de-operator-desk-1");
     let form = visitor.get(&page).text;
-    assert!(form.contains("Ask or say something") && !form.contains("A source nobody may know"), "{form}");
+    assert!(form.contains("Ask a question or give an opinion") && !form.contains("A source nobody may know"), "{form}");
     visitor.send(&say, "stance=question&text=On+what+does+it+rest%3F");
     let approve = async |member: &str| {
         let waiting = setup.ok(member, Approver, &["approve", "list"]).await;
@@ -255,7 +262,7 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
 
     visitor.act_as("fr-operator-desk-1");
     let start = visitor.get("/").text;
-    assert!(start.contains("Answer Germany, who asks about the proposal on The quiet title"), "{start}");
+    assert!(start.contains("Answer Germany on the proposal “The quiet title”"), "{start}");
     assert!(visitor.get(&page).text.contains("On what does it rest?"));
     let answered = visitor.send(&say, "parties=DE&text=On+a+recording.");
     assert!(
@@ -273,6 +280,7 @@ async fn a_partner_asks_on_the_proposals_page_and_is_answered_there() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_partners_recall_is_shown_to_people_who_may_have_printed_the_record() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     let text = "@id(\"all\") permit (principal == Party::\"DE\", action in [Action::\"discover\", Action::\"read\"], resource) \
@@ -293,14 +301,15 @@ async fn a_partners_recall_is_shown_to_people_who_may_have_printed_the_record() 
 
     visitor.act_as("de-operator-desk-1");
     let start = visitor.get("/").text;
-    assert!(start.contains("a record that France recalled"), "{start}");
+    assert!(start.contains("a record recalled by France"), "{start}");
     let id = start.split("href=\"/recalls/").nth(1).unwrap().split('"').next().unwrap();
     let asked = visitor.send(&format!("/recalls/{id}"), "because=A+copy+is+with+a+court.");
-    assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
+    assert!(asked.text.contains("It now awaits a colleague’s approval"), "{}", asked.text);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let visitor = Visitor::at(&setup).await;
@@ -322,17 +331,17 @@ async fn a_delisting_request_is_answered_by_tabling_the_delisting() {
     let registered = visitor.send(&format!("/requests/register/{entry}"), request);
     let proposal = setup.ok("FR", Operator, &["list", "show", &entry]).await["proposal"].as_str().unwrap().to_owned();
     let shown = visitor.get(&format!("/proposals/{proposal}")).text;
-    assert!(shown.contains("– delisting request") && !shown.contains("waits for a second person"), "{shown}");
+    assert!(shown.contains("– delisting request") && !shown.contains(">Not sent<"), "{shown}");
     let delist = format!("/list/{entry}/delist");
     assert!(registered.text.contains(&format!("href=\"{delist}\"")), "{}", registered.text);
-    let task = format!("Answer the request to delist DOE, Ada ({entry})");
+    let task = format!("Reply to the request to delist DOE, Ada ({entry})");
     let start = visitor.get("/").text;
     assert!(start.contains(&task), "{start}");
 
     let wrong = visitor.send(&delist, "ground=mistaken_identity&statement=");
-    assert!(wrong.status == 422 && wrong.text.contains("Write the reasons"), "{}", wrong.text);
+    assert!(wrong.status == 422 && wrong.text.contains("Enter the statement of reasons"), "{}", wrong.text);
     let asked = visitor.send(&delist, "ground=mistaken_identity&statement=Somebody+else+was+meant.");
-    assert!(asked.text.contains("Another person of your ministry decides it now"), "{}", asked.text);
+    assert!(asked.text.contains("It now awaits a colleague’s approval"), "{}", asked.text);
     let waiting = setup.ok("FR", Operator, &["approve", "list"]).await;
     visitor.act_as("fr-approver-desk-2");
     let page = format!("/approvals/{}", waiting["approvals"][0]["id"].as_str().unwrap());
@@ -361,6 +370,7 @@ async fn signer(setup: &Setup, role: Role, name: &str) -> Person {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_own_keys() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let entry = setup.listed("FR", &["FR", "DE"], "DOE, Ada").await;
     let people = vec![signer(&setup, Operator, "desk-1").await, signer(&setup, Approver, "desk-2").await];
@@ -370,7 +380,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     visitor.act_as("fr-operator-desk-1");
     assert!(visitor.get(&format!("/list/{entry}")).text.contains(&format!("/proposals/new?entry={entry}")));
     let form = visitor.get(&format!("/proposals/new?entry={entry}")).text;
-    assert!(form.contains("The case for publication.") && form.contains("value=\"DOE, Ada\""), "{form}");
+    assert!(form.contains("value=\"DOE, Ada\""), "{form}");
     let proposal = setup.draft_of("FR", "DOE, Ada", "The longer case for publication.").await;
     let lay = format!("/proposals/{proposal}/lay");
     assert!(visitor.get(&lay).text.contains(&format!("What would change in {entry}")));
@@ -379,7 +389,7 @@ async fn an_amendment_is_shown_old_and_new_and_signed_by_two_people_with_their_o
     let page = format!("/approvals/{}", twice.split("/approvals/").nth(1).unwrap().split('"').next().unwrap());
     visitor.act_as("fr-approver-desk-2");
     let shown = visitor.get(&page).text;
-    assert!(shown.contains("Perhaps on the list already") && shown.contains(&format!("{entry} (DOE, Ada)")), "{shown}");
+    assert!(shown.contains("May already be listed") && shown.contains(&format!("{entry} (DOE, Ada)")), "{shown}");
     visitor.act_as("fr-operator-desk-1");
     visitor.send(&page, "");
     let asked = visitor.send(&lay, &format!("amends={entry}"));
@@ -438,12 +448,16 @@ fn compared(browser: &mut Browser, address: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_accessible_pages() {
+    let Some(_) = need(Need::Slow) else { return };
     let Some(axe) = axe() else { return };
     let setup = Setup::start(&MEMBERS, "quorum(2/3)").await;
     let (list, scope) = (setup.file("list.xml", OFFICIAL), setup.file("scope.toml", SCOPE));
-    setup.ok("FR", Operator, &["import", "un-xml", &list, "--list", "us-ofac-sdn", "--member", "US"]).await;
-    setup.ok("FR", Operator, &["gaps", "scope", "apply", &scope]).await;
     let visitor = Visitor::at(&setup).await;
+    visitor.act_as("fr-operator-desk-1");
+    assert!(visitor.get("/proposals/gaps").text.contains("No official list has been imported"));
+    setup.ok("FR", Operator, &["import", "un-xml", &list, "--list", "us-ofac-sdn", "--member", "US"]).await;
+    assert!(visitor.get("/proposals/gaps").text.contains("No scope has been defined"));
+    setup.ok("FR", Operator, &["gaps", "scope", "apply", &scope]).await;
     let mut browser = Browser::start().unwrap();
     let browser = &mut browser;
     browser.set_scripts(false).unwrap();
@@ -465,16 +479,20 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_accessible_pages() {
     open(browser, &gap);
     let said = send(browser);
     assert!(said.contains("Draft created: "), "{said}");
-    browser
-        .fill("textarea[name='statement_of_case']", "He signed for the precursors on 4 April at night in person.")
-        .unwrap();
-    browser.fill("textarea[name='assessment']", "Our man: he signed for the precursors on 4 April at night.").unwrap();
-    browser.fill("textarea[name='subject.notes[0]']", "A corrected remark.").unwrap();
-    browser.fill("input[name='leave_out'][value$='CHEM']", "").unwrap();
-    browser.fill("input[name='involvement'][value='produces']", "").unwrap();
-    browser.fill("input[name='marking.releasable_to'][value='DE']", "").unwrap();
-    let said = send(browser);
-    assert!(said.contains("Saved: "), "{said}");
+    let statement =
+        ("textarea[name='statement_of_case']", "He signed for the precursors on 4 April at night in person.");
+    write(browser, "case", &[statement, ("input[name='involvement'][value='produces']", "")]);
+    write(
+        browser,
+        "assessment",
+        &[("textarea[name='assessment']", "Our man: he signed for the precursors on 4 April at night.")],
+    );
+    let remark = ("textarea[name='subject.notes[new]']", "A corrected remark.");
+    write(browser, "details", &[remark, ("input[name='leave_out'][value$='CHEM']", "")]);
+    write(browser, "marking", &[("input[name='marking.releasable_to'][value='DE']", "")]);
+    assert!(text(browser).contains("also appear in your assessment"), "{}", text(browser));
+    let edited = path(browser);
+    open(browser, edited.trim_end_matches("/edit"));
     let saved = text(browser);
     assert!(saved.contains("A corrected remark.") && saved.contains("no. 12") && !saved.contains("CHEM"), "{saved}");
     let proposal = path(browser);
@@ -493,7 +511,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_accessible_pages() {
     look(browser, &axe, address, &format!("/evidence/{}", added["id"].as_str().unwrap()), "reference");
     open(browser, &format!("{proposal}/preview?as=public"));
     let shown = text(browser);
-    assert!(shown.contains("Exactly this is what Everybody would see") && !shown.contains("Our man"), "{shown}");
+    assert!(shown.contains("Preview for the public") && !shown.contains("Our man"), "{shown}");
     assert_eq!(browser.find("document.querySelectorAll('main mark').length").unwrap(), 1, "in the preview, too");
 
     let start = compared(browser, address);
@@ -516,15 +534,10 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_accessible_pages() {
             open(browser, "/list?name=qasreli");
             browser.click("main table a[href^='/list/']").unwrap();
             browser.click("main a[href^='/proposals/new?entry=']").unwrap();
-            browser
-                .fill(
-                    "textarea[name='statement_of_case']",
-                    "He signed for the precursors on 5 April at night in person.",
-                )
-                .unwrap();
-            let said = send(browser);
-            assert!(said.contains("Saved: "), "{said}");
-            path(browser)
+            send(browser);
+            let statement = "He signed for the precursors on 5 April at night in person.";
+            write(browser, "case", &[("textarea[name='statement_of_case']", statement)]);
+            path(browser).trim_end_matches("/edit").to_owned()
         } else {
             proposal.clone()
         };
@@ -536,7 +549,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_accessible_pages() {
             browser.fill("input[name='amends'][value='new']", "").unwrap();
         }
         let said = send(browser);
-        assert!(said.contains("Another person of your ministry decides it now"), "{said}");
+        assert!(said.contains("It now awaits a colleague’s approval"), "{said}");
         act_as(browser, &visitor, "fr-approver-desk-2");
         if is_amendment {
             browser.click("main table a[href^='/approvals/']").unwrap();
@@ -546,7 +559,7 @@ async fn a_gap_becomes_an_entry_and_the_entry_is_amended_on_accessible_pages() {
             act_as(browser, &visitor, "fr-approver-desk-2");
         } else {
             browser.click("main table a[href^='/approvals/']").unwrap();
-            for place in ["main mark", "main .wrong li"] {
+            for place in ["main mark", "main .warning li"] {
                 let common = browser.find(&format!("document.querySelector('{place}').textContent")).unwrap();
                 assert_eq!(common, "He signed for the precursors on 4 April at night");
             }

@@ -1,6 +1,7 @@
 //! Each page as each role: the console refuses what the node refuses, and nothing else.
 
 use comity_core::Role;
+use comity_testkit::{Need, need};
 
 use crate::console::visitor::{Visitor, keys};
 use crate::support::Setup;
@@ -18,6 +19,7 @@ fn example(path: &str) -> String {
     let id = match path {
         path if path.starts_with("/approvals") => "A-7K3M9QXT",
         path if path.starts_with("/proposals") => "FR-P-8K3M9QXT2V4N6R7W",
+        path if path.starts_with("/records") || path.starts_with("/recalls") => "DE-P-8K3M9QXT2V4N6R7W",
         path if path.starts_with("/evidence") => "FR-E-8K3M9QXT2V4N6R7W",
         path if path.starts_with("/releases") => "DE-Q-8K3M9QXT2V4N6R7W",
         path if path.starts_with("/ballots") => "3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a3f9a",
@@ -30,14 +32,18 @@ fn example(path: &str) -> String {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn each_page_refuses_the_same_roles_as_its_call() {
+    let Some(_) = need(Need::Slow) else { return };
     let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
     let visitor = Visitor::at(&setup).await;
     for (role, name) in ROLES {
         visitor.act_as(&setup.federation.host("FR").unwrap().context(role, name));
+        if role == Role::Operator {
+            crate::console::design::check_frame(&visitor);
+        }
         for page in comity_console::pages() {
             let path = example(page.path);
             let answer = visitor.get(&path);
-            let is_refused = answer.text.contains("This page is for other roles than yours");
+            let is_refused = answer.text.contains("This page is for other roles only");
             assert_eq!(
                 (answer.status == 403, is_refused),
                 {
@@ -70,13 +76,17 @@ async fn a_form_is_carried_out_once_and_only_for_its_person() {
     // The error is shown at its field, and the input is kept.
     let wrong = visitor.ask("POST", &page, &format!("{keys}&approve=maybe&reason=not+yet"));
     assert_eq!(wrong.status, 422);
-    assert!(wrong.text.contains("Choose yes or no") && wrong.text.contains("not yet</textarea>"), "{}", wrong.text);
+    assert!(
+        wrong.text.contains("Choose whether to approve or refuse") && wrong.text.contains("not yet</textarea>"),
+        "{}",
+        wrong.text
+    );
 
     // A form that was opened as one person does nothing for another one, and keeps the input.
     visitor.act_as("fr-operator-desk-1");
     let other = visitor.ask("POST", &page, &format!("{keys}&approve=yes"));
     assert_eq!(other.status, 409);
-    assert!(other.text.contains("opened before you last signed in, or as somebody else"), "{}", other.text);
+    assert!(other.text.contains("opened before you last signed in, or under another name"), "{}", other.text);
     assert_eq!(setup.ok("FR", Role::Approver, &["approve", "show", id]).await["state"], "pending");
 
     // A form that is sent twice is carried out once, and confirmed both times.

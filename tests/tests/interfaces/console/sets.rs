@@ -33,7 +33,7 @@ async fn a_set_is_approved_without_its_struck_item() {
 
     // The form that was opened before the item was struck does nothing.
     let old = visitor.ask("POST", &page, &format!("{}&approve=yes", keys(&before, &page)));
-    assert!(old.status == 422 && old.text.contains("not the ones that this page showed"), "{}", old.text);
+    assert!(old.status == 422 && old.text.contains("differ from those that this page showed"), "{}", old.text);
     for _ in 0..2 {
         let sent = visitor.ask("POST", &page, &format!("{}&approve=yes", keys(&summary, &page)));
         assert_eq!(sent.goes_on.as_ref(), Some(&page), "{}", sent.text);
@@ -45,7 +45,7 @@ async fn a_set_is_approved_without_its_struck_item() {
         })
         .await
     };
-    shown(&visitor, &page, "Done: 2. Not done: 0. Struck: 1.").await;
+    shown(&visitor, &page, "Done: 2. Not done: 0. Struck out: 1.").await;
 
     visitor.act_as("de-operator-desk-1");
     let start = shown(&visitor, "/", "has not answered 2 ballots that were tabled together").await;

@@ -7,19 +7,22 @@ use comity_console::{Console, Person};
 use comity_demo::console::people;
 use tokio::task::JoinHandle;
 
-use crate::support::Setup;
+use crate::console::relay::Relay;
+use crate::support::{Setup, is_console_at_nodes};
 
 /// A console that ends with the test, and a browser's cookie for it.
 pub struct Visitor {
     pub address: String,
     pub link: String,
     cookie: String,
-    serving: JoinHandle<()>,
+    /// `None` if another process serves the pages.
+    serving: Option<JoinHandle<()>>,
+    relay: Option<JoinHandle<()>>,
 }
 
 impl Drop for Visitor {
     fn drop(&mut self) {
-        self.serving.abort();
+        self.serving.iter().chain(&self.relay).for_each(JoinHandle::abort);
     }
 }
 
@@ -34,15 +37,47 @@ pub struct Answer {
 impl Visitor {
     /// Starts a console for all people of a federation, and logs in with its link.
     pub async fn at(setup: &Setup) -> Self {
-        Self::of(people(&setup.federation)).await
+        match is_console_at_nodes() {
+            true => Self::at_nodes(setup).await,
+            false => Self::of(people(&setup.federation)).await,
+        }
+    }
+
+    /// As [`Self::at`], but the nodes serve the pages. Each must have a console.
+    pub async fn at_nodes(setup: &Setup) -> Self {
+        let mut visitor = Self::of(people(&setup.federation)).await;
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let address = listener.local_addr().unwrap().to_string();
+        visitor.relay = Some(tokio::spawn(Relay::new(&setup.federation, &visitor.address).serve(listener)));
+        visitor.link = visitor.link.replace(&visitor.address, &address);
+        visitor.address = address;
+        visitor
+    }
+
+    /// Whether the nodes serve the pages. They have no story, and nobody signs out.
+    pub fn is_at_nodes(&self) -> bool {
+        self.relay.is_some()
     }
 
     /// As [`Self::at`], for these people.
     pub async fn of(people: Vec<Person>) -> Self {
         let (console, link) = Console::for_demonstration(people).await.unwrap();
         let serving = tokio::spawn(async { console.serve().await.unwrap() });
+        let mut visitor = Self::following(&link);
+        visitor.serving = Some(serving);
+        visitor
+    }
+
+    /// Logs in with the link of a demonstration.
+    pub fn following(link: &str) -> Self {
         let (address, path) = link.strip_prefix("http://").unwrap().split_once('/').unwrap();
-        let mut visitor = Self { address: address.to_owned(), link: link.clone(), cookie: String::new(), serving };
+        let mut visitor = Self {
+            address: address.to_owned(),
+            link: link.to_owned(),
+            cookie: String::new(),
+            serving: None,
+            relay: None,
+        };
         let entered = visitor.ask("GET", &format!("/{path}"), "");
         let cookie = entered.headers.split("set-cookie: ").nth(1).unwrap();
         visitor.cookie = cookie.split(';').next().unwrap().to_owned();

@@ -115,6 +115,14 @@ impl Caller<'_> {
                 v1::AddCustodyEventRequest { id: record, event, ..Default::default() }.encode_to_vec()
             }
             "RecordService/GetRecord" => v1::GetRecordRequest { id: record }.encode_to_vec(),
+            "RecordService/ListTitles" | "AuditService/ListAuditedTitles" => {
+                v1::ListTitlesRequest { ids: vec![record], ..Default::default() }.encode_to_vec()
+            }
+            "PolicyService/GetDisplayNames" => v1::GetDisplayNamesRequest {}.encode_to_vec(),
+            "NodeService/ReportRefusedPage" => {
+                let (page, reason) = ("/audit".to_owned(), "ROLE_NOT_ALLOWED".to_owned());
+                v1::ReportRefusedPageRequest { page, reason, ids: Vec::new() }.encode_to_vec()
+            }
             "RecordService/ListRecords" => v1::ListRecordsRequest::default().encode_to_vec(),
             "RecordService/ListDrafts" | "RecordService/ExportDrafts" => {
                 v1::ListDraftsRequest { ids: vec![record], ..Default::default() }.encode_to_vec()
@@ -320,6 +328,8 @@ impl Caller<'_> {
             }
             .encode_to_vec(),
             "DelistingService/ListDelistingRequests" => v1::ListDelistingRequestsRequest::default().encode_to_vec(),
+            "CaseService/GetCase" => v1::GetCaseRequest { id: record }.encode_to_vec(),
+            "CaseService/GetNews" => v1::GetNewsRequest::default().encode_to_vec(),
             "BallotService/AcknowledgeBallot" => {
                 v1::AcknowledgeBallotRequest { ballot: silent.clone(), ..Default::default() }.encode_to_vec()
             }

@@ -92,8 +92,8 @@ impl Journal {
                 }
                 let who = who.to_string();
                 wrong.extend(find_missing_fields(&record));
-                // The end of a watch is a second record of the same call.
-                if record.action == WATCH_ENDED {
+                // The end of a watch and a refused page are second records of the same call.
+                if record.action == WATCH_ENDED || record.action.starts_with("console page ") {
                     continue;
                 }
                 if let (PAGE_SENT, Some(page), Some(member)) = (record.action.as_str(), &record.page, record.member) {

@@ -10,6 +10,7 @@ use comity_core::access::Outcome;
 use comity_core::{MemberId, Timestamp};
 use comity_identity::Authority;
 use comity_proto::v1;
+use comity_testkit::{Need, need};
 use comity_tests::stores;
 use prost::Message as _;
 use serde_json::Value;
@@ -63,6 +64,7 @@ async fn add_related(fixture: &Fixture) -> Vec<String> {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_is_not_cleared_learns_nothing_from_any_call() {
+    let Some(_) = need(Need::Slow) else { return };
     let _lock = ONE_FEDERATION.lock().await;
     let mut fixture = Fixture::build().await;
     let hidden = add_related(&fixture).await;

@@ -32,14 +32,14 @@ async fn todays_nodes_answer_the_same_or_more_with_released_data() {
 
 /// A part of an answer that is missing or different.
 #[derive(Debug)]
-struct Difference {
+pub struct Difference {
     /// The name of the answer, and the place in it.
     at: String,
     what: String,
 }
 
 /// The parts of `then` that are missing in `now` or different. `now` may have more fields, and more items at the end.
-fn differences(then: &Value, now: &Value, at: &str) -> Vec<Difference> {
+pub fn differences(then: &Value, now: &Value, at: &str) -> Vec<Difference> {
     let gone = |at: String| vec![Difference { at, what: "gone".to_owned() }];
     match (then, now) {
         (Value::Object(then), Value::Object(now)) => {

@@ -29,17 +29,17 @@ const READS: &str = r#"@id("reads") permit (principal, action in [Action::"disco
 
 #[tokio::test(flavor = "multi_thread")]
 async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
+    let Some(_) = need(Need::Slow) else { return };
     for release in releases() {
         let folder = tempfile::tempdir().unwrap();
         let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
         let mut setup = old.federation(release.rules_version()).await;
 
-        // Both released versions report the same number.
-        for (member, version) in [("FR", "0.1.0"), ("CA", env!("CARGO_PKG_VERSION"))] {
+        for (member, version) in [("FR", old.version().as_str()), ("CA", env!("CARGO_PKG_VERSION"))] {
             assert_eq!(setup.ok(member, Role::Admin, &["node", "status"]).await["version"], version);
         }
         let proposal = exchange(&setup, "FR", "CA").await;
-        release_as_a_lead(&setup, &proposal).await;
+        release_as_a_lead(&setup, &proposal, &release).await;
         exchange(&setup, "AU", "DE").await;
         old.commands_work_at(&setup, "CA").await;
         old.take_part_in_a_set(&setup).await;
@@ -55,8 +55,10 @@ async fn nodes_of_both_versions_decide_cosign_and_exchange_together() {
             restart(&mut setup, member).await;
         }
 
-        // The list of CA has reached the other new node.
-        setup.until_local_status("AU", "too old to enforce revocations").await;
+        if release.is_before_third() {
+            // The list of CA has reached the other new node.
+            setup.until_local_status("AU", "too old to enforce revocations").await;
+        }
 
         // FR upgrades: today's node uses the folder of the old one.
         let host = setup.host_of("FR");
@@ -81,6 +83,7 @@ pub(crate) fn todays() -> NodeProgram {
 pub(crate) struct Programs {
     pub(crate) comity: PathBuf,
     pub(crate) node: PathBuf,
+    is_before_third: bool,
 }
 
 impl Programs {
@@ -98,7 +101,17 @@ impl Programs {
             fs::set_permissions(&path, Permissions::from_mode(0o755)).unwrap();
             path
         };
-        Some(Self { comity: unpacked("comity"), node: unpacked("comity-node") })
+        Some(Self {
+            comity: unpacked("comity"),
+            node: unpacked("comity-node"),
+            is_before_third: release.is_before_third(),
+        })
+    }
+
+    /// What the node reports, which is 0.1.0 for 0.2.0, too.
+    fn version(&self) -> String {
+        let printed = String::from_utf8(Command::new(&self.node).arg("--version").output().unwrap().stdout).unwrap();
+        printed.split_whitespace().last().unwrap().to_owned()
     }
 
     /// A federation in which some nodes are of the released version.
@@ -116,7 +129,11 @@ impl Programs {
         doctor.args([NODE_PROCESS, "doctor", "--config"]).arg(config);
         wait_until("the doctor to name the old version", async || {
             let text = String::from_utf8(doctor.output().unwrap().stdout).unwrap();
-            if text.contains("DE: version: ") { Ok(()) } else { Err(text) }
+            if text.contains(if self.is_before_third { "DE: version: " } else { "0.3.0 or newer" }) {
+                Ok(())
+            } else {
+                Err(text)
+            }
         })
         .await;
         setup
@@ -161,18 +178,25 @@ impl Programs {
         let ids = draft_many(&Staff::of(&setup.federation, "CA".parse().unwrap()).unwrap(), 2).await.unwrap();
         let requested = setup.ok("CA", Operator, &["proposal", "table", &ids[0], &ids[1]]).await;
         let approve = ["approve", "yes", requested["id"].as_str().unwrap()];
-        // The old command cannot show the items.
-        let refused = self.output(setup, "CA", Approver, &approve);
-        let message = String::from_utf8_lossy(&refused.stderr);
-        assert!(!refused.status.success() && message.contains("has several items"), "{message}");
-        assert_eq!(setup.ok("CA", Approver, &approve).await["set"]["done"], 2);
+        let approved = if self.is_before_third {
+            // The old command cannot show the items.
+            let refused = self.output(setup, "CA", Approver, &approve);
+            let message = String::from_utf8_lossy(&refused.stderr);
+            assert!(!refused.status.success() && message.contains("has several items"), "{message}");
+            setup.ok("CA", Approver, &approve).await
+        } else {
+            self.run(setup, "CA", Approver, &approve)
+        };
+        assert_eq!(approved["set"]["done"], 2);
 
         let vote = ["ballot", "vote", "--all-open", "yes"];
         for member in NEW {
             assert_eq!(setup.approved(member, Operator, &vote).await["set"]["done"], 2);
         }
-        setup.refused(Exit::Error, "FR", Operator, &vote, &["too old", "one id at a time"]).await;
-        setup.refused(Exit::Error, "FR", Operator, &["gaps", "draft"], &["upgrade"]).await;
+        if self.is_before_third {
+            setup.refused(Exit::Error, "FR", Operator, &vote, &["too old", "one id at a time"]).await;
+            setup.refused(Exit::Error, "FR", Operator, &["gaps", "draft"], &["upgrade"]).await;
+        }
         let open = self.run(setup, "FR", Operator, &["ballot", "list", "--open"]);
         for ballot in open["ballots"].as_array().unwrap() {
             let ballot = ballot["id"].as_str().unwrap();
@@ -202,7 +226,7 @@ async fn permit(setup: &Setup, from: &str, to: &str) {
 }
 
 /// The use that a new node requests passes through the old node of the originator, to the old node of the receiver.
-async fn release_as_a_lead(setup: &Setup, proposal: &str) {
+async fn release_as_a_lead(setup: &Setup, proposal: &str, release: &Release) {
     permit(setup, "CA", "FR").await;
     permit(setup, "FR", "DE").await;
     let request = ["release", "request", proposal, "--to", "DE", "--purpose", "an inquiry", "--use", "lead"];
@@ -210,7 +234,9 @@ async fn release_as_a_lead(setup: &Setup, proposal: &str) {
     let is_there = |listed: &Value| listed["releases"][0]["use"] == "lead";
     setup.runner.until("the request", &setup.context("FR", Operator), &["release", "list"], is_there).await;
     let grant = ["release", "grant", asked["resource"].as_str().unwrap(), "--use", "proceedings"];
-    setup.refused(Exit::Error, "FR", Operator, &grant, &["does not know --use"]).await;
+    if release.is_before_third() {
+        setup.refused(Exit::Error, "FR", Operator, &grant, &["does not know --use"]).await;
+    }
     setup.approved("FR", Operator, &grant[..3]).await;
     let is_lead = |shown: &Value| shown["use"] == "lead" && shown["purpose"] == "an inquiry";
     setup.runner.until("the record", &setup.context("DE", Operator), &["proposal", "show", proposal], is_lead).await;

@@ -1,16 +1,21 @@
 //! Every command, argument and option of a released version still exists, and every example of its help is still valid.
 
+use std::sync::LazyLock;
+
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, Command};
 
 use crate::released::{Release, releases};
 
 /// Today's programs, with the options that they pass to their commands.
-fn programs() -> [Command; 2] {
-    [comity_cli::command_line(), comity_node::command_line()].map(|mut program| {
-        program.build();
-        program
-    })
+fn programs() -> &'static [Command; 2] {
+    static PROGRAMS: LazyLock<[Command; 2]> = LazyLock::new(|| {
+        [comity_cli::command_line(), comity_node::command_line()].map(|mut program| {
+            program.build();
+            program
+        })
+    });
+    &PROGRAMS
 }
 
 #[test]
@@ -21,7 +26,7 @@ fn released_commands_and_options_still_exist() {
             let row: Vec<&str> = line.split('\t').collect();
             match command(row[0]) {
                 Some(command) => {
-                    lost.extend(missing(&command, row[1], row[2]).iter().map(|m| format!("{}: {m}", row[0])))
+                    lost.extend(missing(command, row[1], row[2]).iter().map(|m| format!("{}: {m}", row[0])))
                 }
                 None => lost.push(format!("{}: no such command", row[0])),
             }
@@ -63,7 +68,7 @@ fn todays_commands_are_written_in_the_form_of_the_released_tables() {
 pub fn commands() -> Vec<String> {
     let mut rows = Vec::new();
     for program in programs() {
-        each_command(&program, "", &mut |path, command| {
+        each_command(program, "", &mut |path, command| {
             let is_program = !path.contains(' ');
             if path.split(' ').any(|word| word == "help") || (!is_program && command.is_subcommand_required_set()) {
                 return;
@@ -107,11 +112,11 @@ fn each_command(command: &Command, before: &str, visit: &mut impl FnMut(&str, &C
 }
 
 /// Finds a command by its whole name, for example `comity gaps scope show`.
-fn command(path: &str) -> Option<Command> {
+fn command(path: &str) -> Option<&'static Command> {
     let mut words = path.split(' ');
     let program = words.next()?;
-    let program = programs().into_iter().find(|known| known.get_name() == program)?;
-    words.try_fold(program, |command, word| command.find_subcommand(word).cloned())
+    let program = programs().iter().find(|known| known.get_name() == program)?;
+    words.try_fold(program, |command, word| command.find_subcommand(word))
 }
 
 /// The arguments (such as `<RECORD> [FILE]...`) and options (such as `-f --file <FILE>, --dry-run`) that a command does not accept any
@@ -171,10 +176,10 @@ fn takes_many(argument: &Arg) -> bool {
 /// Why a line that a person could type is refused.
 fn refusal(line: &str) -> Option<String> {
     let words = words(line);
-    let Some(program) = programs().into_iter().find(|known| known.get_name() == words[0]) else {
+    let Some(program) = programs().iter().find(|known| known.get_name() == words[0]) else {
         return Some(format!("{line}\n  there is no program of that name"));
     };
-    let refused = program.try_get_matches_from(&words).err()?;
+    let refused = program.clone().try_get_matches_from(&words).err()?;
     let is_answered = matches!(refused.kind(), ErrorKind::DisplayHelp | ErrorKind::DisplayVersion);
     (!is_answered).then(|| format!("{line}\n  {}", refused.to_string().lines().next().unwrap_or_default()))
 }

@@ -3,16 +3,18 @@
 use comity_cli::Exit;
 use comity_core::Role::{self, Approver, Operator};
 use comity_proto::v1;
+use comity_testkit::{Need, need};
 use comity_tests::staff::Staff;
 use serde_json::{Value, json};
 
 use crate::released::both_versions::{Programs, exchange, restart, todays};
-use crate::released::releases;
+use crate::released::{Release, releases};
 use crate::support::Setup;
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_released_partner_gets_everything_else_and_the_newer_record_after_its_upgrade() {
-    for release in releases() {
+    let Some(_) = need(Need::Slow) else { return };
+    for release in releases().into_iter().filter(Release::is_before_third) {
         let folder = tempfile::tempdir().unwrap();
         let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
         let mut setup = old.federation(release.rules_version()).await;

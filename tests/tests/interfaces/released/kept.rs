@@ -23,6 +23,14 @@ pub struct Kept {
 impl Kept {
     /// Starts its nodes. `None` if this machine lacks a program for it.
     pub async fn start(release: &Release) -> Option<Self> {
+        let mut kept = Self::spawn_after(release, |_, _| {}).await?;
+        kept.federation.start(PATIENCE).await.unwrap();
+        kept.until_together().await;
+        Some(kept)
+    }
+
+    /// Starts its nodes after a change to its folder, and does not wait until they serve.
+    pub async fn spawn_after(release: &Release, change: impl FnOnce(&Path, &Clock)) -> Option<Self> {
         need(Need::Program("zstd"))?;
         let folder = tempfile::tempdir().unwrap();
         let archive = release.folder.join("federation.tar.zst");
@@ -34,10 +42,9 @@ impl Kept {
         let program = clock.node(&program());
         let mut federation = Federation::open(&root, program).unwrap();
         let ports = take_ports(&federation.hosts).await;
-        federation.start(PATIENCE).await.unwrap();
-        let kept = Self { federation, clock, _ports: ports, _folder: folder };
-        kept.until_together().await;
-        Some(kept)
+        change(&root, &clock);
+        (0..federation.hosts.len()).for_each(|host| federation.spawn(host).unwrap());
+        Some(Self { federation, clock, _ports: ports, _folder: folder })
     }
 
     /// The answer to a command as JSON, or its error.

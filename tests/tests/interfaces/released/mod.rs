@@ -2,6 +2,7 @@
 //! interface of each version in `tests/released`, and programs of that version run together with today's.
 
 mod answers;
+mod backup;
 mod both_versions;
 mod command_lines;
 mod document_versions;
@@ -32,6 +33,11 @@ impl Release {
     pub fn rules_version(&self) -> u32 {
         let log: Value = serde_json::from_str(&self.read("list-log.json")).unwrap();
         Genesis::from_bytes(log["genesis"].as_str().unwrap().as_bytes()).unwrap().document().rules_version
+    }
+
+    /// Whether it is 0.1.0 or 0.2.0. They know no sets, revocations, document versions or backups.
+    pub fn is_before_third(&self) -> bool {
+        self.rules_version() < 3
     }
 
     /// The text of a file in the folder. Tables have one row per line, and tabs between the columns.

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use comity_core::canonical::Hex32;
+use comity_testkit::{Need, need};
 use serde_json::Value;
 
 use crate::released::both_versions::Programs;
@@ -16,6 +17,8 @@ use crate::support::{flat, program};
 const FIRST: &str = "b2f7a5d";
 /// Edition 5, with its site.
 const FIFTH: &str = "0f55eb7c";
+/// Edition 6, with its site.
+const SIXTH: &str = "b081b2f0";
 const PAGE: &str = "en/entry/CW-2026-0001.html";
 const PROVEN: &str = "PROVEN: the list of Demonstration Partnership";
 
@@ -41,19 +44,23 @@ fn released_folders_are_valid_and_can_be_updated() {
 
 #[test]
 fn the_pages_of_an_older_edition_are_not_proven() {
-    let machine = Machine::with(FIFTH);
-    let assert_unproven = || {
-        let said = machine.ok("verify list");
-        assert_eq!(said.lines().next().unwrap(), format!("{PROVEN}, but its pages are not proven"));
-        assert!(flat(&said).contains("52 files of the older edition 5: they match pages.sha256"), "{said}");
-        let json = machine.json("verify list");
-        assert!(json["proven"] == true && json["pages"] == 52 && json["pages_proven"] == false, "{json}");
-        machine.refused("verify list --require-pages", "its pages are not proven: they are of edition 5");
-    };
-    assert_unproven();
-    // A mirror can change a page together with its hash.
-    machine.forge(PAGE, "forged");
-    assert_unproven();
+    for (release, edition, pages) in [(FIFTH, 5, 52), (SIXTH, 6, 64)] {
+        let machine = Machine::with(release);
+        let assert_unproven = || {
+            let said = machine.ok("verify list");
+            assert_eq!(said.lines().next().unwrap(), format!("{PROVEN}, but its pages are not proven"));
+            let site = format!("{pages} files of the older edition {edition}: they match pages.sha256");
+            assert!(flat(&said).contains(&site), "{said}");
+            let json = machine.json("verify list");
+            assert!(json["proven"] == true && json["pages"] == pages && json["pages_proven"] == false, "{json}");
+            let problem = format!("its pages are not proven: they are of edition {edition}");
+            machine.refused("verify list --require-pages", &problem);
+        };
+        assert_unproven();
+        // A mirror can change a page together with its hash.
+        machine.forge(PAGE, "forged");
+        assert_unproven();
+    }
 }
 
 #[test]
@@ -123,7 +130,7 @@ fn unreleased_and_unknown_editions_are_refused_with_advice() {
 
 #[test]
 fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
-    for (release, edition) in [(FIRST, 1), (FIFTH, 5)] {
+    for (release, edition) in [(FIRST, 1), (FIFTH, 5), (SIXTH, 6)] {
         let machine = Machine::with(release);
         machine.publish("newer");
         // Only a folder that passes is remembered.
@@ -132,7 +139,7 @@ fn a_machine_that_verified_a_newer_edition_refuses_an_older_one() {
         let position = &machine.json("verify list")["size"];
         fs::remove_file(machine.path("newer/more.html")).unwrap();
         machine.ok("verify newer");
-        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 6");
+        let problem = format!("edition {edition} at position {position}, and this machine has verified edition 7");
         machine.refused("verify list", &problem);
         machine.ok("verify list/proof.json");
 
@@ -164,7 +171,9 @@ fn publishing_over_an_older_edition_keeps_no_unproven_page() {
 
 #[test]
 fn released_programs_share_the_state_folder_and_prove_the_entries_of_todays_folder() {
-    for (release, refusal) in [(FIRST, "unknown field `edition`"), (FIFTH, "verify it with a newer comity")] {
+    let Some(_) = need(Need::Slow) else { return };
+    let newer = "verify it with a newer comity";
+    for (release, refusal) in [(FIRST, "unknown field `edition`"), (FIFTH, newer), (SIXTH, newer)] {
         let machine = Machine::with(release);
         let Some(old) = Programs::unpack(&Release::named(release), machine.home.path()) else { return };
         let assert_old = |arguments: &str, code: i32, words: &str| {
@@ -177,7 +186,11 @@ fn released_programs_share_the_state_folder_and_prove_the_entries_of_todays_fold
         assert_old("verify list", 8, refusal);
         assert_old("verify list/proof.json", 0, "PROVEN");
         assert_old("publish again --from proof.json", 0, "Published");
-        assert_old("verify again", 0, "PROVEN");
+        if release == SIXTH {
+            assert_old("verify again", 8, "this machine has verified edition 7");
+        } else {
+            assert_old("verify again", 0, "PROVEN");
+        }
     }
 }
 

@@ -8,7 +8,8 @@ use std::process::{Command, Stdio};
 use comity_cli::Exit;
 use comity_core::Role::Operator;
 use comity_core::Timestamp;
-use comity_testkit::wait_until;
+use comity_core::list::ListState;
+use comity_testkit::{Need, need, wait_until};
 use comity_tests::commands::attest_support;
 use serde_json::Value;
 use sqlx::sqlite::SqliteConnectOptions;
@@ -26,6 +27,7 @@ const NEEDED: &str = "the members raised the rules version to 2";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue() {
+    let Some(_) = need(Need::Slow) else { return };
     for release in releases_with(|rules| rules == 1) {
         let folder = tempfile::tempdir().unwrap();
         let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
@@ -87,6 +89,7 @@ async fn the_rules_are_raised_once_all_nodes_are_ready_and_open_ballots_continue
 
 #[tokio::test(flavor = "multi_thread")]
 async fn released_nodes_that_know_the_new_rules_go_on_after_they_are_raised() {
+    let Some(_) = need(Need::Slow) else { return };
     for release in releases_with(|rules| rules >= 2) {
         let folder = tempfile::tempdir().unwrap();
         let Some(old) = Programs::unpack(&release, folder.path()) else { continue };
@@ -99,6 +102,9 @@ async fn released_nodes_that_know_the_new_rules_go_on_after_they_are_raised() {
         let (taken, said) = verified_by(&old.comity, &export, &setup.file_at("genesis.json").display().to_string());
         assert!(taken, "{said}");
 
+        if release.rules_version() == ListState::SUPPORTED_RULES {
+            continue;
+        }
         // They prevent the next raise.
         let next = (release.rules_version() + 1).to_string();
         let raise = ["member", "raise-version", &next, "--statement", "Two nodes cannot follow it."];

@@ -5,6 +5,7 @@ use super::texts::Words;
 #[rustfmt::skip]
 pub(super) const WORDS: Words = Words {
     colon: ": ",
+    menu: "قائمة التصفح",
     skip: "انتقل إلى المحتوى",
     pages: "الصفحات",
     languages: "اللغات",

@@ -5,6 +5,7 @@ use super::texts::Words;
 #[rustfmt::skip]
 pub(super) const WORDS: Words = Words {
     colon: ": ",
+    menu: "Menu",
     skip: "Skip to the content",
     pages: "Pages",
     languages: "Languages",

@@ -5,6 +5,7 @@ use super::texts::Words;
 #[rustfmt::skip]
 pub(super) const WORDS: Words = Words {
     colon: " : ",
+    menu: "Menu",
     skip: "Aller au contenu",
     pages: "Pages",
     languages: "Langues",

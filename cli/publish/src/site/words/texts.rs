@@ -9,6 +9,7 @@ pub(crate) struct Words {
     pub(crate) colon: &'static str,
     // The header and footer of every page.
     pub(crate) skip: &'static str,
+    pub(crate) menu: &'static str,
     pub(crate) pages: &'static str,
     pub(crate) languages: &'static str,
     pub(crate) search: &'static str,

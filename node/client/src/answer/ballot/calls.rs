@@ -29,7 +29,16 @@ impl Ballot {
 
     /// Up to `limit` ballots, newest first, and whether there are more.
     pub async fn list(node: &Node, filter: &BallotFilter, limit: usize) -> Result<(Vec<Self>, bool), CallError> {
-        collect(limit, |size, token| list_ballots(node, filter, size, token)).await
+        collect(limit, |size, token| list_ballots(node, filter, false, size, token)).await
+    }
+
+    /// As [`Self::list`], with the consequences of each vote and of an acknowledgement for the open ones.
+    pub async fn list_with_consequences(
+        node: &Node,
+        filter: &BallotFilter,
+        limit: usize,
+    ) -> Result<(Vec<Self>, bool), CallError> {
+        collect(limit, |size, token| list_ballots(node, filter, true, size, token)).await
     }
 
     /// One page of ballots, newest first, and the token of the next page. The first and the last token are empty.
@@ -39,7 +48,7 @@ impl Ballot {
         size: usize,
         token: &str,
     ) -> Result<(Vec<Self>, String), CallError> {
-        full_page(size, token, |size, token| list_ballots(node, filter, size, token)).await
+        full_page(size, token, |size, token| list_ballots(node, filter, false, size, token)).await
     }
 
     /// Requests approval for tabling a motion that has no proposal. The statement is published.
@@ -84,6 +93,7 @@ impl Ballot {
 async fn list_ballots(
     node: &Node,
     filter: &BallotFilter,
+    with_consequences: bool,
     page_size: i32,
     page_token: String,
 ) -> Result<(Vec<Ballot>, String), CallError> {
@@ -96,6 +106,7 @@ async fn list_ballots(
         missed_only: filter.missed_only,
         proposals: filter.proposals.iter().map(ToString::to_string).collect(),
         with_texts: false,
+        with_consequences,
     };
     let page = node.ballots().list_ballots(request).await?.into_inner();
     Ok((page.ballots.into_iter().map(Ballot::read).collect::<Result<_, _>>()?, page.next_page_token))

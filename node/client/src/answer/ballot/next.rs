@@ -1,101 +1,75 @@
-//! The field `next` of a ballot: what happens next, and when. Programs read it in `-o json`, so its words do not change.
+//! What happens next on an open ballot, and when. The commands, the console and the field `next` only choose words for it.
 
 use comity_core::MemberId;
 use jiff::Timestamp;
-use jiff::tz::TimeZone;
 
 use super::{Ballot, Silence};
 
+/// One part of what happens next. Times are in list time.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Next {
+    /// Votes decide, without a deadline.
+    Votes { yes_missing: usize, waits_for: Vec<MemberId> },
+    /// So many more members must acknowledge it in time, or it is rejected.
+    NoticeNeeded { more: usize, until: Timestamp },
+    /// Enough have acknowledged it. These will count as absent unless they do so in time.
+    NoticeOpen { absent: Vec<MemberId>, until: Timestamp },
+    /// Each holder with the latest end of its hold, and the working days of the period that are left afterwards.
+    Held { holds: Vec<(MemberId, Option<Timestamp>)>, days_left: i32 },
+    /// The silence period ends, or is extended if `Extended` follows. `None` if it is not known when.
+    SilenceEnds { at: Option<Timestamp>, is_earliest: bool },
+    /// The silence period waits for these members, whose nodes are not heard. Then they count as absent.
+    Extended { unheard: Vec<MemberId> },
+    /// The entry is delisted at `until`, unless all `others` vote to keep it. If `is_earliest`, none of them has agreed or can be reached,
+    /// so the period is extended, and the delisting may fail.
+    ReverseSilence { until: Timestamp, early_yes_missing: i32, keep: usize, others: usize, is_earliest: bool },
+    /// The silence of these members is no agreement to a delisting, because their nodes are not heard.
+    NotCounted { unheard: Vec<MemberId> },
+}
+
 impl Ballot {
-    pub(super) fn next_in_english(&self) -> String {
-        if !self.is_open() {
-            return format!("nothing: {}", self.outcome.as_ref().map_or("it is closed", |outcome| &outcome.english));
-        }
-        if let Some(silence) = &self.silence {
-            let next = silence_next(silence);
-            return match self.unheard.as_slice() {
-                [] => next,
-                unheard => format!("{next}; {}", unheard_next(unheard)),
-            };
-        }
-        if let Some(until) = self.reverse_silence_until.map(announced) {
-            let (keep, all) = (self.others_against().count(), self.others().count());
-            let early = match self.early_yes_missing {
-                0 => String::new(),
-                missing => format!(", or at once with {missing} more yes"),
-            };
-            let mut next = format!(
-                "it is adopted on {until}{early} unless all other voting members vote no to keep the entry: {keep} of {all} so far"
-            );
-            if !self.unheard.is_empty() {
-                next += &format!("; not heard of, and not counted as agreeing: {}", codes(&self.unheard));
+    /// In the order in which it is said. Empty for a ballot that is not open.
+    pub fn next_steps(&self) -> Vec<Next> {
+        let unheard = Some(self.unheard.clone()).filter(|unheard| !unheard.is_empty());
+        let steps = match (&self.silence, self.reverse_silence_until) {
+            _ if !self.is_open() => Vec::new(),
+            (Some(silence), _) => vec![
+                notice(silence),
+                Some(period(silence, unheard.is_some())),
+                unheard.map(|unheard| Next::Extended { unheard }),
+            ],
+            (None, Some(until)) => {
+                let (keep, others) = (self.others_against().count(), self.others().count());
+                let is_earliest = unheard.is_some() && keep + self.unheard.len() >= others;
+                let early_yes_missing = self.early_yes_missing;
+                vec![
+                    Some(Next::ReverseSilence { until, early_yes_missing, keep, others, is_earliest }),
+                    unheard.map(|unheard| Next::NotCounted { unheard }),
+                ]
             }
-            return next;
-        }
-        votes_next(self)
-    }
-}
-
-fn votes_next(ballot: &Ballot) -> String {
-    let missing = ballot.yes_missing();
-    let silent: Vec<MemberId> = ballot.silent().collect();
-    let waits = if silent.is_empty() { "nobody: a vote can still be corrected".into() } else { codes(&silent) };
-    format!(
-        "{missing} more yes {}; waits for {waits}; no date is set",
-        if missing == 1 { "adopts it" } else { "adopt it" }
-    )
-}
-
-fn silence_next(silence: &Silence) -> String {
-    let holds = silence.active_holds().map(|hold| match hold.until.map(announced) {
-        Some(until) => format!("{} until {until} at the latest", hold.member),
-        None => hold.member.to_string(),
-    });
-    let holds: Vec<String> = holds.collect();
-    let sentence = if holds.is_empty() {
-        match silence.complete_time.map(announced) {
-            Some(complete) => format!("silence is complete on {complete} unless somebody holds or objects"),
-            None => "silence is complete once its last hold has ended".into(),
-        }
-    } else {
-        let days = match silence.days_left {
-            1 => "1 working day".to_owned(),
-            days => format!("{days} working days"),
+            (None, None) => {
+                vec![Some(Next::Votes { yes_missing: self.yes_missing(), waits_for: self.silent().collect() })]
+            }
         };
-        format!("held by {}; silence then lasts another {days}", holds.join(" and "))
-    };
-    match notice_next(silence) {
-        Some(notice) => format!("{notice}; {sentence}"),
-        None => sentence,
+        steps.into_iter().flatten().collect()
     }
 }
 
-/// What happens to members whose nodes are not heard.
-fn unheard_next(unheard: &[MemberId]) -> String {
-    let is = if unheard.len() == 1 { "is" } else { "are" };
-    format!("{} {is} not heard of: silence waits, and then counts without", codes(unheard))
-}
-
-/// What depends on the time for acknowledging notice, while it lasts.
-fn notice_next(silence: &Silence) -> Option<String> {
-    if silence.notice_over {
-        return None;
-    }
-    let until = announced(silence.notice_until?);
+/// `None` if the deadline has passed, or all have acknowledged the ballot.
+fn notice(silence: &Silence) -> Option<Next> {
+    let until = silence.notice_until.filter(|_| !silence.notice_over)?;
     match silence.presence_missing() {
         0 if silence.absent.is_empty() => None,
-        0 => {
-            Some(format!("{} can acknowledge notice until {until}, and would be absent after", codes(&silence.absent)))
-        }
-        more => Some(format!("{more} more must acknowledge notice by {until}, or it is rejected")),
+        0 => Some(Next::NoticeOpen { absent: silence.absent.clone(), until }),
+        more => Some(Next::NoticeNeeded { more, until }),
     }
 }
 
-fn codes(members: &[MemberId]) -> String {
-    members.iter().map(MemberId::as_str).collect::<Vec<_>>().join(", ")
-}
-
-/// The time in this machine's zone, to the minute and with the day of the week.
-fn announced(at: Timestamp) -> String {
-    at.to_zoned_datetime(TimeZone::system()).strftime("%a %-d %b %Y %H:%M %Z").to_string()
+fn period(silence: &Silence, has_unheard: bool) -> Next {
+    let holds: Vec<_> = silence.active_holds().map(|hold| (hold.member, hold.until)).collect();
+    if holds.is_empty() {
+        Next::SilenceEnds { at: silence.complete_time, is_earliest: has_unheard }
+    } else {
+        Next::Held { holds, days_left: silence.days_left }
+    }
 }

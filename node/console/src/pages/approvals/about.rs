@@ -7,32 +7,34 @@ use super::status::state;
 use crate::language::Language;
 use crate::parts::{Cell, Fact};
 use crate::texts::{fill, texts};
+use crate::visit::Visit;
 
 texts! { struct Words {
-    until: "Can be decided until", "Peut être décidé jusqu’au";
+    until: "Decision due by", "Décision attendue avant le";
     decided_by: "Decided by", "Décidé par";
     decided: "Decided", "Décidé le";
-    why_not: "Why it was refused", "Motif du refus";
-    outcome: "What happened", "Ce qui s’est passé";
-    outdated: "Cannot be approved any more", "Ne peut plus être approuvé";
-    outdated_text: "The text has changed since your colleague requested this. You see the newer one: it must be requested again.", "Le texte a changé depuis la demande de votre collègue. Vous voyez le plus récent : faites-le demander de nouveau.";
+    why_not: "Reason for refusal", "Motif du refus";
+    outcome: "Outcome", "Résultat";
+    outdated: "Can no longer be approved", "Ne peut plus être approuvé";
+    outdated_text: "The text has changed since your colleague requested this. The new version is shown here, and needs a new request.", "Le texte a changé depuis la demande de votre collègue. La nouvelle version, affichée ici, doit faire l’objet d’une nouvelle demande.";
     closed_text: "The ballot has closed since your colleague requested this.", "Le scrutin a pris fin depuis la demande de votre collègue.";
-    voted_text: "Another vote of your state came first, so this one would not count.", "Un autre vote de votre État l’a précédé : celui-ci ne compterait pas.";
-    warning: "Take care", "Attention";
-    already: "Perhaps on the list already", "Figure peut-être déjà sur la liste";
+    voted_text: "Your state has cast another vote since this request, so this one would not count.", "Votre État a émis un autre vote depuis cette demande : celui-ci ne compterait pas.";
+    warning: "Warning", "Attention";
+    already: "May already be listed", "Figure peut-être déjà sur la liste";
     open_ballot: "an open ballot on {}", "un scrutin en cours concernant {}";
-    failed: "Why it failed", "Motif de l’échec";
+    failed: "Reason for failure", "Motif de l’échec";
     ballot: "Ballot", "Scrutin";
     see_ballot: "See its deadlines, and each state’s position", "Voir ses échéances, et la position de chaque État";
-    why_two: "Why two people", "Pourquoi deux personnes";
-    because: "What other states learn, and who may see what, is never decided by one person alone.", "Ce que d’autres États apprennent, et qui peut voir quoi, n’est jamais décidé par une seule personne.";
+    why_two: "Why approval is needed", "Pourquoi une approbation";
+    because: "No one person may decide what other states are told, or who may see what.", "Nul ne décide seul de ce qui est communiqué aux autres États ni des droits d’accès.";
 } }
 
-pub(super) fn about(language: Language, approval: &Approval) -> Vec<Fact> {
+pub(super) fn about(visit: &Visit, approval: &Approval) -> Vec<Fact> {
+    let language = visit.language;
     let (words, list) = (Words::of(language), super::words::Words::of(language));
     let mut about = vec![
         Fact::new(list.state, state(language, approval)),
-        Fact::new(list.asked_by, language.person(&approval.author.to_string())),
+        Fact::new(list.asked_by, visit.colleague(&approval.author.to_string())),
         Fact::new(list.asked, language.time(approval.create_time)),
     ];
     if approval.state == ApprovalState::Pending {
@@ -54,7 +56,7 @@ pub(super) fn about(language: Language, approval: &Approval) -> Vec<Fact> {
         about.push(Fact::new(words.ballot, Cell::link(words.see_ballot, format!("/ballots/{ballot}"))));
     }
     if let Some(decided_by) = &approval.decided_by {
-        about.push(Fact::new(words.decided_by, language.person(&decided_by.to_string())));
+        about.push(Fact::new(words.decided_by, visit.colleague(&decided_by.to_string())));
         about.push(Fact::new(words.decided, language.time(approval.decide_time)));
     }
     let label = match approval.state {

@@ -15,26 +15,26 @@ use crate::texts::{fill, texts};
 
 texts! { struct Words {
     name: "Item {}: {}", "Élément {} : {}";
-    listed: "Perhaps on the list already", "Figure peut-être déjà sur la liste";
-    tabled: "Perhaps tabled already", "Fait peut-être déjà l’objet d’un scrutin";
-    same: "Perhaps twice in this set", "Figure peut-être deux fois dans ce lot";
-    secret: "Has words from the assessment or the sources", "Contient des mots de l’évaluation ou des sources";
-    adopts: "This vote adopts the ballot", "Ce vote entraîne l’adoption";
-    rejects: "This vote rejects the ballot", "Ce vote entraîne le rejet";
+    listed: "May already be listed", "Figure peut-être déjà sur la liste";
+    tabled: "May already have been tabled", "Fait peut-être déjà l’objet d’un scrutin";
+    same: "May appear twice in this set", "Figure peut-être deux fois dans ce lot";
+    secret: "Contains wording from the assessment or the sources", "Contient des mots de l’évaluation ou des sources";
+    adopts: "This vote adopts the motion", "Ce vote entraîne l’adoption";
+    rejects: "This vote rejects the motion", "Ce vote entraîne le rejet";
     changed: "Will not be done: it has changed since the request", "Ne sera pas exécuté : il a changé depuis la demande";
     submitted_changed: "Has changed since the request, but was submitted and may still take effect", "A changé depuis la demande, mais a été soumis et peut encore prendre effet";
     closed: "Will not be done: the ballot has closed", "Ne sera pas exécuté : le scrutin est clos";
-    voted: "Will not be done: another vote of your state came first", "Ne sera pas exécuté : un autre vote de votre État l’a précédé";
+    voted: "Will not be done: your state has already cast another vote", "Ne sera pas exécuté : votre État a déjà émis un autre vote";
     cannot: "Will not be done", "Ne sera pas exécuté";
     unknown: "Needs attention for a reason that this console does not know", "Demande votre attention pour un motif inconnu de cette console";
-    waiting: "pending", "en attente";
-    never: "not carried out", "non exécuté";
-    submitted: "approved, result not known yet", "approuvé, résultat encore inconnu";
-    unconfirmed: "not confirmed: it may still take effect", "non confirmé : il peut encore prendre effet";
-    done: "done", "exécuté";
-    not_done: "not done", "non exécuté";
-    struck: "struck", "écarté";
-    unknown_state: "unknown to this console", "inconnu de cette console";
+    waiting: "Pending", "En attente";
+    never: "Not carried out", "Non exécuté";
+    submitted: "Approved, result not known yet", "Approuvé, résultat encore inconnu";
+    unconfirmed: "Not confirmed: it may still take effect", "Non confirmé : il peut encore prendre effet";
+    done: "Done", "Exécuté";
+    not_done: "Not done", "Non exécuté";
+    struck: "Struck out", "Écarté";
+    unknown_state: "Unknown to this console", "Inconnu de cette console";
 } }
 
 pub(super) fn name(language: Language, item: &SetItem) -> String {
@@ -44,13 +44,17 @@ pub(super) fn name(language: Language, item: &SetItem) -> String {
 
 /// Its name, as a link to its proposal, ballot or entry.
 pub(super) fn link(language: Language, item: &SetItem) -> Cell {
-    let to = match item.id.as_str() {
+    Cell::link(name(language, item), address_of(&item.id))
+}
+
+/// The page of a proposal, ballot or entry. Empty for any other id.
+pub(in crate::pages) fn address_of(id: &str) -> String {
+    match id {
         id if id.parse::<RecordId>().is_ok() => format!("/proposals/{id}"),
         id if id.parse::<BallotId>().is_ok() => format!("/ballots/{id}"),
         id if id.parse::<EntryId>().is_ok() => format!("/list/{id}"),
         _ => String::new(),
-    };
-    Cell::link(name(language, item), to)
+    }
 }
 
 /// The kind of attention, the same for all items.
@@ -107,13 +111,13 @@ pub(super) fn result(language: Language, item: &SetItem, has_ended: bool) -> Cel
         return Cell::tag(words.unconfirmed, Tone::Alarm);
     }
     let (text, tone) = match item.state {
-        ItemState::Waiting if has_ended => (words.never, Tone::Calm),
+        ItemState::Waiting if has_ended => (words.never, Tone::Neutral),
         ItemState::Waiting => (words.waiting, Tone::Waiting),
-        ItemState::Submitted => (words.submitted, Tone::Waiting),
+        ItemState::Submitted => (words.submitted, Tone::Active),
         ItemState::Done => (words.done, Tone::Calm),
         ItemState::NotDone => (words.not_done, Tone::Alarm),
-        ItemState::Struck => (words.struck, Tone::Waiting),
-        ItemState::Unknown => (words.unknown_state, Tone::Waiting),
+        ItemState::Struck => (words.struck, Tone::Neutral),
+        ItemState::Unknown => (words.unknown_state, Tone::Neutral),
     };
     let why = item.outcome.as_ref().filter(|_| !item.is_open()).map(|outcome| match &outcome.code {
         Some(code) => outcome::sentences(language, code).join(" "),

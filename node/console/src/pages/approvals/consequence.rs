@@ -1,40 +1,46 @@
-//! Says what an approval does at once, and what cannot be undone.
+//! Says what an approval does at once, and what cannot be undone. What the rules of a ballot make of it is computed by the node.
 
+use std::collections::BTreeSet;
+
+use comity_core::MemberId;
 use comity_core::action::{ActKind, SetKind};
 use comity_core::approval::Details;
 use comity_core::reached::Reached;
 
-use crate::act::party_names;
 use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    share: "if approved, these receive it at once: {}. You can recall it, not unsend it.", "en cas d’approbation, ceux-ci le reçoivent immédiatement : {}. Vous pourrez le rappeler, pas annuler l’envoi.";
-    share_nobody: "if approved, nobody receives anything yet: your policies let none of these partners see it. They receive it as soon as a policy permits it.", "en cas d’approbation, personne ne reçoit encore rien : vos politiques ne permettent à aucun de ces partenaires de le voir. Ils le recevront dès qu’une politique le permettra.";
-    grant: "if approved, your answer goes to those who asked at once, and with it what you release. You can recall it, not unsend it.", "en cas d’approbation, votre réponse part immédiatement vers les demandeurs, avec ce que vous communiquez. Vous pourrez le rappeler, pas annuler l’envoi.";
-    custody: "if approved, the handover is added permanently. Partners keep the reference, and those who may see its sources receive the handover at once.", "en cas d’approbation, la remise est ajoutée définitivement. Les partenaires conservent la référence, et ceux qui peuvent en voir les sources reçoivent immédiatement la remise.";
-    table: "if approved, all these states receive this text at once and decide on it: {}. You can withdraw it from decision; they will have read it.", "en cas d’approbation, tous ces États reçoivent ce texte immédiatement et en décident : {}. Vous pourrez le retirer de la décision ; ils l’auront lu.";
-    vote: "if approved, all states learn your state’s vote at once. It can be the vote that decides, and a decision cannot be undone by changing the vote.", "en cas d’approbation, tous les États apprennent immédiatement le vote de votre État. Ce vote peut être décisif, et une décision n’est pas annulée en changeant de vote.";
-    withdraw: "if approved, the ballot ends for all states at once. This cannot be undone; it can be proposed again.", "en cas d’approbation, le scrutin prend fin immédiatement pour tous les États. C’est irrévocable ; une nouvelle proposition reste possible.";
-    hold: "if approved, the decision stops for all states at once. You can lift the hold at any time; your state has no second one on this ballot.", "en cas d’approbation, la décision est mise en attente immédiatement pour tous les États. Vous pourrez lever la mise en attente à tout moment ; votre État n’en a pas de seconde sur ce scrutin.";
-    extend_hold: "if approved, all states learn at once that yours agrees to a longer hold. This cannot be undone.", "en cas d’approbation, tous les États apprennent immédiatement que le vôtre accepte de prolonger la mise en attente. C’est irrévocable.";
-    lift_hold: "if approved, the silence period resumes for all states at once. Your state cannot place another hold on this ballot.", "en cas d’approbation, le délai d’opposition reprend immédiatement pour tous les États. Votre État ne pourra plus mettre ce scrutin en attente.";
-    object: "if approved, the ballot ends for all states at once: nothing is adopted. This cannot be undone.", "en cas d’approbation, le scrutin prend fin immédiatement pour tous les États : rien n’est adopté. C’est irrévocable.";
-    measure: "if approved, this is published for everybody at once. It can be ended later, and stays in the history.", "en cas d’approbation, ceci est publié immédiatement pour tous. La mesure pourra être levée plus tard, et reste dans l’historique.";
-    publish: "if approved, this is published for everybody at once and stays in the history. It cannot be undone.", "en cas d’approbation, ceci est publié immédiatement pour tous et reste dans l’historique. C’est irrévocable.";
-    recall: "if approved, everybody who ever received it is asked at once to destroy their copy. This cannot be undone.", "en cas d’approbation, tous ceux qui l’ont reçu un jour sont priés immédiatement de détruire leur copie. C’est irrévocable.";
-    policy: "if approved, {} may see from now on what the new text permits, and receives at once what is shared with it already. You can change the text again, not unsend what was received.", "en cas d’approbation, {} peut désormais voir ce que le nouveau texte permet, et reçoit immédiatement ce qui lui est déjà partagé. Vous pourrez modifier le texte, pas annuler ce qui a été reçu.";
-    policies: "if approved, all these partners may see from now on what the new text permits, and receive at once what is shared with them already: {}. It replaces the whole policy of each. You can change the texts again, not unsend what was received.", "en cas d’approbation, tous ces partenaires peuvent désormais voir ce que le nouveau texte permet, et reçoivent immédiatement ce qui leur est déjà partagé : {}. Il remplace toute la politique de chacun. Vous pourrez modifier les textes, pas annuler ce qui a été reçu.";
-    set_table: "if approved, all states receive at once the text of each item that is not struck, and decide on each. You can withdraw a ballot; they will have read it.", "en cas d’approbation, tous les États reçoivent immédiatement le texte de chaque élément non écarté, et décident de chacun. Vous pourrez retirer un scrutin ; ils l’auront lu.";
-    set_vote: "if approved, all states learn at once your state’s vote on each item that is not struck. A vote can be the one that decides, and a decision cannot be undone by changing the vote.", "en cas d’approbation, tous les États apprennent immédiatement le vote de votre État sur chaque élément non écarté. Un vote peut être décisif, et une décision n’est pas annulée en changeant de vote.";
-    set_measures: "if approved, each measure that is not struck is published for everybody at once. It can be ended later, and stays in the history.", "en cas d’approbation, chaque mesure non écartée est publiée immédiatement pour tous. Elle pourra être levée plus tard, et reste dans l’historique.";
-    people: "if approved, your colleagues see at once what their new clearances permit. You can change them again; what was read stays read.", "en cas d’approbation, vos collègues voient immédiatement ce que leurs nouvelles habilitations permettent. Vous pourrez les modifier ; ce qui a été lu reste lu.";
-    keys: "if approved, all states accept these keys for yours at once, and no longer the old ones. Read what is decided with your administrator.", "en cas d’approbation, tous les États acceptent immédiatement ces clés pour le vôtre, et plus les anciennes. Lisez ce qui est décidé avec votre administrateur.";
-    declare_loss: "if approved, the gap in your access log is declared permanently, and all states see it. This cannot be undone.", "en cas d’approbation, la lacune de votre journal des accès est déclarée définitivement, et tous les États la voient. C’est irrévocable.";
-    other: "if approved, this happens at once: {}", "en cas d’approbation, ceci est exécuté immédiatement : {}";
-    share_later: "if approved, nobody receives anything yet. The nodes of these partners cannot read it, and receive it once they are upgraded: {}.", "en cas d’approbation, personne ne reçoit encore rien. Les nœuds de ces partenaires ne peuvent pas le lire, et le recevront après leur mise à jour : {}.";
-    share_unknown: "if approved, these receive it at once, as far as your policies allow: {}. You can recall it, not unsend it.", "en cas d’approbation, ceux-ci le reçoivent immédiatement, dans la mesure où vos politiques le permettent : {}. Vous pourrez le rappeler, pas annuler l’envoi.";
-    table_all: "if approved, all states receive this text at once and decide on it. You can withdraw it from decision; they will have read it.", "en cas d’approbation, tous les États reçoivent ce texte immédiatement et en décident. Vous pourrez le retirer de la décision ; ils l’auront lu.";
+    share: "if you approve, it is sent immediately {}. It can be recalled later, but may already have been read.", "si vous approuvez, il est transmis immédiatement {}. Il pourra être rappelé, mais aura peut-être déjà été lu.";
+    share_nobody: "if you approve, nothing is sent yet, because your policies let none of these partners see it. They will receive it as soon as a policy allows.", "si vous approuvez, rien n’est encore transmis, car vos politiques de partage n’en autorisent la communication à aucun de ces partenaires. Ils le recevront dès qu’une politique le permettra.";
+    grant: "if you approve, your reply is sent immediately to the state that asked, and anything you release is sent too. It can be recalled later, but may already have been read.", "si vous approuvez, votre réponse est transmise immédiatement à l’État demandeur, de même que ce que vous acceptez de communiquer. Un rappel restera possible, mais le contenu aura peut-être déjà été lu.";
+    custody: "if you approve, the handover is recorded permanently. Partners keep the reference, and those allowed to see its sources are told of the handover immediately.", "si vous approuvez, la remise est consignée définitivement. Les partenaires conservent la référence, et ceux qui ont accès à ses sources sont informés immédiatement de la remise.";
+    table: "if you approve, this text is sent immediately {} for decision. It can be withdrawn later, but may already have been read.", "si vous approuvez, ce texte est transmis immédiatement {} pour décision. Il pourra être retiré, mais aura peut-être déjà été lu.";
+    vote: "if you approve, your state’s vote is cast immediately. It cannot be changed once the ballot has closed.", "si vous approuvez, le vote de votre État est exprimé immédiatement. Il ne pourra plus être modifié une fois le scrutin clos.";
+    withdraw: "if you approve, your state withdraws its motion. It can be tabled again, as a new ballot.", "si vous approuvez, votre État retire sa proposition. Elle pourra être déposée de nouveau, dans un autre scrutin.";
+    hold: "if you approve, your state places its only hold on this ballot. It can be lifted at any time.", "si vous approuvez, votre État use de sa seule mise en attente sur ce scrutin. Elle pourra être levée à tout moment.";
+    extend_hold: "if you approve, your state agrees to extend the hold. This cannot be undone.", "si vous approuvez, votre État accepte de prolonger la mise en attente. Cet accord est irrévocable.";
+    lift_hold: "if you approve, your state lifts its hold, and cannot place another on this ballot.", "si vous approuvez, votre État lève sa mise en attente et ne pourra plus en demander sur ce scrutin.";
+    object: "if you approve, your state objects, which rejects the motion. This cannot be undone.", "si vous approuvez, votre État fait objection, ce qui entraîne le rejet de la proposition. Cette décision est irrévocable.";
+    measure: "if you approve, the measure is published immediately. It can be ended later, but stays in the public record.", "si vous approuvez, la mesure est publiée immédiatement. Elle pourra être levée, mais restera dans l’historique public.";
+    publish: "if you approve, this is published immediately and stays in the public record. It cannot be undone.", "si vous approuvez, cette décision est publiée immédiatement et reste dans l’historique public. Elle est irrévocable.";
+    recall: "if you approve, every partner that has ever received it is asked immediately to destroy its copy. This cannot be undone.", "si vous approuvez, tout partenaire qui l’a reçu est invité immédiatement à détruire sa copie. Cette décision est irrévocable.";
+    recall_from: "if you approve, the recall is sent immediately {}, and the record can never be shared again. This cannot be undone.", "si vous approuvez, le rappel est adressé immédiatement {}, et le document ne pourra plus jamais être partagé. Cette décision est irrévocable.";
+    retain: "if you approve, your node keeps its copy even if the record is withdrawn or recalled. The originator reads your reason only if it recalls the record.", "si vous approuvez, votre nœud conserve sa copie même en cas de retrait ou de rappel du document. L’émetteur ne prend connaissance de votre motif qu’en cas de rappel.";
+    stop_retaining: "if you approve, the copy is no longer protected. If the record has been recalled, the copy is destroyed immediately, which cannot be undone.", "si vous approuvez, la copie n’est plus protégée. Si le document a été rappelé, elle est détruite immédiatement et définitivement.";
+    cannot_comply: "if you approve, this reply and its reason are sent immediately to the originator. This cannot be undone.", "si vous approuvez, cette réponse et son motif sont transmis immédiatement à l’émetteur. Cette décision est irrévocable.";
+    policy: "if you approve, the new policy for {} applies immediately, including to records that are already shared. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, la nouvelle politique pour {} s’applique immédiatement, y compris aux documents déjà partagés. Elle pourra être modifiée, mais ce qui aura été transmis aura peut-être déjà été lu.";
+    policies: "if you approve, this text immediately replaces the whole policy for {}, and applies to records that are already shared. It can be changed again, but what has been sent may already have been read.", "si vous approuvez, ce texte remplace immédiatement toute la politique pour {}, et s’applique aux documents déjà partagés. Il pourra être modifié, mais ce qui aura été transmis aura peut-être déjà été lu.";
+    set_table: "if you approve, every item that is not struck out is sent immediately to all states, each as its own ballot. A ballot can be withdrawn later, but may already have been read.", "si vous approuvez, chaque élément non écarté est transmis immédiatement à tous les États et fait l’objet d’un scrutin distinct. Il pourra être retiré, mais aura peut-être déjà été lu.";
+    set_vote: "if you approve, your state’s vote is cast immediately on every item that is not struck out. It cannot be changed once a ballot has closed.", "si vous approuvez, le vote de votre État est exprimé immédiatement sur chaque élément non écarté. Il ne pourra plus être modifié une fois le scrutin clos.";
+    set_measures: "if you approve, every measure that is not struck out is published immediately. It can be ended later, but stays in the public record.", "si vous approuvez, chaque mesure non écartée est publiée immédiatement. Elle pourra être levée, mais restera dans l’historique public.";
+    people: "if you approve, your colleagues’ new rights apply immediately. They can be changed again, but records may have been read in the meantime.", "si vous approuvez, les nouveaux droits de vos collègues s’appliquent immédiatement. Ils pourront être modifiés, mais des documents auront pu être lus entre-temps.";
+    keys: "if you approve, this change to your state’s keys takes effect in all states immediately. Check it with your administrator first.", "si vous approuvez, cette modification des clés de votre État prend effet immédiatement dans tous les États. Vérifiez-la d’abord avec votre administrateur.";
+    declare_loss: "if you approve, the gap in your access log is declared to all states. This cannot be undone.", "si vous approuvez, la lacune de votre journal des accès est déclarée à tous les États. Cette déclaration est irrévocable.";
+    other: "if you approve, the following is carried out immediately: {}", "si vous approuvez, la demande suivante est exécutée immédiatement : {}";
+    share_later: "if you approve, nothing is sent yet, because it needs a newer version of comity. After their upgrade, it will be sent {}.", "si vous approuvez, rien n’est encore transmis, car une version plus récente de comity est nécessaire. Après leur mise à jour, il sera transmis {}.";
+    share_unknown: "if you approve, it is sent immediately {}, as far as your policies allow. It can be recalled later, but may already have been read.", "si vous approuvez, il est transmis immédiatement {}, dans la mesure où vos politiques le permettent. Il pourra être rappelé, mais aura peut-être déjà été lu.";
+    table_all: "if you approve, this text is sent immediately to all states for decision. It can be withdrawn later, but may already have been read.", "si vous approuvez, ce texte est transmis immédiatement à tous les États pour décision. Il pourra être retiré, mais aura peut-être déjà été lu.";
 } }
 
 /// The sentence above the button, from the details that the node gives.
@@ -46,7 +52,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
     match act.kind {
         // Nodes of version 0.1.0 do not say whom an action reaches.
         ActKind::Share if details.reaches.is_empty() => {
-            fill(words.share_unknown, &[&party_names(language, &act.parties)])
+            fill(words.share_unknown, &[&language.to_states(codes(&act.parties))])
         }
         ActKind::Table | ActKind::Motion if details.parties.is_empty() => words.table_all.to_owned(),
         ActKind::Share => match (receivers(|it| it.sees.is_some()), receivers(Reached::is_held_back)) {
@@ -56,7 +62,7 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         },
         ActKind::Custody => words.custody.to_owned(),
         ActKind::Grant(_) => words.grant.to_owned(),
-        ActKind::Table | ActKind::Motion => fill(words.table, &[&party_names(language, &details.parties)]),
+        ActKind::Table | ActKind::Motion => fill(words.table, &[&language.to_states(codes(&details.parties))]),
         ActKind::Vote(_) => words.vote.to_owned(),
         ActKind::Withdraw => words.withdraw.to_owned(),
         ActKind::Hold => words.hold.to_owned(),
@@ -65,26 +71,32 @@ pub(super) fn sentence(language: Language, title: &str, details: Option<&Details
         ActKind::Object => words.object.to_owned(),
         ActKind::AttachMeasure { .. } => words.measure.to_owned(),
         ActKind::EndMeasure(_) | ActKind::Review => words.publish.to_owned(),
+        ActKind::Recall if !details.parties.is_empty() => {
+            fill(words.recall_from, &[&language.to_states(codes(&details.parties))])
+        }
         ActKind::Recall | ActKind::RecallLost => words.recall.to_owned(),
-        ActKind::Policy => fill(words.policy, &[&party_names(language, &act.parties)]),
-        ActKind::Policies => fill(words.policies, &[&party_names(language, &act.parties)]),
+        ActKind::Policy => fill(words.policy, &[&language.the_states(codes(&act.parties))]),
+        ActKind::Policies => fill(words.policies, &[&language.the_states(codes(&act.parties))]),
         ActKind::Set(SetKind::Table) => words.set_table.to_owned(),
         ActKind::Set(SetKind::Vote(_)) => words.set_vote.to_owned(),
         ActKind::Set(SetKind::Measure) => words.set_measures.to_owned(),
         ActKind::People => words.people.to_owned(),
         ActKind::Keys => words.keys.to_owned(),
         ActKind::DeclareLoss => words.declare_loss.to_owned(),
-        ActKind::RetainCopy | ActKind::StopRetainingCopy | ActKind::CannotComply => fill(words.other, &[title]),
+        ActKind::RetainCopy => words.retain.to_owned(),
+        ActKind::StopRetainingCopy => words.stop_retaining.to_owned(),
+        ActKind::CannotComply => words.cannot_comply.to_owned(),
     }
 }
 
 /// `None` if there are none.
 fn receivers(language: Language, reaches: &[Reached], is_one: fn(&Reached) -> bool) -> Option<String> {
-    let mut names: Vec<&str> =
-        reaches.iter().filter(|it| is_one(it)).map(|it| language.member(it.party.as_str())).collect();
-    names.sort_unstable();
-    names.dedup();
-    (!names.is_empty()).then(|| names.join(", "))
+    let parties: BTreeSet<&str> = reaches.iter().filter(|it| is_one(it)).map(|it| it.party.as_str()).collect();
+    (!parties.is_empty()).then(|| language.to_states(parties))
+}
+
+fn codes(parties: &[MemberId]) -> impl Iterator<Item = &str> {
+    parties.iter().map(MemberId::as_str)
 }
 
 #[cfg(test)]
@@ -104,15 +116,17 @@ mod tests {
             sentence(Language::English, "", Some(&Details { reaches, ..Details::new(share.into()) }))
         };
         let (reads, denied) = (Reached::new(de, record, Some(Read), &[]), Reached::new(ca, record, None, &[]));
-        assert!(english(vec![reads.clone(), denied.clone(), reads]).contains("at once: Germany. You can recall it"));
+        assert!(
+            english(vec![reads.clone(), denied.clone(), reads]).contains("immediately to Germany. It can be recalled")
+        );
         assert!(english(vec![denied]).contains("your policies let none of these partners see it"));
         let old = Obstacle::DocumentVersion {
             party: ca,
             needed: DocumentVersion::CURRENT,
             supported: DocumentVersion::FIRST,
         };
-        assert!(english(vec![Reached::new(ca, record, None, &[old])]).ends_with("once they are upgraded: Canada."));
-        assert!(english(Vec::new()).contains("as far as your policies allow: Germany, Canada"));
+        assert!(english(vec![Reached::new(ca, record, None, &[old])]).ends_with("it will be sent to Canada."));
+        assert!(english(Vec::new()).contains("Canada, as far as your policies allow"));
         assert!(sentence(Language::English, "open a door", None).ends_with("open a door"));
     }
 }

@@ -15,7 +15,7 @@ use comity_core::{RecordId, release};
 use serde_json::Value;
 
 use super::stated::stated;
-use super::{documents, policies};
+use super::{documents, policies, recall};
 use crate::case::Case;
 use crate::language::Language;
 use crate::pages::partners;
@@ -28,9 +28,10 @@ texts! { pub(crate) struct Words {
     common: "These words for publication also appear in the assessment or the sources. Check that they give nothing away:", "Ces mots destinés à la publication figurent aussi dans l’évaluation ou les sources. Vérifiez qu’ils ne révèlent rien :";
     see_both: "See them in both places", "Les voir aux deux endroits";
     stated: "What others will read", "Ce que d’autres liront";
+    recall: "About this recall", "À propos de ce rappel";
     changes: "What changes", "Ce qui change";
     new: "What is new", "Ce qui est nouveau";
-    reaches: "Whom it reaches", "Qui est concerné";
+    reaches: "Recipients", "Destinataires";
     party: "Partner", "Partenaire";
     sees: "What they will see", "Ce qu’il verra";
     nothing: "nothing", "rien";
@@ -40,10 +41,10 @@ texts! { pub(crate) struct Words {
     read_assessment: "the text with your assessment, without your sources", "le texte avec votre évaluation, sans vos sources";
     read_all: "the text with your assessment and your sources", "le texte avec votre évaluation et vos sources";
     read_sources: "the text with its sources", "le texte avec ses sources";
-    details: "Every detail of what is decided, as your ministry’s node has it", "Tous les détails de ce qui est décidé, tels que le nœud de votre ministère les a (noms techniques en anglais)";
-    other_text: "it shows another text than the one that it asks you to sign", "il montre un autre texte que celui qu’il vous demande de signer";
-    more_records: "Only {} of {} records are shown here. You approve all of them. Their ids are in the details below.", "Seuls {} dossiers sur {} sont affichés ici. Vous les approuvez tous. Leurs identifiants figurent dans les détails ci-dessous.";
-    more_reached: "This policy affects more records than are listed here. Not listed: {}.", "Cette politique concerne plus de dossiers que ceux qui sont affichés ici. Non affichés : {}.";
+    details: "Full details of the request", "Détail complet de la demande (termes techniques en anglais)";
+    other_text: "the text shown differs from the text that you are asked to sign", "le texte affiché diffère de celui qu’il vous est demandé de signer";
+    more_records: "Only {} of {} records are shown here, but your approval covers all of them. Their numbers are in the full details below.", "Seuls {} documents sur {} sont affichés, mais votre approbation porte sur la totalité. Leurs numéros figurent dans le détail ci-dessous.";
+    more_reached: "This policy affects more records than are listed here. Not listed: {}.", "Cette politique concerne plus de documents que ceux qui sont affichés ici. Non affichés : {}.";
     unknown_details: "This request has details that this version of the console does not know. They are all shown below, as the node sent them. Read them before you decide, or ask your administrator to upgrade the console.", "Cette demande contient des détails que cette version de la console ne connaît pas. Ils sont tous affichés ci-dessous, tels que le nœud les a envoyés. Lisez-les avant de décider, ou demandez à votre administrateur de mettre la console à jour.";
 } }
 
@@ -53,6 +54,8 @@ pub(super) struct Content {
     pub(super) level: u8,
     /// The texts that others will read.
     pub(super) stated: Vec<Fact>,
+    /// The recipients and the reason of a recall.
+    pub(super) recall: Vec<Fact>,
     /// What a policy for several partners replaces.
     pub(super) policies: Option<Table>,
     pub(super) change: Option<Change>,
@@ -92,6 +95,7 @@ impl Content {
             words,
             level,
             stated: details.map(|it| stated(language, it)).unwrap_or_default(),
+            recall: details.map(|it| recall::facts(language, it)).unwrap_or_default(),
             policies: pending.and_then(|details| policies::replaced(language, details)),
             change: change.map(|change| Change { level, ..change }),
             cases: cases.into_iter().map(|case| Case { level, ..case }).collect(),

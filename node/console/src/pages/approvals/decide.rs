@@ -5,7 +5,7 @@ use comity_core::approval::ApprovalId;
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
 
-use super::set_decision;
+use super::{endings, set_decision};
 use crate::page::Done;
 use crate::problem::Problem;
 use crate::signatures;
@@ -13,17 +13,18 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    choose: "Choose yes or no.", "Choisissez oui ou non.";
+    choose: "Choose whether to approve or refuse.", "Choisissez d’approuver ou de refuser.";
     why: "Give a reason, so that your colleague knows what to change.", "Indiquez le motif, pour que votre collègue sache quoi modifier.";
-    changed: "What this is about has changed since you looked at it. Nothing was signed and nothing was done: read it again below.", "Ceci a changé depuis que vous l’avez consulté. Rien n’a été signé ni exécuté : relisez ci-dessous.";
+    changed: "The request has changed since you opened it. Nothing was signed and nothing was done. Read it again below.", "La demande a changé depuis que vous l’avez ouverte. Rien n’a été signé ni exécuté. Relisez-la ci-dessous.";
     approved: "Approved and carried out: {}", "Approuvé et exécuté : {}";
     refused: "Refused. Nothing was done: {}", "Refusé. Rien n’a été fait : {}";
-    withdrawn: "Withdrawn. Nobody decides it any more: {}", "Retiré. Personne n’en décide plus : {}";
+    withdrawn: "Request withdrawn: {}", "Demande retirée : {}";
     failed: "Approved, but it could not be carried out: {}", "Approuvé, mais l’exécution a échoué : {}";
-    undecided: "The node does not confirm a decision yet: {}", "Le nœud ne confirme pas encore de décision : {}";
+    undecided: "The decision has not been confirmed yet: {}", "La décision n’est pas encore confirmée : {}";
     set_approved: "Approved. The result of each item is below: {}", "Approuvé. Le résultat de chaque élément figure ci-dessous : {}";
-    set_running: "Approved. It is being carried out, also if you leave this page: {}", "Approuvé. L’exécution est en cours, même si vous quittez cette page : {}";
+    set_running: "Approved. It is being carried out, and will continue if you leave this page: {}", "Approuvé. L’exécution est en cours et se poursuivra si vous quittez cette page : {}";
     no_effect: "Approved, but it had no effect: {}", "Approuvé, mais sans effet : {}";
+    blocked: "Approved, but not sent, because your ministry’s sharing policy blocks it: {}", "Approuvé, mais non transmis, car la politique de partage de votre ministère s’y oppose : {}";
 } }
 
 /// The value of the form that withdraws one's own request.
@@ -51,17 +52,23 @@ pub(super) async fn decide(visit: &Visit) -> Result<Done, Problem> {
         // Only the form of a set has this field.
         true if visit.typed.raw("struck").is_some() => set_decision::approve(visit, &id).await?,
         true => {
+            if !visit.typed(endings::FIELD).is_empty() {
+                endings::ensure_as_shown(visit, &Approval::get(visit.node(), &id).await?)?;
+            }
             Approval::approve(visit.node(), &id, visit.typed("etag"), signature(visit, &id).await?.as_ref()).await?
         }
         false => Approval::refuse(visit.node(), &id, visit.typed("reason")).await?,
     };
     let outcome = approval.outcome.as_ref().and_then(|outcome| outcome.code.as_ref());
     let has_no_effect = matches!(outcome, Some(Outcome::VoteNotCounted { .. } | Outcome::ShareExpired { .. }));
+    let is_blocked =
+        matches!(outcome, Some(Outcome::Shared { parties, denied, .. }) if parties.is_empty() && !denied.is_empty());
     // The page of the approval says why.
     let (start, own) = ("/".to_owned(), format!("/approvals/{id}"));
     let (to, text) = match approval.state {
         ApprovalState::Done if approval.set.is_some() => (own, words.set_approved),
         ApprovalState::Running if approval.set.is_some() => (own, words.set_running),
+        ApprovalState::Done if is_blocked => (own, words.blocked),
         ApprovalState::Done if has_no_effect => (own, words.no_effect),
         ApprovalState::Done => (start, words.approved),
         ApprovalState::Refused => (start, words.refused),

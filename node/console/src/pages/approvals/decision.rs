@@ -2,26 +2,33 @@
 
 use comity_client::answer::{Approval, ApprovalState};
 use comity_core::Role;
+use comity_core::list::Consequence;
 
-use super::consequence;
 use super::decide::WITHDRAW;
+use super::{consequence, endings};
+use crate::consequences;
+use crate::language::Language;
 use crate::parts::{Choice, CompleteForm, Confirm};
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
     decision: "Your decision", "Votre décision";
-    yes: "Yes, carry it out", "Oui, exécuter";
-    no: "No", "Non";
-    no_note: "Nothing happens, and your colleague reads why.", "Rien ne se passe, et votre collègue lit pourquoi.";
-    reason: "Why not?", "Pourquoi pas ?";
-    reason_hint: "For the author of the request, and for the access log. Only needed for a no.", "Pour l’auteur de la demande et pour le journal des accès. Nécessaire seulement pour un non.";
+    yes: "Approve", "Approuver";
+    no: "Refuse", "Refuser";
+    no_note: "Nothing is carried out. Your colleague will see your reason.", "Rien n’est exécuté. Votre collègue verra votre motif.";
+    reason: "Reason for refusing", "Motif du refus";
+    reason_hint: "Required only if you refuse. It is shown to your colleague and recorded in the access log.", "Obligatoire en cas de refus seulement. Il est communiqué à votre collègue et consigné au journal des accès.";
     signs: "If you approve, your own key signs: {}.", "Si vous approuvez, votre propre clé signe : {}.";
-    send: "Decide", "Décider";
-    own: "You requested this yourself: another person decides it.", "Vous avez demandé cela vous-même : une autre personne en décide.";
-    withdraw: "nobody can approve it any more, and nothing of it happens. You can request it again.", "plus personne ne pourra l’approuver, et rien n’en est exécuté. Vous pourrez le demander de nouveau.";
+    send: "Confirm decision", "Confirmer la décision";
+    own: "You made this request, so a colleague must decide on it.", "Vous êtes l’auteur de cette demande : il revient à un collègue de se prononcer.";
+    withdraw: "the request can no longer be approved, and nothing is carried out. You can make it again later.", "la demande ne pourra plus être approuvée et rien ne sera exécuté. Vous pourrez la présenter de nouveau.";
     withdraw_button: "Withdraw the request", "Retirer la demande";
-    no_key: "Your ministry asks for personal signatures here, and the console knows no signing key of yours. Your administrator can make you one. With a key, in a terminal:", "Votre ministère demande ici des signatures personnelles, et la console ne connaît aucune clé de signature à vous. Votre administrateur peut vous en créer une. Avec une clé, dans un terminal :";
+    no_key: "Your ministry requires your personal signature for this, but the console has no signing key for you. Ask your administrator for one, then reopen this page or run:", "Votre ministère exige ici votre signature personnelle, mais la console ne dispose d’aucune clé de signature à votre nom. Demandez-en une à votre administrateur, puis rouvrez cette page ou lancez :";
+    sign_elsewhere: "Your ministry requires your personal signature to approve this, and the node cannot sign for you. Open this request on the computer that holds your signing key, with:", "Votre ministère exige votre signature personnelle pour cette approbation, et le nœud ne peut pas signer à votre place. Ouvrez cette demande sur l’ordinateur qui détient votre clé de signature, avec :";
+    as_of_now: "Effect under the rules, as things stand. {}", "Effet selon les règles, en l’état actuel. {}";
+    if_none_struck: "Effect under the rules if no item is struck out. {}", "Effet selon les règles si aucun élément n’est écarté. {}";
+    for_each: "The following applies to each ballot. {}", "Ce qui suit vaut pour chaque scrutin. {}";
 } }
 
 pub(super) enum Decision {
@@ -43,6 +50,18 @@ pub(super) struct Offer {
     pub(super) shown: Vec<(&'static str, String)>,
 }
 
+/// What the rules would do with it now. Empty unless it waits, and tables or answers a ballot.
+fn effect(language: Language, approval: &Approval) -> String {
+    let words = Words::of(language);
+    let frame = match (&approval.set, approval.consequences.codes().next()) {
+        _ if approval.consequences.is_empty() => return String::new(),
+        (None, _) => words.as_of_now,
+        (Some(_), Some(Consequence::Votes { .. })) => words.if_none_struck,
+        (Some(_), _) => words.for_each,
+    };
+    fill(frame, &[&consequences::in_words(language, &approval.consequences)])
+}
+
 impl Decision {
     pub(super) fn new(visit: &Visit, approval: &Approval, title: &str, offer: Offer) -> Self {
         let (language, words) = (visit.language, Words::of(visit.language));
@@ -55,11 +74,17 @@ impl Decision {
                 )
             }
             ApprovalState::Pending if visit.person.role != Role::Approver => Self::Nothing,
+            ApprovalState::Pending if offer.signs.is_some() && visit.is_served_by_node() => {
+                Self::Sign(words.sign_elsewhere, "comity console".to_owned())
+            }
             ApprovalState::Pending if offer.signs.is_some() && visit.node().signing_key().is_none() => {
                 Self::Sign(words.no_key, format!("comity approve yes {}{}", approval.id, offer.options))
             }
             ApprovalState::Pending => {
-                let choices = vec![Choice::new("yes", words.yes), Choice::new("no", words.no).note(words.no_note)];
+                let choices = vec![
+                    Choice::new("yes", words.yes).note(effect(language, approval)),
+                    Choice::new("no", words.no).note(words.no_note),
+                ];
                 let mut sentence = consequence::sentence(language, title, approval.details.as_ref());
                 if let Some(signs) = &offer.signs {
                     sentence = format!("{sentence} {}", fill(words.signs, &[signs]));
@@ -68,9 +93,12 @@ impl Decision {
                     visit.choices("approve", words.decision, choices).into(),
                     visit.field("reason", words.reason).hint(words.reason_hint).rows(3).into(),
                 ];
-                let form = CompleteForm::new(visit.form(), items, Confirm::new(language, sentence, words.send));
+                let confirm = Confirm::new(language, sentence, words.send);
+                let confirm = if approval.consequences.needs_warning() { confirm.warning() } else { confirm };
+                let form = CompleteForm::new(visit.form(), items, confirm);
                 // If the version of the approval has changed, the node refuses.
-                Self::Decide(CompleteForm { hidden: offer.shown, ..form }.hidden("etag", &approval.etag))
+                let form = CompleteForm { hidden: offer.shown, ..form }.hidden("etag", &approval.etag);
+                Self::Decide(form.hidden(endings::FIELD, endings::shown(approval)))
             }
             ApprovalState::Running
             | ApprovalState::Done

@@ -9,8 +9,8 @@ use crate::parts::{Cell, Fact, facts_of};
 use crate::texts::texts;
 
 texts! { struct Words {
-    what: "What it is", "De quoi il s’agit";
-    request: "Somebody asks that this entry be delisted. The state that proposed it must answer. Sending the request is not an opinion of your state.", "Quelqu’un demande la radiation de cette inscription. L’État qui l’a proposée doit répondre. Transmettre la demande n’est pas un avis de votre État.";
+    what: "Purpose", "Objet";
+    request: "A petitioner has requested that this entry be delisted. The designating state must respond. Forwarding the request does not imply that your state supports it.", "Un requérant demande la radiation de cette inscription. L’État à l’origine de la désignation doit y répondre. La transmission de la demande ne vaut pas soutien de votre État.";
     refusal: "Your state refuses the delisting request: the entry stays on the list.", "Votre État rejette la demande de radiation : l’inscription est maintenue.";
     answer: "Your state’s answer to partners about its own proposal.", "La réponse de votre État à des partenaires au sujet de sa propre proposition.";
     text: "Text", "Texte";

@@ -18,8 +18,8 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     position: "Page {} of {}.", "Page {} sur {}.";
-    hint: "Tick an item to strike it: it will not be done. Leave this page by the buttons at its end, which keep your ticks.", "Cochez un élément pour l’écarter : il ne sera pas exécuté. Quittez cette page par les boutons à la fin, qui conservent vos choix.";
-    strike: "Strike this item", "Écarter cet élément";
+    hint: "Tick an item to strike it out of the set. To keep your ticks, leave this page using the buttons at the bottom.", "Cochez un élément pour l’écarter : il ne sera pas exécuté. Pour conserver vos choix, quittez cette page par les boutons situés en bas.";
+    strike: "Strike out this item", "Écarter cet élément";
     pages: "Pages of this set", "Pages de ce lot";
     next: "Next page", "Page suivante";
     previous: "Previous page", "Page précédente";

@@ -5,63 +5,62 @@ use comity_core::list::Choice;
 use comity_core::outcome::{BallotAfter, NodeAfterLoss, NotInForce, Outcome, PartlyHidden};
 use comity_core::{MemberId, RecordId};
 
-use crate::act::party_names;
 use crate::ballot_outcome;
 use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    withdrawn: "Its author withdrew the request.", "Son auteur a retiré la demande.";
-    expired: "Nobody decided before it expired.", "Personne n’a décidé avant son expiration.";
-    uncertain: "Somebody approved it, and it is not certain whether it was carried out. Approve it again to make sure; nothing happens twice.", "Quelqu’un l’a approuvé, et il n’est pas certain que cela ait été exécuté. Approuvez-le de nouveau pour en avoir l’assurance ; rien n’est fait deux fois.";
-    shared: "Shared with {}, as far as your policies allow.", "Partagé, dans la mesure où vos politiques le permettent, avec : {}.";
-    shared_with_nobody: "No partner sees it yet.", "Aucun partenaire ne le voit encore.";
-    partly: "{} sees nothing of {}.", "Ce partenaire ({}) ne voit rien de {}.";
+    withdrawn: "The request was withdrawn by its author.", "La demande a été retirée par son auteur.";
+    expired: "The request expired before a decision was taken.", "La demande a expiré avant qu’une décision soit prise.";
+    uncertain: "It was approved, but it is not certain that it was carried out. Approve it again to be sure: nothing will be done twice.", "La demande a été approuvée, mais son exécution n’est pas confirmée. Approuvez-la de nouveau : rien ne sera exécuté deux fois.";
+    shared: "Shared with {}, as far as your policies allow.", "Partagé avec {}, dans la mesure où vos politiques le permettent.";
+    shared_with_nobody: "No partner has received it yet.", "Aucun partenaire ne l’a encore reçu.";
+    partly: "Withheld from {}: {}.", "Documents non communiqués pour {} : {}.";
     and_more: "{} and {} more", "{} et {} de plus";
-    denied: "No policy lets these see it: {}.", "Aucune politique ne permet à ceux-ci de le voir : {}.";
-    held_back: "These receive it once their node is upgraded: {}.", "Ceux-ci le recevront après la mise à jour de leur nœud : {}.";
+    denied: "Your sharing policy blocks it for {}. Ask your policy officer to review the policy.", "Votre politique de partage en bloque la communication pour {}. Demandez à votre responsable des politiques de la réexaminer.";
+    held_back: "It is held back for {} until their node is upgraded.", "La transmission est différée pour {} jusqu’à la mise à jour de leur nœud.";
     share_expired: "Nothing was shared: the share expired before it was approved.", "Rien n’a été partagé : le partage a expiré avant son approbation.";
-    released: "{} is released to {}.", "{} est communiqué à : {}.";
-    release_refused: "{} is not released to {}.", "{} n’est pas communiqué à : {}.";
-    answer_unseen: "No policy lets {} see your answer.", "Aucune politique ne permet à ce partenaire de voir votre réponse : {}.";
-    handover: "The handover is added. The reference stays shared with {}.", "La remise est ajoutée. La référence reste partagée avec : {}.";
-    handover_unshared: "The handover is added. The reference is no longer shared.", "La remise est ajoutée. La référence n’est plus partagée.";
+    released: "{} is released {}.", "{} est communiqué {}.";
+    release_refused: "{} is not released {}.", "{} n’est pas communiqué {}.";
+    answer_unseen: "Your sharing policy for {} blocks your reply. Ask your policy officer to review it.", "Votre politique de partage pour {} bloque votre réponse. Demandez à votre responsable des politiques de la réexaminer.";
+    handover: "The handover has been recorded. The reference remains shared with {}.", "La remise a été consignée. La référence reste partagée avec {}.";
+    handover_unshared: "The handover has been recorded. The reference is no longer shared.", "La remise a été consignée. La référence n’est plus partagée.";
     tabled: "It was tabled for decision by all states.", "Le texte a été déposé pour décision de tous les États.";
     voted_yes: "Your state voted yes.", "Votre État a voté pour.";
     voted_no: "Your state voted no.", "Votre État a voté contre.";
     abstained: "Your state abstained.", "Votre État s’est abstenu.";
     not_counted: "This vote does not count, because another one came first.", "Ce vote ne compte pas, car un autre l’a précédé.";
-    still_open: "The ballot stayed open.", "Le scrutin est resté ouvert.";
+    still_open: "The ballot remained open.", "Le scrutin est resté ouvert.";
     ballot_withdrawn: "The ballot was withdrawn.", "Le scrutin a été retiré.";
     hold_placed: "Your state placed a hold.", "Votre État a mis le scrutin en attente.";
-    hold_extension: "Your state agreed to extend the hold of {}.", "Votre État a accepté de prolonger la mise en attente par cet État : {}.";
+    hold_extension: "Your state agreed to extend the hold {}.", "Votre État a accepté de prolonger la mise en attente {}.";
     hold_lifted: "Your state lifted its hold.", "Votre État a levé sa mise en attente.";
-    objected: "Your state objected.", "Votre État s’est opposé.";
+    objected: "Your state objected.", "Votre État a fait objection.";
     measure_attached: "Measure {} was attached to {}.", "La mesure {} a été ajoutée à {}.";
-    begins: "It is not in force before {}.", "Elle n’est pas en vigueur avant cette date : {}.";
+    begins: "It comes into force on {}.", "Son entrée en vigueur est différée (date : {}).";
     over: "It ended on {}.", "Elle a pris fin à cette date : {}.";
-    imposes_nothing: "It names nothing that a measure can impose.", "Elle ne nomme rien qu’une mesure puisse imposer.";
+    imposes_nothing: "It does not specify any restriction.", "Elle ne précise aucune restriction.";
     measure_ended: "Measure {} on {} has ended.", "La mesure {} visant {} est levée.";
     measure_ends: "Measure {} on {} ends on {}, and not before.", "La mesure {} visant {} sera levée à cette date, et pas avant : {}.";
     reviewed: "The review of {} was recorded.", "Le réexamen de {} a été consigné.";
-    keys_changed: "Your state’s keys or people were changed.", "Les clés ou les signataires de votre État ont été modifiés.";
+    keys_changed: "Your state’s keys or signatories were changed.", "Les clés ou les signataires de votre État ont été modifiés.";
     recalled: "{} is recalled. Partners that received it: {}.", "{} est rappelé. Partenaires qui l’ont reçu : {}.";
-    lost_recalled: "Lost records that are recalled: {}.", "Dossiers perdus qui sont rappelés : {}.";
-    more_lost: "There are more: request it again.", "Il y en a d’autres : demandez-le de nouveau.";
+    lost_recalled: "Lost records recalled: {}.", "Documents perdus rappelés : {}.";
+    more_lost: "More remain: make the request again.", "Il en reste d’autres : renouvelez la demande.";
     retained: "The copy of {} is retained.", "La copie de {} est conservée.";
     not_retained: "The copy of {} is no longer retained: it is destroyed if it is recalled.", "La copie de {} n’est plus conservée : elle est détruite en cas de rappel.";
-    cannot_comply: "{} is notified that its recall of {} cannot be complied with.", "Ce partenaire ({}) est informé que son rappel de {} ne peut pas être exécuté.";
-    policy: "Version {} of the policy for {} came into force.", "La version {} de la politique pour ce partenaire est entrée en vigueur : {}.";
+    cannot_comply: "Notice has been given {} that its recall of {} cannot be complied with.", "Il a été notifié {} que le rappel de {} ne peut pas être exécuté.";
+    policy: "Version {} of the policy for {} came into force.", "La version {} de la politique pour {} est entrée en vigueur.";
     copy_not_written: "Its copy on the node’s disk was not written: tell your administrator.", "Sa copie sur le disque du nœud n’a pas été écrite : prévenez votre administrateur.";
-    policies: "The policy came into force for {}.", "La politique est entrée en vigueur pour ces partenaires : {}.";
+    policies: "The policy came into force for {}.", "La politique est entrée en vigueur pour {}.";
     copies_not_written: "Not all copies on the node’s disk were written: tell your administrator.", "Les copies sur le disque du nœud n’ont pas toutes été écrites : prévenez votre administrateur.";
-    set: "Done: {}. Not done: {}. Struck: {}.", "Exécutés : {}. Non exécutés : {}. Écartés : {}.";
-    clearances: "Version {} of the clearances came into force.", "La version {} des habilitations est entrée en vigueur.";
-    loss_declared: "The loss is declared. Partners still hold their copies of lost records, and these can be recalled.", "La perte est déclarée. Les partenaires détiennent encore leurs copies des dossiers perdus, qui peuvent être rappelées.";
-    serving: "The node was serving again.", "Le nœud a repris son service.";
+    set: "Done: {}. Not done: {}. Struck out: {}.", "Exécutés : {}. Non exécutés : {}. Écartés : {}.";
+    clearances: "Version {} of the staff table came into force.", "La version {} du tableau du personnel est entrée en vigueur.";
+    loss_declared: "The loss is declared. Partners still hold their copies of lost records, and these can be recalled.", "La perte est déclarée. Les partenaires détiennent encore leurs copies des documents perdus, qui peuvent être rappelées.";
+    serving: "The node was back in service.", "Le nœud a repris son service.";
     waiting: "The node was waiting for more members.", "Le nœud attendait d’autres membres.";
-    more_to_declare: "A member had seen more, which must be declared too.", "Un membre en avait vu davantage, ce qui doit aussi être déclaré.";
-    rolled_back: "The node was not serving: its copy of the members’ log was rolled back.", "Le nœud n’était pas en service : sa copie du journal des membres est revenue à un état antérieur.";
+    more_to_declare: "A member had seen further entries of the log, whose loss must also be declared.", "Un membre avait vu d’autres entrées du journal, dont la perte doit aussi être déclarée.";
+    rolled_back: "The node was out of service: its copy of the members’ log was rolled back.", "Le nœud n’était pas en service : sa copie du journal des membres est revenue à un état antérieur.";
 } }
 
 /// `None` while there is no outcome.
@@ -87,17 +86,15 @@ pub(crate) fn of(language: Language, approval: &Approval) -> Option<String> {
 pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
     let words = Words::of(language);
     let one = |text: &str, values: &[&str]| vec![fill(text, values)];
-    let name = |party: &MemberId| language.member(party.as_str()).to_owned();
-    let of_parties = |text: &str, parties: &[MemberId]| {
-        (!parties.is_empty()).then(|| fill(text, &[&party_names(language, parties)]))
-    };
+    let names = |parties: &[MemberId]| language.the_states(parties.iter().map(MemberId::as_str));
+    let of_parties = |text: &str, parties: &[MemberId]| (!parties.is_empty()).then(|| fill(text, &[&names(parties)]));
     let on_ballot = |first: String, ballot: &BallotAfter| match &ballot.outcome {
         Some(outcome) => vec![first, ballot_outcome::sentence(language, outcome)],
         None => vec![first, words.still_open.to_owned()],
     };
     let answer = |text: &str, record: &RecordId, to: &MemberId, unseen_by: &Option<MemberId>| {
         let unseen = of_parties(words.answer_unseen, unseen_by.as_slice());
-        one(text, &[&record.to_string(), &name(to)]).into_iter().chain(unseen).collect()
+        one(text, &[&record.to_string(), &language.to_state(to.as_str())]).into_iter().chain(unseen).collect()
     };
     match outcome {
         Outcome::Refused { reason } => vec![reason.clone()],
@@ -128,7 +125,7 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         Outcome::BallotWithdrawn { .. } => one(words.ballot_withdrawn, &[]),
         Outcome::HoldPlaced { ballot } => on_ballot(words.hold_placed.to_owned(), ballot),
         Outcome::HoldExtensionAgreed { holder, ballot } => {
-            on_ballot(fill(words.hold_extension, &[&name(holder)]), ballot)
+            on_ballot(fill(words.hold_extension, &[&language.of_state(holder.as_str())]), ballot)
         }
         Outcome::HoldLifted { ballot } => on_ballot(words.hold_lifted.to_owned(), ballot),
         Outcome::Objected { ballot } => on_ballot(words.objected.to_owned(), ballot),
@@ -154,15 +151,15 @@ pub(super) fn sentences(language: Language, outcome: &Outcome) -> Vec<String> {
         Outcome::CopyRetained { record } => one(words.retained, &[&record.to_string()]),
         Outcome::CopyNoLongerRetained { record } => one(words.not_retained, &[&record.to_string()]),
         Outcome::CannotComply { originator, record } => {
-            one(words.cannot_comply, &[&name(originator), &record.to_string()])
+            one(words.cannot_comply, &[&language.to_state(originator.as_str()), &record.to_string()])
         }
         Outcome::PolicyApplied { party, version, is_copy_written } => {
             let but = (!is_copy_written).then(|| words.copy_not_written.to_owned());
-            one(words.policy, &[&version.to_string(), &name(party)]).into_iter().chain(but).collect()
+            one(words.policy, &[&version.to_string(), &language.the(party.as_str())]).into_iter().chain(but).collect()
         }
         Outcome::PoliciesApplied { parties, are_copies_written } => {
             let but = (!are_copies_written).then(|| words.copies_not_written.to_owned());
-            one(words.policies, &[&party_names(language, parties)]).into_iter().chain(but).collect()
+            one(words.policies, &[&names(parties)]).into_iter().chain(but).collect()
         }
         Outcome::SetCarriedOut { done, not_done, struck } => {
             one(words.set, &[&done.to_string(), &not_done.to_string(), &struck.to_string()])
@@ -192,7 +189,7 @@ fn partly_hidden(language: Language, PartlyHidden { party, records, more }: &Par
     let words = Words::of(language);
     let records = records.iter().map(ToString::to_string).collect::<Vec<_>>().join(", ");
     let records = if *more == 0 { records } else { fill(words.and_more, &[&records, &more.to_string()]) };
-    fill(words.partly, &[language.member(party.as_str()), &records])
+    fill(words.partly, &[&language.the(party.as_str()), &records])
 }
 
 #[cfg(test)]

@@ -13,7 +13,7 @@ use super::items::{self, can_strike, has_ended};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::parts::{Cell, Fact, Item, NextPage, Table};
+use crate::parts::{Cell, Fact, Item, Listing, Table};
 use crate::problem::Problem;
 use crate::reviews::Review;
 use crate::texts::{fill, texts};
@@ -29,12 +29,12 @@ texts! { struct Words {
     to_do: "Carried out if you approve", "Exécutés si vous approuvez";
     progress: "Items with a result", "Éléments ayant un résultat";
     read: "Read every text", "Lire tous les textes";
-    read_and_strike: "Read every text, and strike items. Those that need attention come first", "Lire tous les textes, et écarter des éléments. Ceux qui demandent votre attention viennent en premier";
+    read_and_strike: "Read the texts and strike out items", "Lire les textes et écarter des éléments";
     read_on: "Continue with the items that you have not opened", "Continuer avec les éléments que vous n’avez pas ouverts";
-    reload: "It is being carried out. See how far it is now", "L’exécution est en cours. Voir où elle en est";
-    not_opened: "Items that you have not opened here: {}. A yes approves them too.", "Éléments que vous n’avez pas ouverts ici : {}. Un oui les approuve aussi.";
-    struck: "Struck by you: these will not be done", "Écartés par vous : ils ne seront pas exécutés";
-    results: "The result of each item, first those that were not done", "Le résultat de chaque élément, d’abord ceux qui n’ont pas été exécutés";
+    reload: "Check progress", "Actualiser l’avancement";
+    not_opened: "Items that you have not opened here: {}. Your approval covers them too.", "Éléments que vous n’avez pas ouverts ici : {}. Votre approbation les couvre également.";
+    struck: "Items you have struck out, which will not be carried out", "Éléments que vous avez écartés, et qui ne seront pas exécutés";
+    results: "Result of each item, starting with those not done", "Le résultat de chaque élément, d’abord ceux qui n’ont pas été exécutés";
     item: "Item", "Élément";
     result: "Result", "Résultat";
     signs: "one command for each item that is carried out ({}), each checked against its text", "une commande pour chaque élément exécuté ({}), chacune vérifiée par rapport à son texte";
@@ -50,7 +50,7 @@ struct Summary {
     /// The details of the whole set, if this version cannot read them.
     unknown: Option<Content>,
     struck: Option<Table>,
-    results: Option<(Table, NextPage)>,
+    results: Option<Listing>,
     not_opened: String,
     decision: Decision,
 }
@@ -95,7 +95,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
     let source = Source { details: None, details_json, to_sign: None, record: None, is_pending: false };
     let page = Summary {
         words,
-        about: about(language, approval),
+        about: about(visit, approval),
         summary,
         links,
         unknown: approval.has_unknown_details().then(|| Content::new(visit, &source, 2)).transpose()?,
@@ -142,17 +142,15 @@ fn struck_table(language: Language, items: &[SetItem], review: &Review) -> Optio
 }
 
 /// `None` as long as no item was approved.
-fn results(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Option<(Table, NextPage)> {
+fn results(visit: &Visit, approval: &Approval, items: &[SetItem]) -> Option<Listing> {
     let (language, words) = (visit.language, Words::of(visit.language));
     if items.iter().all(|item| item.state == ItemState::Waiting) {
         return None;
     }
     let mut items: Vec<&SetItem> = items.iter().collect();
     items.sort_by_key(|item| (item.state != ItemState::NotDone, item.state == ItemState::Done, item.number));
-    let (shown, pages) = visit.part_of(items);
+
     let row = |item| vec![attention::link(language, item), attention::result(language, item, has_ended(approval))];
-    Some((
-        Table::new(language, words.results, &[words.item, words.result], shown.into_iter().map(row).collect()),
-        pages,
-    ))
+    let rows = items.into_iter().map(row).collect();
+    Some(visit.listing(Table::new(language, words.results, &[words.item, words.result], rows)))
 }

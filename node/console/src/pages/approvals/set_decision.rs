@@ -1,19 +1,19 @@
 //! Approves a set, without the items that the person has struck.
 
-use comity_client::SetToSign;
 use comity_client::answer::{Approval, ApprovalState, SetItem};
 use comity_client::signing::ItemSignature;
 use comity_core::approval::ApprovalId;
 
+use super::endings;
 use crate::problem::Problem;
 use crate::reviews::Review;
-use crate::signatures;
+use crate::set_signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    other_strikes: "The struck items are not the ones that this page showed. Nothing was done: read it again below.", "Les éléments écartés ne sont pas ceux que cette page affichait. Rien n’a été exécuté : relisez ci-dessous.";
-    all_struck: "You have struck every item. Choose no, and give a reason.", "Vous avez écarté tous les éléments. Choisissez non, et indiquez le motif.";
+    other_strikes: "The items struck out differ from those that this page showed. Nothing was done: read it again below.", "Les éléments écartés ne sont pas ceux que cette page affichait. Rien n’a été exécuté : relisez ci-dessous.";
+    all_struck: "You have struck out every item. Refuse the request instead, and give a reason.", "Vous avez écarté tous les éléments. Refusez plutôt la demande, en indiquant le motif.";
     changed: "Item {} has changed since you read it. Nothing was signed and nothing was done: read it again.", "L’élément {} a changé depuis que vous l’avez lu. Rien n’a été signé ni exécuté : relisez-le.";
 } }
 
@@ -41,6 +41,7 @@ pub(super) async fn approve(visit: &Visit, id: &ApprovalId) -> Result<Approval, 
             return Err(Problem::field("approve", fill(words.changed, &[&item.number.to_string()])));
         }
     }
+    endings::ensure_as_shown(visit, &approval)?;
     let signatures = signatures(visit, &approval, &review).await?;
     Ok(Approval::approve_set(visit.node(), id, visit.typed("etag"), &review.struck, &signatures).await?)
 }
@@ -59,5 +60,6 @@ async fn signatures(visit: &Visit, approval: &Approval, review: &Review) -> Resu
     if let Some(item) = signed.find(|item| review.was_shown_otherwise(item.number, &item.digest_to_sign())) {
         return Err(Problem::field("approve", fill(Words::of(visit.language).changed, &[&item.number.to_string()])));
     }
-    Ok(SetToSign::check(visit.node(), approval, &items, &review.struck)?.sign(&signatures::key(visit)?))
+    let to_sign = set_signatures::check(visit, approval, items, review.struck.clone()).await?;
+    set_signatures::sign(visit, to_sign).await
 }

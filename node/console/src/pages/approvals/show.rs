@@ -1,21 +1,25 @@
 //! One approval: the exact change, its readers, and the form for the decision.
 
 use askama::Template;
-use comity_client::answer::{Approval, ApprovalState};
+use comity_client::answer::{Approval, ApprovalState, DelistingRequest};
 
 use super::about::about;
 use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::{policies, set};
+use crate::consequences;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::parts::{Fact, Item};
+use crate::pages::requests;
+use crate::parts::{Cell, Fact, Item};
 use crate::problem::Problem;
 use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    decide_below: "Read this, then decide at the end of this page", "Lisez ceci, puis décidez à la fin de cette page";
+    decide_below: "Read the request, then decide at the bottom of this page", "Lisez la demande, puis prononcez-vous au bas de cette page";
+    refuses: "Refuses the request to delist", "Refuse la demande de radiation de";
+    effect: "If this is approved now", "En cas d’approbation immédiate";
 } }
 
 #[derive(Template)]
@@ -23,6 +27,10 @@ texts! { struct Words {
 struct One {
     words: &'static Words,
     about: Vec<Fact>,
+    /// What the rules of its ballot would do with it. Empty if it is about none.
+    effect: String,
+    /// The class of the box with the effect.
+    tone: &'static str,
     content: Content,
     decision: Decision,
 }
@@ -47,11 +55,26 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         shown: vec![("signs", approval.digest_to_sign())],
     };
     let groups = approval.details.iter().flat_map(|details| policies::groups(language, details));
+    let refused = Box::pin(DelistingRequest::refused_by(visit.node(), &approval)).await?;
+    let marking = HighestMarking::within(approval.details_json.as_ref());
+    let marking = refused
+        .iter()
+        .fold(marking, |marking, (request, _)| marking.and(&HighestMarking::of([request.banner.as_str()])));
+    let refused = refused.into_iter().flat_map(|(request, name)| {
+        let name = Fact::new(Words::of(language).refuses, Cell::link(name, format!("/requests/{}", request.id)));
+        [name].into_iter().chain(requests::facts(visit, &request))
+    });
     let page = One {
         words: Words::of(language),
-        about: about(language, &approval).into_iter().chain(groups).collect(),
+        about: about(visit, &approval).into_iter().chain(groups).chain(refused).collect(),
+        effect: consequences::in_words(language, &approval.consequences),
+        tone: if approval.consequences.needs_warning() || approval.consequences.is_refused() {
+            "warning"
+        } else {
+            "info"
+        },
         content: Content::new(visit, &source, 2)?,
         decision: Decision::new(visit, &approval, &title, offer),
     };
-    PageContent::new(title, HighestMarking::within(approval.details_json.as_ref()), &page)
+    PageContent::new(title, marking, &page)
 }

@@ -44,13 +44,12 @@ pub(super) fn stated(language: Language, details: &Details) -> Vec<Fact> {
         Action::Record(RecordAction::Grant { grant, .. }) => {
             [fact("purpose", &Purpose::from_text(&grant.purpose).text)].into_iter().chain(until(&grant.until)).collect()
         }
-        Action::Recall(RecallAction::Recall { recall, .. }) => vec![fact("reason", &recall.reason)],
+        // Their reason stays in the ministry.
+        Action::Recall(RecallAction::Recall { .. } | RecallAction::RecallLost { .. }) => Vec::new(),
         Action::Recall(RecallAction::HoldCopy { because, .. }) => {
             because.iter().map(|text| fact("reason", text)).collect()
         }
-        Action::Recall(
-            RecallAction::RecallLost { reason, .. } | RecallAction::CannotComply { because: reason, .. },
-        )
+        Action::Recall(RecallAction::CannotComply { because: reason, .. })
         | Action::Log(LogAction::DeclareLoss { reason, .. }) => vec![fact("reason", reason)],
         // These are shown as a change.
         Action::Record(RecordAction::Custody { .. })
@@ -96,7 +95,10 @@ mod tests {
         let (ballot, command_id, entry) = ("a6".repeat(32), "90".repeat(16), "CW-2026-0001");
         let vote = |reason: Option<&str>| json!({ "vote": { "ballot": ballot, "choice": "no", "reason": reason, "replaces": null, "command_id": command_id } });
         let with_reason = json!({ "action": vote(Some("C’est lui.")), "statement": "Somebody else was meant." });
-        assert_eq!(lines(with_reason), ["motifs de l’État qui propose: Somebody else was meant.", "motif: C’est lui."]);
+        assert_eq!(
+            lines(with_reason),
+            ["motifs de l’État auteur de la proposition: Somebody else was meant.", "motif: C’est lui."]
+        );
         assert!(lines(json!({ "action": vote(None) })).is_empty());
 
         let measure = json!({ "id": "FR-1", "programme": "P", "legal_act": "Arrêté 3", "imposes": ["asset_freeze"], "from": "2026-02-03" });

@@ -15,10 +15,10 @@ pub(crate) fn state(language: Language, approval: &Approval) -> Cell {
             (words.partly_done, Tone::Waiting)
         }
         ApprovalState::Done => (words.done, Tone::Calm),
-        ApprovalState::Refused if approval.is_withdrawn() => (words.withdrawn, Tone::Calm),
+        ApprovalState::Refused if approval.is_withdrawn() => (words.withdrawn, Tone::Neutral),
         ApprovalState::Refused => (words.refused, Tone::Alarm),
         ApprovalState::Failed => (words.failed, Tone::Alarm),
-        ApprovalState::Expired => (words.expired, Tone::Alarm),
+        ApprovalState::Expired => (words.expired, Tone::Neutral),
         ApprovalState::Unknown => (words.unknown, Tone::Waiting),
     };
     Cell::tag(text, tone)

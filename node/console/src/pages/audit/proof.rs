@@ -14,12 +14,14 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    proven: "What is shown here is verified", "Ce qui est affiché ici est vérifié";
-    proven_sentence: "The first and the last entry behind each row were verified on this machine: they are in the log unchanged, and other states have cosigned it since.", "La première et la dernière entrée de chaque ligne ont été vérifiées sur cette machine : elles figurent dans le journal telles qu’elles ont été écrites, et d’autres États l’ont cosigné depuis.";
-    alone: "Other states have not cosigned all of this yet", "D’autres États n’ont pas encore cosigné tout ceci";
-    alone_sentence: "The entries are in the log that your ministry’s node signed. Until enough other states have cosigned it, they are signed only by that node. Cosignatures are requested every minute: reload this page then.", "Les entrées figurent dans le journal signé par le nœud de votre ministère. Tant que trop peu d’autres États l’ont cosigné, elles ne sont signées que par ce nœud. Ils sont sollicités chaque minute : consultez de nouveau cette page ensuite.";
+    proven: "These results have been verified", "Ces résultats ont été vérifiés";
+    proven_sentence: "The first and last entry behind each row were verified on this computer: they are in the log unchanged, and other states have since cosigned it.", "La première et la dernière entrée de chaque ligne ont été vérifiées sur cet ordinateur : elles figurent inchangées dans le journal, que d’autres États ont cosigné depuis.";
+    checked: "These results have been checked by this node", "Ces résultats ont été contrôlés par ce nœud";
+    checked_sentence: "The first and last entry behind each row were checked by this node: they are in the log unchanged, and other states have since cosigned it.", "La première et la dernière entrée de chaque ligne ont été contrôlées par ce nœud : elles figurent inchangées dans le journal, que d’autres États ont cosigné depuis.";
+    alone: "Other states have not yet cosigned all of these entries", "Les autres États n’ont pas encore cosigné toutes ces entrées";
+    alone_sentence: "For now, they are signed only by your ministry’s node. Cosignatures are requested every minute, so reload this page shortly.", "Pour l’instant, elles ne sont signées que par le nœud de votre ministère. Les cosignatures sont demandées chaque minute : actualisez cette page dans un instant.";
     cosigned: "Other states have cosigned the log", "D’autres États ont cosigné le journal";
-    cosigned_sentence: "Any change to an entry would be detected.", "Personne ne peut en modifier une entrée sans que cela se voie.";
+    cosigned_sentence: "Any change to an entry would be detected.", "Toute modification d’une entrée serait détectée.";
     by: "Cosigned by", "Cosigné par";
     nobody: "nobody yet", "personne pour le moment";
     of: "{} of {} other states; {} are needed", "{} des {} autres États ; {} sont nécessaires";
@@ -31,8 +33,9 @@ texts! { struct Words {
 /// The content of the box below an answer.
 pub(super) struct Proof {
     pub(super) title: &'static str,
-    pub(super) sentence: &'static str,
-    pub(super) is_whole: bool,
+    pub(super) sentence: String,
+    /// The style of the box.
+    pub(super) class: &'static str,
     pub(super) facts: Vec<Fact>,
 }
 
@@ -51,14 +54,14 @@ pub(super) async fn of_rows(visit: &Visit, question: &Question, rows: &mut [(Tou
     leaves.dedup();
     if leaves.is_empty() {
         let cosigned = cosigned_checkpoint(visit.node()).await.map_err(|error| not_proven(visit.language, error))?;
-        let (title, sentence, is_whole) = match cosigned.is_confirmed {
-            true => (words.cosigned, words.cosigned_sentence, true),
-            false => (words.alone, words.alone_sentence, false),
+        let (title, sentence, class) = match cosigned.is_confirmed {
+            true => (words.cosigned, words.cosigned_sentence, "success"),
+            false => (words.alone, words.alone_sentence, "warning"),
         };
         return Ok(Proof {
             title,
-            sentence,
-            is_whole,
+            sentence: sentence.to_owned(),
+            class,
             facts: facts(language, cosigned.checkpoint.size, &cosigned.attested),
         });
     }
@@ -71,14 +74,15 @@ pub(super) async fn of_rows(visit: &Visit, question: &Question, rows: &mut [(Tou
             *at = access.ok_or_else(|| Problem::NotProved(words.other.to_owned()))?.record.at;
         }
     }
-    let (title, sentence, is_whole) = match proven.attested.is_witnessed() {
-        true => (words.proven, words.proven_sentence, true),
-        false => (words.alone, words.alone_sentence, false),
+    let (title, sentence, class) = match proven.attested.is_witnessed() {
+        true if visit.is_served_by_node() => (words.checked, words.checked_sentence, "success"),
+        true => (words.proven, words.proven_sentence, "success"),
+        false => (words.alone, words.alone_sentence, "warning"),
     };
-    Ok(Proof { title, sentence, is_whole, facts: facts(language, proven.size, &proven.attested) })
+    Ok(Proof { title, sentence: sentence.to_owned(), class, facts: facts(language, proven.size, &proven.attested) })
 }
 
-fn facts(language: Language, size: u64, attested: &Attested) -> Vec<Fact> {
+pub(super) fn facts(language: Language, size: u64, attested: &Attested) -> Vec<Fact> {
     let words = Words::of(language);
     let names: Vec<&str> = attested.cosigners.iter().map(|(member, _)| language.member(member.as_str())).collect();
     let names = if names.is_empty() { words.nobody.to_owned() } else { names.join(", ") };

@@ -8,7 +8,6 @@ use comity_core::list::EntryId;
 use comity_core::rpc::{Recording, Rpc};
 use comity_core::{MemberId, RecordId, Role, SpiffeId};
 use jiff::civil::Date;
-use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 
 use crate::fields::{Fields, address};
@@ -18,32 +17,36 @@ use crate::parts::{Choice, Item};
 use crate::problem::Problem;
 use crate::roster;
 use crate::texts::texts;
+use crate::time_zone;
 use crate::visit::Visit;
 
 texts! { struct Words {
+    records: "Who has seen a record?", "Qui a vu un document ?";
     record: "Who saw this record?", "Qui a vu ce document ?";
     person: "What did this person read?", "Qu’a lu cette personne ?";
-    partner: "What did this partner get?", "Qu’a reçu ce partenaire ?";
-    refused: "What was refused?", "Qu’est-ce qui a été refusé ?";
-    id: "Number of the record", "Numéro du document";
-    id_hint: "Such as FR-P-8K3M9QXT2V4N6R7W. In the answers here, each number leads to this question.", "Par exemple FR-P-8K3M9QXT2V4N6R7W. Dans les réponses, chaque numéro mène à cette question.";
+    partner: "What did this partner receive?", "Qu’a reçu ce partenaire ?";
+    refused: "What was refused?", "Quels accès ont été refusés ?";
+    id: "Reference number", "Numéro de référence";
+    id_hint: "The number of a record, entry, ballot or approval, such as FR-P-8K3M9QXT2V4N6R7W.", "Le numéro d’un document, d’une inscription, d’un scrutin ou d’une approbation, par exemple FR-P-8K3M9QXT2V4N6R7W.";
     name: "Name", "Nom";
-    name_hint: "As it appears at the top of their pages and in the answers here, such as desk-1.", "Tel qu’il figure en haut de leurs pages et dans les réponses, par exemple desk-1.";
+    name_hint: "Their display name or their user name, such as desk-1.", "Son nom d’affichage ou son identifiant, par exemple desk-1.";
     role: "In which role?", "Dans quel rôle ?";
     party: "Partner", "Partenaire";
     since: "From", "Du";
     since_hint: "The first day, such as 1 December 2026. Leave it empty to begin with the oldest entry.", "Le premier jour, par exemple 1er décembre 2026. Laissez vide pour commencer à l’entrée la plus ancienne.";
     until: "To", "Au";
     until_hint: "The last day. Leave it empty to include today.", "Le dernier jour. Laissez vide pour aller jusqu’à aujourd’hui.";
-    no_id: "Write the whole number, such as FR-P-8K3M9QXT2V4N6R7W.", "Écrivez le numéro entier, par exemple FR-P-8K3M9QXT2V4N6R7W.";
-    no_name: "Write a name such as desk-1.", "Écrivez un nom tel que desk-1.";
-    choose: "Choose one of these.", "Choisissez une de ces possibilités.";
-    order: "This day is before the first one.", "Ce jour précède le premier.";
+    no_id: "Enter the full reference number, such as FR-P-8K3M9QXT2V4N6R7W.", "Saisissez le numéro complet, par exemple FR-P-8K3M9QXT2V4N6R7W.";
+    no_name: "Enter their full display name, or a user name such as desk-1.", "Saisissez son nom d’affichage complet, ou un identifiant tel que desk-1.";
+    choose: "Select one of these options.", "Sélectionnez l’une de ces options.";
+    order: "The last day cannot be before the first day.", "Le dernier jour ne peut pas précéder le premier.";
 } }
 
 /// The kinds of questions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Kind {
+    /// Which records the log names.
+    Records,
     Record,
     Person,
     Partner,
@@ -51,11 +54,13 @@ pub(super) enum Kind {
 }
 
 impl Kind {
-    pub(super) const ALL: [Self; 4] = [Self::Record, Self::Person, Self::Partner, Self::Refused];
+    /// Those that the first page offers.
+    pub(super) const OFFERED: [Self; 4] = [Self::Records, Self::Person, Self::Partner, Self::Refused];
 
     pub(super) fn title(self, language: Language) -> &'static str {
         let words = Words::of(language);
         match self {
+            Self::Records => words.records,
             Self::Record => words.record,
             Self::Person => words.person,
             Self::Partner => words.partner,
@@ -65,6 +70,7 @@ impl Kind {
 
     pub(super) const fn path(self) -> &'static str {
         match self {
+            Self::Records => "/audit/records",
             Self::Record => "/audit/record",
             Self::Person => "/audit/person",
             Self::Partner => "/audit/partner",
@@ -78,7 +84,7 @@ impl Kind {
             Self::Record => &["record"],
             Self::Person => &["name", "role"],
             Self::Partner => &["party"],
-            Self::Refused => &[],
+            Self::Records | Self::Refused => &[],
         }
     }
 }
@@ -107,7 +113,7 @@ pub(super) async fn fields(visit: &Visit, kind: Kind) -> Result<Vec<Item>, Probl
             let parties = parties.iter().map(|party| choice("party", party.as_str(), language.member(party.as_str())));
             vec![Item::Choices(visit.choices("party", words.party, parties.collect()))]
         }
-        Kind::Refused => Vec::new(),
+        Kind::Records | Kind::Refused => Vec::new(),
     };
     fields.push(text("since", words.since, words.since_hint));
     fields.push(text("until", words.until, words.until_hint));
@@ -137,7 +143,9 @@ impl Question {
             }
             Kind::Person => {
                 let role = fields.get("role").parse().map_err(|_| Problem::field("role", words.choose))?;
-                let name = fields.get("name").to_ascii_lowercase();
+                let typed = fields.get("name").to_lowercase();
+                let known = visit.display_names.iter().find(|(_, display_name)| display_name.to_lowercase() == typed);
+                let name = known.map_or(typed, |(name, _)| name.to_owned());
                 let id = SpiffeId::new(visit.node().row().trust_domain.clone(), role, &name);
                 filter.who = Some(id.map_err(|_| Problem::field("name", words.no_name))?);
             }
@@ -145,6 +153,7 @@ impl Question {
                 let party = fields.get("party").parse::<MemberId>();
                 filter.member = Some(party.map_err(|_| Problem::field("party", words.choose))?);
             }
+            Kind::Records => {}
             Kind::Refused => filter.outcome = Some(Outcome::Denied),
         }
         let day = |name: &str| match fields.get(name) {
@@ -175,7 +184,7 @@ impl Question {
             Kind::Partner if !matches!(touch.part, Part::Sent | Part::Withdrawn) => None,
             // The port does not identify the caller.
             Kind::Refused | Kind::Record => Some(Touch { who: host(&touch.who).to_owned(), ..touch }),
-            Kind::Person | Kind::Partner => Some(touch),
+            Kind::Records | Kind::Person | Kind::Partner => Some(touch),
         }
     }
 }
@@ -205,7 +214,7 @@ pub(super) fn whole_id(typed: &str) -> Option<String> {
 
 /// The first instant of a day in the time zone of this machine.
 fn begin(day: Date) -> Option<Timestamp> {
-    day.to_zoned_datetime(TimeZone::system()).ok().map(|begin| begin.timestamp())
+    day.to_zoned_datetime(time_zone::local()).ok().map(|begin| begin.timestamp())
 }
 
 /// The last instant of a day in the time zone of this machine. The log has times in microseconds.

@@ -1,10 +1,9 @@
 //! The rows of an answer in words. Ids are links to further questions.
 
 use comity_client::accesses::{Part, Seen, Touch};
-use comity_client::answer::BallotKind;
+use comity_client::answer::{BallotKind, DisplayNames, Titles};
 use comity_core::rpc::Rpc;
-use comity_core::{Role, SpiffeId};
-use jiff::tz::TimeZone;
+use comity_core::{RecordId, Role, SpiffeId};
 
 use super::question::{Kind, whole_id};
 use crate::fields::address;
@@ -12,16 +11,17 @@ use crate::language::Language;
 use crate::motion::kind_name;
 use crate::parts::{Cell, Table, Tone};
 use crate::texts::{fill, texts};
+use crate::time_zone;
 
 texts! { struct Words {
-    answer: "What the log says", "Ce que dit le journal";
+    answer: "Results", "Résultats";
     who: "Who", "Qui";
     group: "Group of partners @{}", "Groupe de partenaires @{}";
-    what: "What it is about", "Objet";
-    done: "What was done", "Ce qui a été fait";
-    tried: "What was tried", "Ce qui a été tenté";
+    what: "Item", "Objet";
+    done: "Action", "Action effectuée";
+    tried: "Attempted action", "Action tentée";
     sees: "What was seen", "Ce qui a été vu";
-    why: "Why not", "Motif du refus";
+    why: "Reason for refusal", "Motif du refus";
     times: "How often", "Fréquence";
     first: "First", "Première fois";
     last: "Last", "Dernière fois";
@@ -30,44 +30,76 @@ texts! { struct Words {
     withdrawn: "lost access to it", "retrait de l’accès";
     once: "once", "une fois";
     several: "{} times", "{} fois";
-    towards: "towards {}", "envers : {}";
+    towards: "partner: {}", "partenaire : {}";
     own_node: "your ministry’s node itself", "le nœud de votre ministère lui-même";
     ballot: "Ballot", "Scrutin";
     approval: "Approval", "Approbation";
-    entry: "Entry of the agreed list", "Inscription sur la liste commune";
+    entry: "Entry on the agreed list", "Inscription sur la liste commune";
     policy: "What {} may see", "Accès d’un partenaire : {}";
     member: "{}: its membership", "{} : son statut de membre";
     rule: "Rule for ballots: {}", "Règle pour les scrutins : {}";
     official_list: "Official list: {}", "Liste officielle : {}";
+    page: "tried to use the console page {}", "tentative d’accès à la page {} de la console";
+    archived: "Entries before number {} have been archived and are not searched here. Your administrator holds the archive files.", "Les entrées antérieures au numéro {} ont été archivées et sont exclues de cette recherche. Votre administrateur détient les fichiers d’archive.";
+    withheld: "You do not have the right to see titles. A policy officer can request it for you under Staff, and an approver must approve it.", "Vous n’avez pas le droit de voir les titres. Un responsable des politiques de partage peut le demander pour vous dans la rubrique Personnel, sous réserve de l’accord d’un approbateur.";
     more: "{} more", "{} autres";
     failed_policy: "the policy {} has an error", "la politique {} contient une erreur";
     entries: "entries {} to {} of the log", "entrées {} à {} du journal";
     entry_number: "entry {} of the log", "entrée {} du journal";
 } }
 
-type Write = fn(Language, &Touch) -> Cell;
+/// The words for the people and records in the log.
+pub(super) struct Names<'a> {
+    pub(super) language: Language,
+    pub(super) people: &'a DisplayNames,
+    pub(super) titles: &'a Titles,
+}
 
 /// The answer to a question.
-pub(super) fn table(language: Language, kind: Kind, rows: &[(Touch, Seen)]) -> Table {
-    let words = Words::of(language);
-    let columns: &[(&'static str, Write)] = match kind {
-        Kind::Record => &[(words.who, who), (words.done, done), (words.sees, sees)],
-        Kind::Person | Kind::Partner => &[(words.what, thing), (words.done, done), (words.sees, sees)],
-        Kind::Refused => &[(words.who, who), (words.tried, action), (words.what, thing), (words.why, why)],
+pub(super) fn table(names: &Names<'_>, kind: Kind, rows: &[(Touch, Seen)]) -> Table {
+    type Column<'a> = (&'static str, &'a dyn Fn(&Touch) -> Cell);
+    let (language, words) = (names.language, Words::of(names.language));
+    let who: Column<'_> = (words.who, &|touch| who(language, names.people, touch));
+    let thing: Column<'_> = (words.what, &|touch| thing(language, names.titles, touch));
+    let done: Column<'_> = (words.done, &|touch| done(language, touch));
+    let sees: Column<'_> = (words.sees, &|touch| sees(language, touch));
+    let tried: Column<'_> = (words.tried, &|touch| action(language, touch));
+    let why: Column<'_> = (words.why, &|touch| why(language, touch));
+    let columns = match kind {
+        Kind::Record => vec![who, done, sees],
+        Kind::Records | Kind::Person | Kind::Partner => vec![thing, done, sees],
+        Kind::Refused => vec![who, tried, thing, why],
     };
     let times = [words.times, words.first, words.last];
     let headings: Vec<&'static str> = columns.iter().map(|(heading, _)| *heading).chain(times).collect();
     let rows = rows.iter().map(|(touch, seen)| {
-        let cells = columns.iter().map(|(_, write)| write(language, touch));
+        let cells = columns.iter().map(|(_, write)| write(touch));
         cells.chain(when(language, seen)).collect()
     });
     Table::new(language, words.answer, &headings, rows.collect())
 }
 
+/// What an answer leaves out. `archived` is the first entry that was searched.
+pub(super) fn notes(language: Language, titles: &Titles, archived: u64) -> impl Iterator<Item = String> + use<> {
+    let words = Words::of(language);
+    let archived = (archived > 0).then(|| fill(words.archived, &[&archived.to_string()]));
+    archived.into_iter().chain(titles.is_withheld.then(|| words.withheld.to_owned()))
+}
+
+/// A record's kind and, if the auditor may see it, its title, as a link to the question who saw it.
+pub(super) fn record(language: Language, titles: &Titles, record: RecordId) -> Cell {
+    let (kind, id) = (language.term("record", record.kind().as_str()), record.to_string());
+    let to = address("/audit/record", [("record", id.as_str())]);
+    match titles.of(record).map(|found| language.title(&found.title)).filter(|title| !title.is_empty()) {
+        Some(title) => Cell::link(title, to).note(format!("{kind}, {id}")),
+        None => Cell::link(kind, to).note(id),
+    }
+}
+
 fn when(language: Language, seen: &Seen) -> [Cell; 3] {
     let words = Words::of(language);
     let time = |at: comity_core::Timestamp| {
-        let local = at.to_jiff().to_zoned_datetime(TimeZone::system());
+        let local = at.to_jiff().to_zoned_datetime(time_zone::local());
         Cell::from(language.time(Some(at.to_jiff())))
             .saved(local.strftime("%Y-%m-%d %H:%M:%S").to_string())
             .saved_note(local.strftime("UTC%:z").to_string())
@@ -81,7 +113,7 @@ fn when(language: Language, seen: &Seen) -> [Cell; 3] {
 }
 
 /// A partner, a person or an address. Partners and people of this ministry are links to the questions about them.
-fn who(language: Language, touch: &Touch) -> Cell {
+fn who(language: Language, people: &DisplayNames, touch: &Touch) -> Cell {
     let party = touch.party.as_ref().map(|party| (party, language.member(party.as_str())));
     if let (Part::Sent | Part::Withdrawn | Part::Received, Some((code, name))) = (touch.part, party) {
         return Cell::link(name, address("/audit/partner", [("party", code.as_str())]));
@@ -91,7 +123,12 @@ fn who(language: Language, touch: &Touch) -> Cell {
         Ok(id) if id.role() == Role::Node => Cell::from(language.person(&touch.who)).note(name),
         Ok(id) => {
             let asked = [("name", id.name()), ("role", id.role().as_str())];
-            Cell::link(language.person(&touch.who), address("/audit/person", asked)).note(name)
+            let (person, to) = (language.person(&touch.who), address("/audit/person", asked));
+            // The name in the log stays in sight, because a display name can change.
+            match people.of(id.name()) {
+                Some(display_name) => Cell::link(display_name, to).note(person),
+                None => Cell::link(person, to).note(name),
+            }
         }
         Err(_) if touch.who == "this node" => {
             let words = Words::of(language);
@@ -114,6 +151,9 @@ fn action(language: Language, touch: &Touch) -> Cell {
             Language::English => rpc.english.into(),
             Language::French => rpc.french.into(),
         };
+    }
+    if let Some(page) = action.strip_prefix("console page ") {
+        return fill(Words::of(language).page, &[page]).into();
     }
     let before = |mark: &str| action.split_once(mark).map_or(action, |(name, _)| name);
     let known = [action, before(", "), before(" ")].into_iter().find_map(|name| language.known_term("action", name));
@@ -145,7 +185,7 @@ fn why(language: Language, touch: &Touch) -> Cell {
 }
 
 /// The record or other object, with its number as a link to the question who saw it.
-fn thing(language: Language, touch: &Touch) -> Cell {
+fn thing(language: Language, titles: &Titles, touch: &Touch) -> Cell {
     let (words, id) = (Words::of(language), touch.resource.as_str());
     if let Some(party) = id.strip_prefix("policy/") {
         return Cell::link(fill(words.policy, &[language.member(party)]), format!("/partners/{party}"));
@@ -153,8 +193,8 @@ fn thing(language: Language, touch: &Touch) -> Cell {
     if whole_id(id).is_none() {
         return named(language, id);
     }
-    let kind = match id.parse::<comity_core::RecordId>() {
-        Ok(record) => language.term("record", record.kind().as_str()),
+    let kind = match id.parse::<RecordId>() {
+        Ok(id) => return record(language, titles, id),
         Err(_) if id.starts_with("A-") => words.approval.to_owned(),
         Err(_) if id.len() == 64 => words.ballot.to_owned(),
         Err(_) => words.entry.to_owned(),
@@ -210,13 +250,14 @@ mod tests {
         let touch = Access { leaf: 7, record: sent }.touches().remove(0);
         let seen = Seen { times: 1, first: at, last: at, first_leaf: 7, last_leaf: 7 };
         let rows = [(touch, seen)];
-        let table = table(Language::English, Kind::Record, &rows);
+        let (people, titles) = (&DisplayNames::default(), &Titles::default());
+        let table = table(&Names { language: Language::English, people, titles }, Kind::Record, &rows);
         let cells: Vec<_> = table.rows[0].iter().map(|cell| (cell.text.as_str(), cell.to.as_str())).collect();
         assert_eq!(
             cells[..3],
             [("Germany", "/audit/partner?party=DE"), ("received it", ""), ("the text, without its sources", "")]
         );
-        let table = super::table(Language::French, Kind::Partner, &rows);
+        let table = super::table(&Names { language: Language::French, people, titles }, Kind::Partner, &rows);
         assert_eq!(table.rows[0][0].to, "/audit/record?record=FR-P-0000000000000000");
         assert!(table.rows[0][4].saved.starts_with("2027-01-1"), "{:?}", table.rows[0][4]);
     }
@@ -230,10 +271,11 @@ mod tests {
                 .remove(0)
         };
         for (name, words) in [
-            ("unlisted /comity.v1.X/Y", "asked for something that the node does not offer"),
+            ("unlisted /comity.v1.X/Y", "requested a function that the node does not have"),
             ("start unconfirmed, 1 of 2 heard", "started the node before other states had confirmed its access log"),
             ("RecordService/GetRecord", "opened it"),
-            ("handshake operator", "tried to connect as one of your people"),
+            ("console page /staff/person", "tried to use the console page /staff/person"),
+            ("handshake operator", "tried to connect as a member of staff"),
         ] {
             assert_eq!(action(Language::English, &touch(name, "list")).text, words);
         }
@@ -245,7 +287,7 @@ mod tests {
             ("3 more", "3 autres"),
             ("gaps", "Lacunes de la liste commune"),
         ] {
-            assert_eq!(thing(Language::French, &touch("x", name)).text, words);
+            assert_eq!(thing(Language::French, &Titles::default(), &touch("x", name)).text, words);
         }
     }
 }

@@ -15,13 +15,13 @@ texts! { struct Words {
     order: "entry {} of the access log came twice or out of order", "l’entrée {} du journal des accès est arrivée en double ou dans le désordre";
     invalid_proof: "the proof of the entries is invalid", "la preuve des entrées n’est pas valide";
     other_federation: "the proof is from another coalition", "la preuve vient d’une autre coalition";
-    other_entries: "the proof is for other entries than those requested", "la preuve porte sur d’autres entrées que celles demandées";
+    other_entries: "the proof does not cover the entries requested", "la preuve porte sur d’autres entrées que celles demandées";
     invalid_checkpoint: "the checkpoint of the access log cannot be read", "le point de contrôle du journal des accès est illisible";
     signature: "the checkpoint of the access log has an invalid signature", "le point de contrôle du journal des accès porte une signature non valide";
     other_key: "the checkpoint of the access log is not signed with the node’s current key", "le point de contrôle du journal des accès n’est pas signé avec la clé actuelle du nœud";
     too_few: "too few other states have cosigned the checkpoint of the access log", "trop peu d’autres États ont cosigné le point de contrôle du journal des accès";
-    no_list: "the agreed list, which has the keys of the states, could not be read", "la liste commune, qui contient les clés des États, n’a pas pu être lue";
-    invalid_list: "the agreed list, which has the keys of the states, is invalid", "la liste commune, qui contient les clés des États, n’est pas valide";
+    no_list: "the agreed list, which holds the states’ keys, could not be read", "la liste commune, qui contient les clés des États, n’a pas pu être lue";
+    invalid_list: "the agreed list, which holds the states’ keys, is invalid", "la liste commune, qui contient les clés des États, n’est pas valide";
 } }
 
 pub(super) fn not_read(language: Language, error: NotRead) -> Problem {

@@ -13,7 +13,7 @@ use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    done: "Your ministry has acknowledged it. All states see that.", "Votre ministère en a accusé réception. Tous les États le voient.";
+    done: "Your ministry has acknowledged it. All states can see this.", "Votre ministère en a accusé réception. Tous les États en sont informés.";
 } }
 
 pub(super) async fn acknowledge(visit: &Visit, id: BallotId) -> Result<Done, Problem> {

@@ -2,11 +2,13 @@
 
 use comity_client::BallotAction;
 use comity_client::answer::{Ballot, Hold};
-use comity_core::Role;
-use comity_core::list::{self, BallotId};
+use comity_core::list::{self, BallotAnswer, BallotId};
+use comity_core::{MemberId, Role};
 
 use super::acknowledge::acknowledge;
 use super::position::choice_name;
+use crate::consequences;
+use crate::language::Language;
 use crate::page::Done;
 use crate::parts::{Choice, CompleteForm, Confirm};
 use crate::problem::Problem;
@@ -15,37 +17,33 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Answer for {}", "Réponse de votre État : {}";
-    current_vote: "It has voted: {}. What you choose here replaces that vote.", "Vote actuel : {}. Votre choix ici remplacera ce vote.";
+    title: "Answer on behalf {}", "Répondre au nom {}";
+    current_vote: "Your state’s current vote: {}. A new vote replaces it.", "Vote actuel de votre État : {}. Un nouveau vote le remplace.";
     choice: "Your ministry’s answer", "La réponse de votre ministère";
     yes: "Yes", "Oui";
-    yes_note: "Your state consents, and is named for it.", "Votre État consent, et il est nommé.";
     no: "No", "Non";
-    no_note: "Your state does not consent.", "Votre État ne consent pas.";
     keep: "No, keep the entry", "Non, maintenir l’inscription";
-    keep_note: "The entry stays only if all other states vote no too.", "L’inscription n’est maintenue que si tous les autres États votent aussi non.";
     abstain: "Abstain", "S’abstenir";
-    abstain_note: "Your state votes neither yes nor no.", "Votre État ne vote ni pour ni contre.";
     notice: "Acknowledge", "Accuser réception";
-    notice_note: "This happens immediately, without a second person. Your silence counts as consent from then on, until you place a hold or object.", "Cela se fait immédiatement, sans seconde personne. Votre silence vaut ensuite consentement, jusqu’à une mise en attente ou une opposition.";
+    notice_note: "No approval is needed. Your state’s silence then counts as consent, unless it places a hold or objects.", "Aucune approbation n’est requise. Le silence de votre État vaut ensuite accord, sauf mise en attente ou objection de sa part.";
     hold: "Place a hold", "Mettre en attente";
-    hold_note: "The silence period pauses until you lift the hold or it expires. Your state can do this once.", "Le délai d’opposition s’interrompt jusqu’à la levée ou l’expiration de la mise en attente. Votre État ne peut le faire qu’une fois.";
+    hold_note: "Your state may place only one hold on this ballot, and may lift it at any time.", "Votre État ne dispose que d’une mise en attente sur ce scrutin, et peut la lever à tout moment.";
     lift: "Lift our hold", "Lever notre mise en attente";
-    lift_note: "The silence period continues from where it paused.", "Le délai d’opposition reprend là où il s’était interrompu.";
-    extend: "Agree to extend the hold of {}", "Accepter de prolonger la mise en attente ({})";
-    extend_note: "It takes more than half of the other states, and can be done once.", "Il faut plus de la moitié des autres États, et cela n’est possible qu’une fois.";
-    object: "Object", "S’opposer";
-    object_note: "This ends the ballot for all states. It cannot be undone.", "Cela met fin au scrutin pour tous les États. C’est irrévocable.";
+    lift_note: "Your state cannot place another hold afterwards.", "Votre État ne pourra plus mettre ce scrutin en attente.";
+    extend: "Agree to extend the hold {}", "Accepter de prolonger la mise en attente {}";
+    extend_note: "A hold can be extended once, if more than half of the other states agree.", "Une mise en attente peut être prolongée une fois, avec l’accord de plus de la moitié des autres États.";
+    object: "Object", "Faire objection";
     withdraw: "Withdraw our proposal", "Retirer notre proposition";
-    withdraw_note: "This ends the ballot for all states. It cannot be undone.", "Cela met fin au scrutin pour tous les États. C’est irrévocable.";
-    reason: "Why?", "Pourquoi ?";
-    vote_reason_hint: "All states read it, and it may be published.", "Tous les États le lisent, et cela peut être publié.";
-    silence_reason_hint: "All states read it, and with a vote it may be published. Needed to place a hold or to object.", "Tous les États le lisent et, avec un vote, cela peut être publié. Nécessaire pour mettre en attente ou s’opposer.";
-    second: "no other state learns of your answer until a second person of your ministry has approved it.", "aucun autre État n’apprend votre réponse avant qu’une seconde personne de votre ministère l’ait approuvée.";
-    second_or_notice: "all states see an acknowledgement immediately. They see no other answer until a second person of your ministry has approved it.", "un accusé de réception est communiqué immédiatement à tous les États. Toute autre réponse ne l’est qu’après l’accord d’une seconde personne de votre ministère.";
-    send: "Send", "Envoyer";
+    reason: "Reason", "Motif";
+    vote_reason_hint: "Optional. All states can read it, and it may be published.", "Facultatif. Tous les États peuvent le lire, et il peut être publié.";
+    silence_reason_hint: "Required for a hold or an objection. All states can read it, and it may be published.", "Obligatoire pour une mise en attente ou une objection. Tous les États peuvent le lire, et il peut être publié.";
+    second: "your answer is not sent to other states until a colleague has approved it.", "votre réponse n’est transmise aux autres États qu’après l’approbation d’un collègue.";
+    second_or_notice: "an acknowledgement is sent to all states immediately. Any other answer is sent only once a colleague has approved it.", "l’accusé de réception est transmis immédiatement à tous les États. Toute autre réponse ne l’est qu’après l’approbation d’un collègue.";
+    send: "Submit answer", "Soumettre la réponse";
     choose: "Choose an answer.", "Choisissez une réponse.";
-    why: "Give a reason: the other states read it.", "Indiquez le motif : les autres États le lisent.";
+    why: "Give a reason. The other states will read it.", "Indiquez le motif. Les autres États en prendront connaissance.";
+    as_of_now: "Under each answer is what the rules would do with it now. This can change as other states answer, so your approver will see it again, up to date.", "Sous chaque réponse figure l’effet que les règles lui donneraient à cet instant. Il peut évoluer avec les réponses des autres États : il sera recalculé pour l’approbateur.";
+    not_computed: "Your ministry’s node runs an older version that cannot work out the effect of each answer. Any answer may close the ballot for good, and under unanimity an abstention is a veto.", "Le nœud de votre ministère utilise une version antérieure, qui ne calcule pas l’effet de chaque réponse. Toute réponse peut clore définitivement le scrutin et, à l’unanimité, l’abstention équivaut à un veto.";
 } }
 
 /// The form with the answers.
@@ -62,36 +60,16 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
     if !ballot.is_open() || visit.person.role != Role::Operator {
         return None;
     }
+    let is_computed = !ballot.if_unanswered.is_empty();
     let mut choices = Vec::new();
-    let mut add = |value: &str, label: &str, note: &str| choices.push(Choice::new(value, label).note(note));
-    if ballot.electorate.contains(&own) {
-        if let Some(silence) = &ballot.silence {
-            if !silence.notice_over && silence.acknowledgement_of(own).is_none() {
-                add("notice", words.notice, words.notice_note);
-            }
-            add("yes", words.yes, words.yes_note);
-            match silence.holds.iter().find(|hold| hold.member == own) {
-                None => add("hold", words.hold, words.hold_note),
-                Some(hold) if hold.ended.is_none() => add("lift", words.lift, words.lift_note),
-                Some(_) => {}
-            }
-            let can_extend = |hold: &&Hold| hold.member != own && !hold.extended && !hold.extension_by.contains(&own);
-            for hold in silence.active_holds().filter(can_extend) {
-                let label = fill(words.extend, &[language.member(hold.member.as_str())]);
-                add(&format!("extend-{}", hold.member), &label, words.extend_note);
-            }
-            add("object", words.object, words.object_note);
-        } else {
-            add("yes", words.yes, words.yes_note);
-            match ballot.reverse_silence_until {
-                Some(_) => add("no", words.keep, words.keep_note),
-                None => add("no", words.no, words.no_note),
-            }
-            add("abstain", words.abstain, words.abstain_note);
-        }
-    }
-    if ballot.proposer == own {
-        add("withdraw", words.withdraw, words.withdraw_note);
+    for (answer, value, label, advice) in answers(language, ballot, own) {
+        let computed = match ballot.consequences_of(answer) {
+            Some(found) => consequences::in_words(language, &found.without_adoption()),
+            // The rules would refuse it.
+            None if is_computed => continue,
+            None => String::new(),
+        };
+        choices.push(Choice::new(&value, &label).note(format!("{computed} {advice}").trim()));
     }
     let vote = ballot.vote_of(own);
     let (sentence, reason_hint) = if ballot.silence.is_some() {
@@ -103,16 +81,57 @@ pub(super) fn offer(visit: &Visit, ballot: &Ballot) -> Option<AnswerForm> {
         return None;
     }
     let items = vec![
-        visit.choices("choice", words.choice, choices).into(),
+        visit
+            .choices("choice", words.choice, choices)
+            .hint(if is_computed { words.as_of_now } else { words.not_computed })
+            .into(),
         visit.field("reason", words.reason).hint(reason_hint).rows(3).into(),
     ];
     let form = visit.form_to(&format!("/ballots/{}", ballot.id));
     let ask = CompleteForm::new(form, items, Confirm::new(language, sentence, words.send));
     Some(AnswerForm {
-        title: fill(words.title, &[language.member(own.as_str())]),
+        title: fill(words.title, &[&language.of_state(own.as_str())]),
         current_vote: vote.map(|it| fill(words.current_vote, &[choice_name(language, it.choice)])).unwrap_or_default(),
         ask: if vote.is_some() { ask.hidden("correct", "yes") } else { ask },
     })
+}
+
+/// The answers that the ballot's procedure has: each with its value in the form, its label, and what else one should know.
+fn answers(language: Language, ballot: &Ballot, own: MemberId) -> Vec<(BallotAnswer, String, String, &'static str)> {
+    let words = Words::of(language);
+    let mut answers = Vec::new();
+    let mut add = |answer, value: &str, label: &str, advice: &'static str| {
+        answers.push((answer, value.to_owned(), label.to_owned(), advice));
+    };
+    let vote = |choice| BallotAnswer::Vote { choice };
+    if ballot.electorate.contains(&own) {
+        if let Some(silence) = &ballot.silence {
+            if !silence.notice_over && silence.acknowledgement_of(own).is_none() {
+                add(BallotAnswer::Acknowledge, "notice", words.notice, words.notice_note);
+            }
+            add(vote(list::Choice::Yes), "yes", words.yes, "");
+            match silence.holds.iter().find(|hold| hold.member == own) {
+                None => add(BallotAnswer::Hold, "hold", words.hold, words.hold_note),
+                Some(hold) if hold.ended.is_none() => add(BallotAnswer::LiftHold, "lift", words.lift, words.lift_note),
+                Some(_) => {}
+            }
+            let can_extend = |hold: &&Hold| hold.member != own && !hold.extended && !hold.extension_by.contains(&own);
+            for holder in silence.active_holds().filter(can_extend).map(|hold| hold.member) {
+                let label = fill(words.extend, &[&language.of_state(holder.as_str())]);
+                add(BallotAnswer::ExtendHold { holder }, &format!("extend-{holder}"), &label, words.extend_note);
+            }
+            add(BallotAnswer::Object, "object", words.object, "");
+        } else {
+            let no = if ballot.reverse_silence_until.is_some() { words.keep } else { words.no };
+            add(vote(list::Choice::Yes), "yes", words.yes, "");
+            add(vote(list::Choice::No), "no", no, "");
+            add(vote(list::Choice::Abstain), "abstain", words.abstain, "");
+        }
+    }
+    if ballot.proposer == own {
+        add(BallotAnswer::Withdraw, "withdraw", words.withdraw, "");
+    }
+    answers
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

@@ -1,6 +1,6 @@
-//! Says what happens next with a ballot and when.
+//! The status of a ballot: its votes and deadlines, or its result. What follows from them is computed by the node (`consequences.rs`).
 
-use comity_client::answer::{Ballot, BallotState, Silence};
+use comity_client::answer::{Ballot, BallotState, Next};
 use comity_core::MemberId;
 use comity_core::list::BallotOutcome;
 
@@ -9,34 +9,30 @@ use crate::language::Language;
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    rejected: "It was not adopted.", "La décision n’a pas été adoptée.";
-    unknown: "Its status is one that this version does not know.", "Son statut est inconnu de cette version.";
-    missing: "Votes for yes that are still needed: {}.", "Votes « oui » encore nécessaires : {}.";
-    waits_for: "These have not voted: {}.", "N’ont pas encore voté : {}.";
-    all_voted: "All have voted; a vote can still be changed.", "Tous ont voté ; un vote peut encore être modifié.";
-    no_date: "There is no deadline.", "Aucune date limite n’est fixée.";
-    reverse: "It is adopted on {}, unless all other states vote no to keep the entry. {} of {} have.", "Elle est adoptée le {}, sauf si tous les autres États votent non pour maintenir l’inscription. {} sur {} l’ont fait.";
-    complete: "It is adopted on {}, unless a state places a hold or objects before.", "Elle est adoptée le {}, sauf si un État la met en attente ou s’y oppose avant.";
-    complete_later: "It is adopted once the last hold and the silence period have ended.", "Elle est adoptée une fois la dernière mise en attente levée et le délai d’opposition écoulé.";
-    held: "{} has placed a hold, until {} at the latest.", "Mise en attente ({}) jusqu’au {} au plus tard.";
-    days_left: "Working days of the silence period that are left after that: {}.", "Jours ouvrables du délai d’opposition restant ensuite : {}.";
-    one_notice_needed: "One more state must acknowledge it by {}, or it is not adopted.", "Un État de plus doit en accuser réception avant le {}, sinon elle n’est pas adoptée.";
-    notice_needed: "{} more states must acknowledge it by {}, or it is not adopted.", "{} États de plus doivent en accuser réception avant le {}, sinon elle n’est pas adoptée.";
-    notice_open: "These can acknowledge it until {}, and are not counted after: {}.", "Peuvent en accuser réception jusqu’au {}, et ne sont plus comptés ensuite : {}.";
+    rejected: "It was not adopted.", "La proposition n’a pas été adoptée.";
+    unknown: "This version of the console does not recognise its status.", "Cette version de la console ne reconnaît pas son statut.";
+    missing: "Votes in favour still needed: {}.", "Voix favorables encore nécessaires : {}.";
+    waits_for: "Yet to vote: {}.", "N’ont pas encore voté : {}.";
+    all_voted: "All states have voted, but may still change their vote.", "Tous les États ont voté, mais peuvent encore modifier leur vote.";
+    reverse: "The period for opposing the delisting ends on {}. The entry stays if all other states vote to keep it: {} of {} have done so.", "Le délai pour s’opposer à la radiation expire le {}. L’inscription est maintenue si tous les autres États votent en ce sens : {} sur {} l’ont fait.";
+    complete: "The silence period ends on {}.", "Le délai d’opposition expire le {}.";
+    complete_earliest: "The silence period ends on {} at the earliest.", "Le délai d’opposition expire le {} au plus tôt.";
+    extended: "It is extended while these states cannot be reached, after which they count as absent: {}.", "Il est prolongé tant que les États suivants sont injoignables, après quoi ils sont réputés absents : {}.";
+    reverse_earliest: "The period for opposing the delisting ends on {} at the earliest. It is extended until another state agrees or can be reached, and the entry stays if none does.", "Le délai pour s’opposer à la radiation expire le {} au plus tôt. Il est prolongé jusqu’à ce qu’un autre État donne son accord ou soit joignable ; à défaut, l’inscription est maintenue.";
+    complete_later: "The silence period resumes when the last hold ends.", "Le délai d’opposition reprendra à la fin de la dernière mise en attente.";
+    held: "On hold at the request {}, until {} at the latest.", "Mis en attente à la demande {}, jusqu’au {} au plus tard.";
+    days_left: "Working days then remaining in the silence period: {}.", "Jours ouvrables restant ensuite à courir : {}.";
+    one_notice_needed: "One more state must acknowledge it by {}, or it lapses.", "Un État de plus doit en accuser réception d’ici au {}, faute de quoi la proposition sera caduque.";
+    notice_needed: "{} more states must acknowledge it by {}, or it lapses.", "{} États de plus doivent en accuser réception d’ici au {}, faute de quoi la proposition sera caduque.";
+    notice_open: "States that have not acknowledged it by {} will count as absent. Outstanding: {}.", "Les États qui n’en auront pas accusé réception d’ici au {} seront réputés absents. Réponses attendues : {}.";
+    early: "Votes in favour still needed to delist it immediately: {}.", "Voix favorables encore nécessaires pour une radiation immédiate : {}.";
+    unheard: "Currently unreachable, so their silence does not count as consent: {}.", "Actuellement injoignables, leur silence ne valant donc pas accord : {}.";
 } }
 
-pub(super) fn sentences(language: Language, ballot: &Ballot) -> Vec<String> {
+pub(in crate::pages) fn sentences(language: Language, ballot: &Ballot) -> Vec<String> {
     let words = Words::of(language);
     match ballot.state {
-        BallotState::Open => match (&ballot.silence, ballot.reverse_silence_until) {
-            (Some(silence), _) => by_silence(language, silence),
-            (None, Some(until)) => {
-                let [keep, all] =
-                    [ballot.others_against().count(), ballot.others().count()].map(|count| count.to_string());
-                vec![fill(words.reverse, &[&language.end(Some(until)), &keep, &all])]
-            }
-            (None, None) => by_votes(language, ballot),
-        },
+        BallotState::Open => ballot.next_steps().into_iter().flat_map(|next| step(language, next)).collect(),
         BallotState::Adopted => vec![ballot_outcome::sentence(language, &BallotOutcome::Adopted)],
         BallotState::Rejected => {
             std::iter::once(words.rejected.to_owned()).chain(ballot_outcome::why_rejected(language, ballot)).collect()
@@ -49,38 +45,43 @@ pub(super) fn sentences(language: Language, ballot: &Ballot) -> Vec<String> {
     }
 }
 
-fn by_votes(language: Language, ballot: &Ballot) -> Vec<String> {
-    let words = Words::of(language);
-    let silent = names(language, ballot.silent());
-    let waits = if silent.is_empty() { words.all_voted.to_owned() } else { fill(words.waits_for, &[&silent]) };
-    vec![fill(words.missing, &[&ballot.yes_missing().to_string()]), waits, words.no_date.to_owned()]
-}
-
-fn by_silence(language: Language, silence: &Silence) -> Vec<String> {
-    let words = Words::of(language);
-    let mut sentences = Vec::new();
-    if !silence.notice_over {
-        let until = language.end(silence.notice_until);
-        sentences.extend(match silence.presence_missing() {
-            0 if silence.absent.is_empty() => None,
-            0 => Some(fill(words.notice_open, &[&until, &names(language, silence.absent.iter().copied())])),
-            1 => Some(fill(words.one_notice_needed, &[&until])),
-            more => Some(fill(words.notice_needed, &[&more.to_string(), &until])),
-        });
-    }
-    let holds: Vec<_> = silence.active_holds().collect();
-    sentences.extend(
-        holds.iter().map(|hold| fill(words.held, &[language.member(hold.member.as_str()), &language.end(hold.until)])),
-    );
-    sentences.push(match (holds.is_empty(), silence.complete_time) {
-        (true, Some(complete)) => fill(words.complete, &[&language.end(Some(complete))]),
-        (true, None) => words.complete_later.to_owned(),
-        (false, _) => fill(words.days_left, &[&silence.days_left.to_string()]),
-    });
-    sentences
+fn step(language: Language, next: Next) -> Vec<String> {
+    let (words, end) = (Words::of(language), |at| language.end(Some(at)));
+    let sentence = match next {
+        Next::Votes { yes_missing, waits_for } => {
+            let waits = match waits_for.as_slice() {
+                [] => words.all_voted.to_owned(),
+                members => fill(words.waits_for, &[&names(language, members)]),
+            };
+            return vec![fill(words.missing, &[&yes_missing.to_string()]), waits];
+        }
+        Next::NoticeNeeded { more: 1, until } => fill(words.one_notice_needed, &[&end(until)]),
+        Next::NoticeNeeded { more, until } => fill(words.notice_needed, &[&more.to_string(), &end(until)]),
+        Next::NoticeOpen { absent, until } => fill(words.notice_open, &[&end(until), &names(language, &absent)]),
+        Next::Held { holds, days_left } => {
+            let held = |(member, until): (MemberId, _)| {
+                fill(words.held, &[&language.of_state(member.as_str()), &language.end(until)])
+            };
+            return holds.into_iter().map(held).chain([fill(words.days_left, &[&days_left.to_string()])]).collect();
+        }
+        Next::SilenceEnds { at: Some(at), is_earliest: false } => fill(words.complete, &[&end(at)]),
+        Next::SilenceEnds { at: Some(at), is_earliest: true } => fill(words.complete_earliest, &[&end(at)]),
+        Next::SilenceEnds { at: None, .. } => words.complete_later.to_owned(),
+        Next::Extended { unheard } => fill(words.extended, &[&names(language, &unheard)]),
+        Next::ReverseSilence { until, early_yes_missing, keep, others, is_earliest } => {
+            let early = (early_yes_missing > 0).then(|| fill(words.early, &[&early_yes_missing.to_string()]));
+            let period = match is_earliest {
+                true => fill(words.reverse_earliest, &[&end(until)]),
+                false => fill(words.reverse, &[&end(until), &keep.to_string(), &others.to_string()]),
+            };
+            return early.into_iter().chain([period]).collect();
+        }
+        Next::NotCounted { unheard } => fill(words.unheard, &[&names(language, &unheard)]),
+    };
+    vec![sentence]
 }
 
 /// The names of states, separated by commas.
-fn names(language: Language, members: impl Iterator<Item = MemberId>) -> String {
-    members.map(|member| language.member(member.as_str()).to_owned()).collect::<Vec<_>>().join(", ")
+fn names(language: Language, members: &[MemberId]) -> String {
+    members.iter().map(|member| language.member(member.as_str()).to_owned()).collect::<Vec<_>>().join(", ")
 }

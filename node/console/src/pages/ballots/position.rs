@@ -1,8 +1,8 @@
 //! The position of each state on a ballot, and whether this ministry must still answer.
 
-use comity_client::answer::{Ballot, Silence};
+use comity_client::answer::{Ballot, BallotState, Silence};
 use comity_core::MemberId;
-use comity_core::list::Choice;
+use comity_core::list::{BallotOutcome, Choice};
 
 use super::words::title;
 use crate::language::Language;
@@ -14,16 +14,24 @@ use crate::visit::Visit;
 texts! { struct Words {
     yes: "Yes", "Oui";
     no: "No", "Non";
-    abstain: "Abstains", "S’abstient";
-    none: "has no vote here", "n’a pas de voix ici";
-    not_yet: "not voted yet", "pas encore voté";
-    no_notice: "not acknowledged yet", "pas encore d’accusé de réception";
-    absent: "did not acknowledge in time: not counted", "n’a pas accusé réception à temps : non compté";
-    notice: "acknowledged", "a accusé réception";
-    holds: "placed a hold", "l’a mise en attente";
+    abstain: "Abstention", "Abstention";
+    none: "No vote in this ballot", "Ne prend pas part à ce scrutin";
+    not_yet: "Not yet voted", "N’a pas encore voté";
+    no_notice: "Not yet acknowledged", "Accusé de réception attendu";
+    absent: "Absent: did not acknowledge in time", "Absent : n’a pas accusé réception dans le délai";
+    notice: "Acknowledged", "A accusé réception";
+    holds: "Hold placed", "Mise en attente";
+    no_answer: "Did not answer", "N’a pas répondu";
+    objected: "Objected", "A fait objection";
+    open: "Open", "Ouvert";
+    held: "On hold", "En attente";
+    adopted: "Adopted", "Adopté";
+    rejected: "Rejected", "Rejeté";
+    withdrawn: "Withdrawn", "Retiré";
+    unknown: "Unknown status", "Statut inconnu";
 } }
 
-pub(super) fn choice_name(language: Language, choice: Choice) -> &'static str {
+pub(in crate::pages) fn choice_name(language: Language, choice: Choice) -> &'static str {
     let words = Words::of(language);
     match choice {
         Choice::Yes => words.yes,
@@ -32,37 +40,60 @@ pub(super) fn choice_name(language: Language, choice: Choice) -> &'static str {
     }
 }
 
+/// The status of the ballot itself, as a tag.
+pub(in crate::pages) fn status(language: Language, ballot: &Ballot) -> Cell {
+    let words = Words::of(language);
+    let is_held = ballot.silence.iter().flat_map(Silence::active_holds).next().is_some();
+    match ballot.state {
+        BallotState::Open if is_held => Cell::tag(words.held, Tone::Waiting),
+        BallotState::Open => Cell::tag(words.open, Tone::Active),
+        BallotState::Adopted => Cell::tag(words.adopted, Tone::Calm),
+        BallotState::Rejected => Cell::tag(words.rejected, Tone::Alarm),
+        BallotState::Withdrawn => Cell::tag(words.withdrawn, Tone::Neutral),
+        BallotState::Unknown => Cell::tag(words.unknown, Tone::Neutral),
+    }
+}
+
 /// The position of a state, as a tag with its reason.
-pub(super) fn of_member(language: Language, ballot: &Ballot, member: MemberId) -> Cell {
+pub(in crate::pages) fn of_member(language: Language, ballot: &Ballot, member: MemberId) -> Cell {
     let words = Words::of(language);
     if !ballot.electorate.contains(&member) {
         return Cell::from(words.none);
     }
+    if ballot.outcome.as_ref().is_some_and(|outcome| outcome.code == Some(BallotOutcome::Objected { member })) {
+        return Cell::tag(words.objected, Tone::Alarm).note(ballot.vote_of(member).map_or("", |vote| &vote.reason));
+    }
     if let Some(hold) = ballot.silence.iter().flat_map(Silence::active_holds).find(|hold| hold.member == member) {
-        return Cell::tag(words.holds, Tone::Alarm).note(&hold.reason);
+        return Cell::tag(words.holds, Tone::Waiting).note(&hold.reason);
     }
     if let Some(vote) = ballot.vote_of(member) {
-        let tone = if vote.choice == Choice::No { Tone::Alarm } else { Tone::Calm };
+        let tone = match vote.choice {
+            Choice::Yes => Tone::Calm,
+            Choice::No => Tone::Alarm,
+            Choice::Abstain => Tone::Neutral,
+        };
         return Cell::tag(choice_name(language, vote.choice), tone).note(&vote.reason);
     }
-    let open_tone = if ballot.is_open() { Tone::Waiting } else { Tone::Calm };
+    let unanswered = |text: &str| {
+        if ballot.is_open() { Cell::tag(text, Tone::Waiting) } else { Cell::tag(words.no_answer, Tone::Neutral) }
+    };
     match &ballot.silence {
         Some(silence) => match silence.acknowledgement_of(member) {
             Some(notice) => Cell::tag(words.notice, Tone::Calm).note(language.time(notice.time)),
             None if silence.notice_over => Cell::tag(words.absent, Tone::Alarm),
-            None => Cell::tag(words.no_notice, open_tone),
+            None => unanswered(words.no_notice),
         },
-        None => Cell::tag(words.not_yet, open_tone),
+        None => unanswered(words.not_yet),
     }
 }
 
 /// The position of this ministry.
-pub(super) fn own(visit: &Visit, ballot: &Ballot) -> Cell {
+pub(in crate::pages) fn own(visit: &Visit, ballot: &Ballot) -> Cell {
     of_member(visit.language, ballot, visit.person.member)
 }
 
 /// The task for this ministry. `None` if it has answered or has no vote.
-pub(super) fn task(visit: &Visit, ballot: &Ballot) -> Option<Task> {
+pub(in crate::pages) fn task(visit: &Visit, ballot: &Ballot) -> Option<Task> {
     let (language, words, member) = (visit.language, super::words::Words::of(visit.language), visit.person.member);
     let can_vote = ballot.electorate.contains(&member);
     let has_voted = ballot.vote_of(member).is_some();
@@ -77,7 +108,7 @@ pub(super) fn task(visit: &Visit, ballot: &Ballot) -> Option<Task> {
     Some(Task {
         text: fill(text, &[&title(language, ballot)]),
         to: format!("/ballots/{}", ballot.id),
-        note: fill(words.proposed_by, &[language.member(ballot.proposer.as_str())]),
+        note: fill(words.proposed_by, &[&language.the(ballot.proposer.as_str())]),
         due,
         banner: String::new(),
     })

@@ -4,17 +4,29 @@ use comity_client::answer::Ballot;
 
 use super::words::{Words, title};
 use super::{next, position};
+use crate::language::Language;
 use crate::parts::Cell;
 use crate::texts::fill;
 use crate::visit::Visit;
 
-/// What it decides, what happens next, and the position of this ministry.
+pub(super) fn columns(language: Language) -> [&'static str; 5] {
+    let words = Words::of(language);
+    [words.what, words.status, words.next, words.own, words.tabled]
+}
+
 pub(super) fn of(visit: &Visit, ballot: &Ballot) -> Vec<Cell> {
     let language = visit.language;
-    let proposer = fill(Words::of(language).proposed_by, &[language.member(ballot.proposer.as_str())]);
+    let proposer = fill(Words::of(language).proposed_by, &[&language.the(ballot.proposer.as_str())]);
     vec![
         Cell::link(title(language, ballot), format!("/ballots/{}", ballot.id)).note(proposer),
-        next::sentences(language, ballot).join(" ").into(),
+        position::status(language, ballot),
+        Cell::from(next::sentences(language, ballot).join(" ")).sorted_by(urgency(ballot)),
         position::own(visit, ballot),
+        language.time(ballot.table_time).into(),
     ]
+}
+
+/// The earliest deadline has the lowest number.
+pub(super) fn urgency(ballot: &Ballot) -> i64 {
+    ballot.due_time.map_or(i64::MAX, |due| due.as_second())
 }

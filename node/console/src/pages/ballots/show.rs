@@ -1,39 +1,37 @@
 //! One ballot: its next step, its motion, and each member's answer.
 
 use askama::Template;
-use comity_client::TabledText;
-use comity_client::answer::{Ballot, Entry};
-use comity_core::list::{EntryId, Motion};
+use comity_client::answer::{Ballot, BallotState, Consequences, Entry};
+use comity_client::{Coded, TabledText};
+use comity_core::list::{Consequence, EntryId, Motion};
 use comity_core::proposal::PublicPart;
-use jiff::Timestamp;
 
 use super::answer::{self, AnswerForm};
 use super::read::read;
-use super::{next, position};
+use super::{names, next, position};
 use crate::case::Case;
 use crate::language::Language;
-use crate::marking::HighestMarking;
-use crate::motion;
 use crate::page::PageContent;
-use crate::parts::{Cell, Change, Fact, Item, Table, facts_of};
+use crate::parts::{Cell, Change, Event, Fact, Item, Listing, Table, Tone, facts_of};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
+use crate::{consequences, motion};
 
 texts! { struct Words {
-    next: "What happens next", "Ce qui se passe ensuite";
+    next: "What happens next", "Suite de la procédure";
     result: "Result", "Résultat";
-    answer: "Read the text, then answer at the end of this page", "Lisez le texte, puis répondez à la fin de cette page";
+    answer: "Read the text, then answer at the bottom of this page", "Lisez le texte, puis répondez au bas de cette page";
     about: "About this ballot", "À propos de ce scrutin";
-    proposed_by: "Proposed by", "Proposé par";
-    rule: "How it is decided", "Mode de décision";
-    by_votes: "By vote: {} of {} states must vote yes", "Par vote : {} États sur {} doivent voter pour";
-    by_silence: "Silence procedure: it is adopted unless a state places a hold or objects, and {} of {} states must have acknowledged it", "Procédure d’approbation tacite : la décision est adoptée sauf si un État la met en attente ou s’y oppose, et {} États sur {} doivent en avoir accusé réception";
-    by_time: "Reverse silence procedure: it is adopted unless all other states vote to keep the entry", "Procédure d’approbation tacite inversée : la décision est adoptée sauf si tous les autres États votent pour maintenir l’inscription";
+    proposed_by: "Tabled by", "Déposé par";
+    rule: "Decision rule", "Règle de décision";
+    by_votes: "Vote: {} of the {} states must vote in favour", "Vote : {} États sur {} doivent voter pour";
+    by_silence: "Silence procedure: adopted unless a state places a hold or objects, provided that {} of the {} states have acknowledged it", "Procédure d’approbation tacite : adoption sauf mise en attente ou objection, à condition que {} États sur {} aient accusé réception";
+    by_time: "Reverse silence procedure: the entry is delisted unless the other states vote to keep it or cannot be reached", "Procédure d’approbation tacite inversée : l’inscription est radiée, sauf si les autres États votent son maintien ou sont injoignables";
     entry: "Entry on the agreed list", "Inscription sur la liste commune";
-    statement: "Statement of reasons by the state that tabled it", "Motifs de l’État qui l’a déposé";
-    no_text: "The text is missing: it was erased, or has not arrived yet.", "Le texte n’est pas disponible : il a été effacé ou n’est pas encore arrivé.";
-    exactly: "Exactly this is decided", "Voici exactement ce qui est décidé";
+    statement: "Reasons given by the state that tabled it", "Motifs de l’État auteur de la proposition";
+    no_text: "The text has not reached your ministry yet. Try again in a few minutes.", "Le texte n’est pas encore parvenu à votre ministère. Réessayez dans quelques minutes.";
+    exactly: "Full details of the motion", "Détail complet de la proposition";
     changes: "What changes in the entry", "Ce qui change dans l’inscription";
     states: "Each state’s position", "Position de chaque État";
     state: "State", "État";
@@ -41,19 +39,18 @@ texts! { struct Words {
     times: "Timeline", "Chronologie";
     tabled: "Tabled", "Dépôt";
     notice_until: "Deadline for acknowledging it", "Date limite pour en accuser réception";
-    hold_until: "The hold of {} expires", "Expiration de la mise en attente ({})";
-    complete: "Adopted, unless a state places a hold or objects", "Adoption, sauf mise en attente ou opposition";
-    reverse: "Adopted, unless all others keep the entry", "Adoption, sauf si tous les autres maintiennent l’inscription";
-    now: "Now, by the states’ common clock", "Maintenant, selon l’horloge commune des États";
-    moment: "{}: {}", "{} : {}";
+    hold_until: "The hold {} expires", "Expiration de la mise en attente {}";
+    complete: "End of the silence period", "Fin du délai d’opposition";
+    reverse: "End of the period for opposing the delisting", "Fin du délai pour s’opposer à la radiation";
+    now: "Now, by the coalition’s clock", "Heure actuelle, selon l’horloge de la coalition";
+    erased: "The tabled text has been erased in every state.", "Le texte déposé a été effacé dans tous les États.";
+    caption: "Ballot", "Scrutin";
+    case: "Case", "Dossier";
+    open_case: "Open the case", "Ouvrir le dossier";
+    name_not_public: "This name is not public yet. It will be published only if the ballot is adopted. Do not disclose it: advance warning would let the person or entity move assets.", "Ce nom n’est pas encore public. Il ne sera publié qu’en cas d’adoption. Ne le divulguez pas : avertie, la personne ou l’entité visée pourrait déplacer ses avoirs.";
+    text_not_public: "This new text is not public yet. It will be published only if the ballot is adopted.", "Ce nouveau texte n’est pas encore public. Il ne sera publié qu’en cas d’adoption.";
+    erased_or_missing: "The text is not available. Either the entry was annulled and its text erased, or the text has not reached your ministry yet.", "Le texte n’est pas disponible : il a été effacé après l’annulation de l’inscription, ou n’est pas encore parvenu à votre ministère.";
 } }
-
-/// A time in the course of a ballot.
-struct Moment {
-    at: Timestamp,
-    text: String,
-    is_now: bool,
-}
 
 #[derive(Template)]
 #[template(path = "ballots/show.html")]
@@ -61,20 +58,26 @@ struct One {
     words: &'static Words,
     next_title: &'static str,
     next: Vec<String>,
+    /// The class of the box with the status.
+    tone: &'static str,
+    /// Empty if the text is public, or never will be.
+    not_public: &'static str,
     about: Vec<Fact>,
     case: Option<Case>,
     statement: String,
-    is_without_text: bool,
+    /// Empty if there is a text.
+    without_text: &'static str,
     changes: Option<Change>,
     exactly: Vec<Fact>,
-    states: Table,
-    moments: Vec<Moment>,
+    states: Listing,
+    events: Vec<Event>,
     answer_form: Option<AnswerForm>,
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let (ballot, tabled) = read(visit).await?;
+    let (mut ballot, tabled) = read(visit).await?;
+    let marking = names::from_proposals(visit, std::slice::from_mut(&mut ballot)).await?;
     let (case, statement) = match tabled.text() {
         TabledText::Subject(part) => (Some(Case::new(language, part)), String::new()),
         TabledText::Statement(statement) => (None, statement.statement.clone()),
@@ -97,15 +100,30 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let page = One {
         words,
         next_title: if ballot.is_open() { words.next } else { words.result },
-        next: next::sentences(language, &ballot),
+        next: what_is_next(language, &ballot),
+        tone: match ballot.state {
+            BallotState::Adopted => "success",
+            BallotState::Rejected => "warning",
+            BallotState::Open | BallotState::Withdrawn | BallotState::Unknown => "info",
+        },
+        not_public: match tabled.motion() {
+            Motion::List { .. } if ballot.is_open() => words.name_not_public,
+            Motion::Amend { .. } if ballot.is_open() => words.text_not_public,
+            _ => "",
+        },
         about: about(language, &ballot),
-        is_without_text: *tabled.text() == TabledText::Missing,
+        without_text: match tabled.text() {
+            TabledText::Subject(_) | TabledText::Statement(_) => "",
+            TabledText::Missing if ballot.is_open() => words.no_text,
+            TabledText::Missing if ballot.state == BallotState::Adopted => words.erased_or_missing,
+            TabledText::Missing => words.erased,
+        },
         case,
         statement,
         changes,
         exactly,
-        states: Table::new(language, words.states, &[words.state, words.position], states.collect()),
-        moments: moments(language, &ballot),
+        states: visit.listing(Table::new(language, words.states, &[words.state, words.position], states.collect())),
+        events: events(language, &ballot),
         answer_form: answer::offer(visit, &ballot),
     };
     // The name in the checked text is used before the one that the node gives beside it.
@@ -113,9 +131,20 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         TabledText::Subject(part) => part.subject.primary_name(),
         TabledText::Statement(_) | TabledText::Missing => &ballot.subject,
     };
-    PageContent::new(motion::in_words(language, tabled.motion(), subject), HighestMarking::default(), &page)?
+    PageContent::new(motion::in_words(language, tabled.motion(), subject), marking, &page)?
+        .caption(words.caption)
+        .status(position::status(language, &ballot))
         .with_undecided(visit, ballot.id)
         .await
+}
+
+/// Its status, and what the rules do if nobody answers.
+fn what_is_next(language: Language, ballot: &Ballot) -> Vec<String> {
+    // The status has the votes that are still needed.
+    let is_new = |step: &&Coded<Consequence>| !matches!(step.code, Some(Consequence::Open { .. }));
+    let computed = Consequences(ballot.if_unanswered.0.iter().filter(is_new).cloned().collect());
+    let paragraphs = [next::sentences(language, ballot).join(" "), consequences::in_words(language, &computed)];
+    paragraphs.into_iter().filter(|paragraph| !paragraph.is_empty()).collect()
 }
 
 /// The current text of an entry.
@@ -132,37 +161,34 @@ fn about(language: Language, ballot: &Ballot) -> Vec<Fact> {
         None => words.by_time.to_owned(),
     };
     let entry = ballot.entry.as_ref().map(|entry| Cell::link(entry.to_string(), format!("/list/{entry}")));
+    let has_case = ballot.proposal.is_some() || ballot.entry.is_some();
     let facts = [
         Some(Fact::new(words.proposed_by, language.member(ballot.proposer.as_str()))),
         Some(Fact::new(words.rule, rule)),
         entry.and_then(|entry| Fact::several(words.entry, [entry])),
+        has_case.then(|| Fact::new(words.case, Cell::link(words.open_case, format!("/cases/{}", ballot.id)))),
     ];
     facts.into_iter().flatten().collect()
 }
 
 /// Past and future times of the ballot, in order, with the current time.
-fn moments(language: Language, ballot: &Ballot) -> Vec<Moment> {
+fn events(language: Language, ballot: &Ballot) -> Vec<Event> {
     let words = Words::of(language);
-    let mut found = vec![(ballot.table_time, words.tabled.to_owned())];
+    let mut found = vec![(ballot.table_time, Event::new(language.time(ballot.table_time), words.tabled))];
     if ballot.is_open() {
-        found.push((ballot.list_time, words.now.to_owned()));
-        found.push((ballot.reverse_silence_until, words.reverse.to_owned()));
+        found.push((ballot.list_time, Event::new(language.time(ballot.list_time), words.now).tone(Tone::Active)));
+        let mut deadlines = vec![(ballot.reverse_silence_until, words.reverse.to_owned())];
         if let Some(silence) = &ballot.silence {
-            found.push((silence.notice_until, words.notice_until.to_owned()));
-            let holds = silence.active_holds();
-            found.extend(
-                holds.map(|hold| (hold.until, fill(words.hold_until, &[language.member(hold.member.as_str())]))),
+            deadlines.push((silence.notice_until, words.notice_until.to_owned()));
+            deadlines.extend(
+                silence
+                    .active_holds()
+                    .map(|hold| (hold.until, fill(words.hold_until, &[&language.of_state(hold.member.as_str())]))),
             );
-            found.push((silence.complete_time, words.complete.to_owned()));
+            deadlines.push((silence.complete_time, words.complete.to_owned()));
         }
+        found.extend(deadlines.into_iter().map(|(at, text)| (at, Event::new(language.end(at), text))));
     }
-    let moment = |(at, text): (Option<Timestamp>, String)| {
-        let is_now = text == words.now;
-        let is_past = is_now || text == words.tabled;
-        let time = if is_past { language.time(at) } else { language.end(at) };
-        Some(Moment { at: at?, text: fill(words.moment, &[&time, &text]), is_now })
-    };
-    let mut moments: Vec<Moment> = found.into_iter().filter_map(moment).collect();
-    moments.sort_by_key(|moment| moment.at);
-    moments
+    found.sort_by_key(|(at, _)| *at);
+    found.into_iter().filter_map(|(at, event)| at.and(Some(event))).collect()
 }

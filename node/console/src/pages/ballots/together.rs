@@ -11,24 +11,23 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
 use crate::pages::subject::Task;
-use crate::parts::{Cell, NextPage, Table, Tone};
+use crate::parts::{Cell, Listing, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Ballots that were tabled together", "Scrutins déposés ensemble";
-    count: "{} ballots that were tabled together", "{} scrutins déposés ensemble";
+    title: "Ballots tabled together", "Scrutins déposés ensemble";
+    count: "{} ballots tabled together", "{} scrutins déposés ensemble";
     task: "Your ministry has not answered {} ballots that were tabled together", "Votre ministère n’a pas encore répondu à {} scrutins déposés ensemble";
-    names: "proposed by {}: {}", "proposés par {} : {}";
-    each: "Each is decided on its own.", "Chacun fait l’objet d’une décision distincte.";
-    first_due: "Each is decided on its own. The first deadline is {}.", "Chacun fait l’objet d’une décision distincte. La première échéance est le {}.";
+    names: "Tabled by {}: {}", "Déposés par {} : {}";
+    each: "Each is decided separately.", "Chacun fait l’objet d’une décision distincte.";
+    first_due: "Each is decided separately. The first deadline is {}.", "Chacun fait l’objet d’une décision distincte. La première échéance est fixée au {}.";
     held: "On hold: {}", "Mis en attente : {}";
-    unanswered: "not answered yet: {}", "encore sans réponse : {}";
-    answered: "nothing to answer", "aucune réponse attendue";
-    caption: "Open ballots ({}), first those that your ministry has not answered", "Scrutins ouverts ({}), d’abord ceux auxquels votre ministère n’a pas répondu";
-    intro: "Proposed by {}, at about the same time. Each is decided on its own.", "Proposés par {}, à peu près au même moment. Chacun fait l’objet d’une décision distincte.";
-    commands: "In a terminal, you can answer all open designations and amendments of this state at once, also those that it tabled at another time. For example:", "Dans un terminal, vous pouvez répondre en une fois à toutes les désignations et modifications ouvertes de cet État, y compris celles qu’il a déposées à un autre moment. Par exemple :";
+    unanswered: "Awaiting your answer: {}", "En attente de votre réponse : {}";
+    answered: "No answer due", "Aucune réponse attendue";
+    caption: "Open ballots, unanswered first", "Scrutins ouverts, en commençant par ceux qui attendent votre réponse";
+    intro: "These ballots were tabled by {} at about the same time. Each is decided separately.", "Ces scrutins ont été déposés par {} à peu près au même moment. Chacun fait l’objet d’une décision distincte.";
 } }
 
 /// How many names stand for a group.
@@ -43,7 +42,7 @@ fn note<'a>(language: Language, first: &Ballot, all: impl Iterator<Item = &'a Ba
     if let Some(more) = names.get_mut(NAMES_SHOWN) {
         *more = "…";
     }
-    fill(Words::of(language).names, &[language.member(first.proposer.as_str()), &names.join("; ")])
+    fill(Words::of(language).names, &[&language.the(first.proposer.as_str()), &names.join("; ")])
 }
 
 /// The row of a group in the list of open ballots.
@@ -62,11 +61,26 @@ pub(super) fn row_of(visit: &Visit, group: &[Ballot]) -> Option<Vec<Cell>> {
         count => fill(words.held, &[&count.to_string()]),
     };
     let own = match group.iter().filter_map(|ballot| position::task(visit, ballot)).count() {
-        0 => Cell::tag(words.answered, Tone::Calm),
+        0 => Cell::tag(words.answered, Tone::Neutral),
         count => Cell::tag(fill(words.unanswered, &[&count.to_string()]), Tone::Waiting),
     };
     let link = Cell::link(fill(words.count, &[&group.len().to_string()]), address(first));
-    Some(vec![link.note(note(language, first, group.iter())), Cell::from(next).note(held), own])
+    let status = position::status(language, group.iter().find(|ballot| !is_held(ballot)).unwrap_or(first));
+    Some(vec![
+        link.note(note(language, first, group.iter())),
+        status,
+        Cell::from(next).note(held).sorted_by(row::urgency(first)),
+        own,
+        language.time(first.table_time).into(),
+    ])
+}
+
+/// Whether it is a designation or an amendment that waits for this person's answer.
+pub(super) fn can_answer_in_set(visit: &Visit, ballot: &Ballot) -> bool {
+    visit.person.role == Role::Operator
+        && ballot.is_open()
+        && ballot.proposal.is_some()
+        && position::task(visit, ballot).is_some()
 }
 
 /// One task for the ballots of a group that have one.
@@ -84,12 +98,10 @@ pub(super) fn task(language: Language, mut tasks: Vec<(&Ballot, Task)>) -> Optio
 #[derive(Template)]
 #[template(path = "ballots/together.html")]
 struct Together {
-    words: &'static Words,
     intro: String,
-    /// The command that answers them all. Empty if there is nothing that this person could answer.
-    command: String,
-    ballots: Table,
-    pages: NextPage,
+    /// Leads to the page that answers several.
+    answer_many: Option<Cell>,
+    ballots: Listing,
 }
 
 /// The open ballots that were tabled together with the one in the address, which may be closed.
@@ -105,21 +117,12 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let mut group = groups(ballots).into_iter().find(|group| group.iter().any(|it| it.id == id)).unwrap_or_default();
     group.retain(Ballot::is_open);
     group.sort_by_cached_key(|ballot| (position::task(visit, ballot).is_none(), ballot.subject.clone()));
-    let unanswered =
-        group.first().filter(|it| visit.person.role == Role::Operator && position::task(visit, it).is_some());
-    let command = unanswered.map(|ballot| match ballot.silence {
-        Some(_) => format!("comity ballot acknowledge --all-open --from {proposer}"),
-        None => format!("comity ballot vote --all-open yes --from {proposer}"),
-    });
-    let caption = fill(words.caption, &[&group.len().to_string()]);
-    let (shown, pages) = visit.part_of(group);
-    let rows = shown.iter().map(|ballot| row::of(visit, ballot)).collect();
+    let can_answer = group.iter().any(|ballot| can_answer_in_set(visit, ballot));
+    let rows = group.iter().map(|ballot| row::of(visit, ballot)).collect();
     let page = Together {
-        words,
-        intro: fill(words.intro, &[language.member(proposer.as_str())]),
-        command: command.unwrap_or_default(),
-        ballots: Table::new(language, caption, &[shared.what, shared.next, shared.own], rows),
-        pages,
+        intro: fill(words.intro, &[&language.the(proposer.as_str())]),
+        answer_many: can_answer.then(|| Cell::button(shared.answer_many, format!("/sets/votes?from={proposer}"))),
+        ballots: visit.listing(Table::new(language, words.caption, &row::columns(language), rows)),
     };
     PageContent::new(words.title, HighestMarking::default(), &page)
 }

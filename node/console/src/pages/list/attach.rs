@@ -9,7 +9,7 @@ use comity_core::subject::Slug;
 use super::entry::entry_of;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
+use crate::parts::{Choice, CompleteForm, Confirm, FormPage, Item};
 use crate::problem::Problem;
 use crate::signatures;
 use crate::texts::{fill, texts};
@@ -17,19 +17,19 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Add a measure against {}", "Ajouter une mesure visant {}";
-    intro: "Each state decides on its own measures. Nobody votes on this; it is published with the entry.", "Chaque État décide de ses propres mesures. Personne ne vote à ce sujet ; la mesure est publiée avec l’inscription.";
+    intro: "Each state decides on its own measures, so there is no ballot. The measure is published with the entry.", "Chaque État décide de ses propres mesures, sans scrutin. La mesure est publiée avec l’inscription.";
     imposes: "What does your state impose?", "Qu’impose votre État ?";
-    sought: "The entry calls for this.", "L’inscription le demande.";
+    sought: "Sought in the listing.", "Mesure demandée dans l’inscription.";
     choose: "Choose from the measures that are offered.", "Choisissez parmi les mesures proposées.";
     legal_act: "Legal act", "Acte juridique";
-    legal_act_hint: "As your official journal names it, such as “Arrêté du 3 février 2026”.", "Tel que le nomme votre journal officiel, par exemple « Arrêté du 3 février 2026 ».";
+    legal_act_hint: "As cited in your official gazette, for example “Arrêté du 3 février 2026”.", "Tel qu’il est cité dans votre journal officiel, par exemple « Arrêté du 3 février 2026 ».";
     programme: "Sanctions programme", "Régime de sanctions";
-    programme_hint: "As your state calls it, such as “Chemical weapons”.", "Tel que votre État l’appelle, par exemple « Armes chimiques ».";
-    reference: "Number on your state’s own list, if there is one", "Numéro sur la liste nationale, s’il existe";
+    programme_hint: "Its name in your state, for example “Chemical weapons”.", "Son intitulé dans votre État, par exemple « Armes chimiques ».";
+    reference: "Reference on your national list (optional)", "Référence sur la liste nationale (facultatif)";
     from: "In force from", "En vigueur à partir du";
-    from_hint: "Such as 3 February 2026.", "Par exemple 3 février 2026.";
-    until: "In force until, if that is known already", "En vigueur jusqu’au, si c’est déjà connu";
-    sentence: "once a second person of your ministry has approved it, it is published for everybody. It can be ended later, and stays in the history.", "une fois approuvée par une seconde personne de votre ministère, la mesure est publiée pour tous. Elle peut être levée plus tard, et reste dans l’historique.";
+    from_hint: "For example, 3 February 2026.", "Par exemple 3 février 2026.";
+    until: "In force until (optional)", "En vigueur jusqu’au (facultatif)";
+    sentence: "the measure is published once a colleague has approved it. You can end it later, but it stays in the entry’s history.", "la mesure est publiée dès son approbation par un collègue. Vous pourrez la lever ensuite, mais elle restera dans l’historique de l’inscription.";
     send: "Request approval", "Demander l’approbation";
 } }
 
@@ -46,6 +46,18 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let entry = entry_of(visit).await?;
     let part = entry.public_part.clone().and_then(|part| serde_json::from_value::<PublicPart>(part).ok());
     let sought: Vec<&str> = part.iter().flat_map(|part| &part.measures).map(|measure| measure.kind.as_str()).collect();
+    let mut items = fields(visit, &sought, programme(visit, std::slice::from_ref(&entry)).await?);
+    items.push(visit.field("measure.reference", words.reference).into());
+    let confirm = Confirm::new(language, words.sentence, words.send);
+    let page = FormPage { intro: words.intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
+    let breadcrumbs = vec![(entry.subject.clone(), format!("/list/{}", entry.id))];
+    Ok(PageContent::new(fill(words.title, &[&entry.subject]), HighestMarking::default(), &page)?
+        .breadcrumbs(breadcrumbs))
+}
+
+/// The fields of a measure that do not depend on its subject. The kinds that are `sought` come first, and are ticked.
+pub(in crate::pages) fn fields(visit: &Visit, sought: &[&str], programme: String) -> Vec<Item> {
+    let (language, words) = (visit.language, Words::of(visit.language));
     let mut kinds: Vec<Choice> = Vec::new();
     for kind in sought.iter().copied().chain(USUAL).chain(Measure::KINDS) {
         let label = language.term("imposes", kind);
@@ -55,27 +67,22 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             kinds.push(if sought.contains(&kind) { choice.note(words.sought).chosen() } else { choice });
         }
     }
-    let programme = programme(visit, &entry).await?;
-    let items = vec![
+    vec![
         visit.choices("measure.imposes", words.imposes, kinds).many().into(),
         visit.field("measure.legal_act", words.legal_act).hint(words.legal_act_hint).into(),
         visit.field("measure.programme", words.programme).hint(words.programme_hint).value(programme).into(),
-        visit.field("measure.reference", words.reference).into(),
         visit.field("measure.from", words.from).hint(words.from_hint).into(),
         visit.field("measure.until", words.until).into(),
-    ];
-    let confirm = Confirm::new(language, words.sentence, words.send);
-    let page = FormPage { intro: words.intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
-    PageContent::new(fill(words.title, &[&entry.subject]), HighestMarking::default(), &page)
+    ]
 }
 
-/// The programme that this state has named before, on this entry or on one of the first of the list. Empty if there is none.
-async fn programme(visit: &Visit, entry: &Entry) -> Result<String, Problem> {
+/// The programme that this state has named before, on these entries or on one of the first of the list. Empty if there is none.
+pub(in crate::pages) async fn programme(visit: &Visit, entries: &[Entry]) -> Result<String, Problem> {
     let own = |entry: &Entry| {
         let measure = entry.measures.iter().rfind(|measure| measure.member == visit.person.member);
         measure.map(|measure| measure.programme.clone())
     };
-    if let Some(programme) = own(entry) {
+    if let Some(programme) = entries.iter().find_map(own) {
         return Ok(programme);
     }
     let (entries, _) = Entry::list(visit.node(), &EntryFilter::default(), SEARCHED_MAX).await?;
@@ -90,7 +97,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     signatures::deferred(visit, format!("/list/{entry}"), approval, is_asked).await
 }
 
-fn typed_measure(visit: &Visit) -> Result<Measure, Problem> {
+pub(in crate::pages) fn typed_measure(visit: &Visit) -> Result<Measure, Problem> {
     let date = |name: &str| visit.language.read_date(visit.typed(name)).map_err(|why| Problem::field(name, why));
     let optional = |name: &str| Some(visit.typed(name)).filter(|text| !text.is_empty()).map(str::to_owned);
     let imposes: Result<Vec<Slug>, _> = visit.typed.all("measure.imposes").map(str::parse).collect();

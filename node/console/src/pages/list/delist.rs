@@ -4,7 +4,7 @@ use comity_client::answer::Ballot;
 use comity_core::Role;
 use comity_core::list::{EntryId, Ground, Motion, Statement};
 
-use super::entry::{entry_of, name};
+use super::entry::{breadcrumbs, entry_of, name};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Choice, CompleteForm, Confirm, FormPage};
@@ -15,13 +15,13 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Propose to delist {}", "Proposer la radiation de {}";
-    intro: "All states decide on this. If a delisting request waits for your ministry, this answers it.", "Tous les États en décident. Si une demande de radiation attend la réponse de votre ministère, ceci y répond.";
+    intro: "The states decide on a delisting by ballot. If it is adopted, it also settles any pending delisting request. Each state must then end its own measures.", "Les États se prononcent sur la radiation par un scrutin. Si elle est adoptée, elle règle aussi toute demande de radiation en cours. Il appartient ensuite à chaque État de lever ses propres mesures.";
     ground: "On what ground should the entry be delisted?", "Pour quel motif l’inscription doit-elle être radiée ?";
     erased: "If the states agree, the entry’s text is erased permanently. Your reasons stay public, so leave the name out of them.", "Si les États l’acceptent, le texte de l’inscription est effacé définitivement. Vos motifs restent publics : n’y faites pas figurer le nom.";
-    choose: "Choose a ground.", "Choisissez un motif.";
+    choose: "Select a ground.", "Sélectionnez un motif.";
     statement: "Statement of reasons, which is published", "Motifs de la radiation, qui sont publiés";
-    write: "Write the reasons: all states read them.", "Rédigez les motifs : tous les États les lisent.";
-    sentence: "no state receives it before a second person of your ministry has approved it. After that you can withdraw it until it is decided, but they will have read it.", "aucun État ne le reçoit avant qu’une seconde personne de votre ministère l’ait approuvé. Ensuite, vous pourrez le retirer tant que la décision n’est pas prise, mais ils l’auront lu.";
+    write: "Enter the statement of reasons. All states will read it.", "Saisissez les motifs. Tous les États les liront.";
+    sentence: "no state receives it until a second person in your ministry has approved it. You can then withdraw it until it is decided, but the other states will have read it.", "aucun État ne la reçoit avant son approbation par une seconde personne de votre ministère. Vous pourrez ensuite la retirer tant que la décision n’est pas prise, mais les autres États l’auront lue.";
     send: "Request approval", "Demander l’approbation";
 } }
 
@@ -41,7 +41,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     ];
     let confirm = Confirm::new(language, words.sentence, words.send);
     let page = FormPage { intro: words.intro.to_owned(), ask: CompleteForm::new(visit.form(), items, confirm) };
-    PageContent::new(fill(words.title, &[&name(&entry)]), HighestMarking::default(), &page)
+    let page = PageContent::new(fill(words.title, &[&name(&entry)]), HighestMarking::default(), &page)?;
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

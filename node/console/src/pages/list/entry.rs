@@ -2,8 +2,9 @@
 
 use comity_client::answer::{Entry, EntryStatus};
 use comity_client::wire::text_or_empty;
-use comity_core::list::EntryId;
+use comity_core::list::{EntryId, Ground};
 
+use super::words;
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
 use crate::problem::Problem;
@@ -11,7 +12,8 @@ use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    listed: "On the list", "Sur la liste";
+    listed: "Listed", "Inscrite";
+    annulled: "Annulled", "Annulée";
     delisted: "Delisted", "Radiée";
     merged: "Merged into another entry", "Fusionnée avec une autre inscription";
     unknown: "Unknown to this version", "Inconnu de cette version";
@@ -27,16 +29,30 @@ pub(super) fn status(language: Language, entry: &Entry) -> Cell {
         }
         EntryStatus::Delisted => {
             let ground = entry.ground.map(|ground| language.term("ground", ground.as_str()));
-            Cell::tag(words.delisted, Tone::Alarm).note(ground.unwrap_or_default())
+            Cell::tag(if is_annulled(entry) { words.annulled } else { words.delisted }, Tone::Removed)
+                .note(ground.unwrap_or_default())
         }
-        EntryStatus::Merged => Cell::tag(words.merged, Tone::Alarm).note(text_or_empty(entry.merged_into.as_ref())),
-        EntryStatus::Unknown => Cell::tag(words.unknown, Tone::Alarm),
+        EntryStatus::Merged => Cell::tag(words.merged, Tone::Neutral).note(text_or_empty(entry.merged_into.as_ref())),
+        EntryStatus::Unknown => Cell::tag(words.unknown, Tone::Neutral),
     }
 }
 
 /// The subject's name, or the entry's id if the name was erased.
 pub(super) fn name(entry: &Entry) -> String {
     if entry.subject.is_empty() { entry.id.to_string() } else { entry.subject.clone() }
+}
+
+/// Whether the subject should never have been listed.
+pub(super) fn is_annulled(entry: &Entry) -> bool {
+    entry.ground.is_some_and(Ground::annuls)
+}
+
+/// The pages above a form about the entry.
+pub(in crate::pages) fn breadcrumbs(language: Language, entry: &Entry) -> Vec<(String, String)> {
+    vec![
+        (words::Words::of(language).title.to_owned(), "/list".to_owned()),
+        (name(entry), format!("/list/{}", entry.id)),
+    ]
 }
 
 /// The entry in the address.

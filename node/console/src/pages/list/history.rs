@@ -17,18 +17,18 @@ const LEAVES_MAX: usize = 1_000;
 
 texts! { struct Words {
     title: "History", "Historique";
-    when: "When", "Date";
-    what: "What", "Événement";
+    when: "Date", "Date";
+    what: "Event", "Événement";
     by: "By", "Par";
     listed: "Listed", "Inscription";
     amended: "Amended", "Modification";
     delisted: "Delisted: {}", "Radiation : {}";
     merged: "Merged with another entry: {}", "Fusion avec une autre inscription : {}";
     measure_attached: "Measure added: {} ({})", "Ajout d’une mesure : {} ({})";
-    reviewed: "Reviewed and kept", "Réexamen et maintien";
+    reviewed: "Reviewed and maintained", "Réexamen et maintien";
     federation: "Change to the members or the rules", "Changement des membres ou des règles";
-    members: "the states, on a proposal of {}", "les États, sur proposition de {}";
-    measure_ended: "End of a measure: as of {}", "Fin d’une mesure : avec effet au {}";
+    members: "the states, on the proposal {}", "les États, sur proposition {}";
+    measure_ended: "Measure ended with effect from {}", "Levée d’une mesure, avec effet au {}";
     changed: "What changed on {}", "Ce qui a changé le {}";
 } }
 
@@ -87,7 +87,7 @@ fn by(language: Language, by: &Authority) -> Cell {
     match by {
         Authority::Member(consent) => Cell::from(language.member(consent.member.as_str())),
         Authority::Ballot(decided) => {
-            Cell::from(fill(Words::of(language).members, &[language.member(decided.proposer.as_str())]))
+            Cell::from(fill(Words::of(language).members, &[&language.of_state(decided.proposer.as_str())]))
         }
     }
 }

@@ -8,16 +8,17 @@ use crate::parts::{Cell, Table, Tone};
 use crate::texts::{fill, texts};
 
 texts! { struct Words {
-    title: "What each state has imposed", "Ce que chaque État a imposé";
+    title: "National measures", "Mesures nationales";
     state: "State", "État";
     imposes: "Measure", "Mesure";
     status: "Status", "Statut";
     legal_act: "Legal act", "Acte juridique";
     in_force: "in force", "en vigueur";
-    in_force_until: "in force until {}", "en vigueur jusqu’au {}";
-    begins: "not in force before {}", "pas en vigueur avant le {}";
-    over: "ended {}", "levée le {}";
-    nothing: "names nothing that can be imposed", "ne désigne rien qui puisse être imposé";
+    from_until: "from {} to {}", "du {} au {}";
+    begins: "not yet in force", "pas encore en vigueur";
+    from: "from {}", "à compter du {}";
+    over: "ended", "levée";
+    nothing: "no recognised measure", "aucune mesure reconnue";
     since: "since {}", "depuis le {}";
 } }
 
@@ -45,13 +46,14 @@ pub(super) fn imposes(language: Language, measure: &Measure) -> String {
 fn status(language: Language, measure: &Measure) -> Cell {
     let words = Words::of(language);
     let since = fill(words.since, &[&language.date(measure.from)]);
+    let period = |last| fill(words.from_until, &[&language.date(measure.from), &language.date(last)]);
     match measure.status {
         MeasureStanding::InForce(None) => Cell::tag(words.in_force, Tone::Calm).note(since),
-        MeasureStanding::InForce(Some(last)) => {
-            Cell::tag(fill(words.in_force_until, &[&language.date(last)]), Tone::Calm).note(since)
+        MeasureStanding::InForce(Some(last)) => Cell::tag(words.in_force, Tone::Calm).note(period(last)),
+        MeasureStanding::Begins(from) => {
+            Cell::tag(words.begins, Tone::Waiting).note(fill(words.from, &[&language.date(from)]))
         }
-        MeasureStanding::Begins(from) => Cell::tag(fill(words.begins, &[&language.date(from)]), Tone::Waiting),
-        MeasureStanding::Over(last) => Cell::tag(fill(words.over, &[&language.date(last)]), Tone::Alarm),
+        MeasureStanding::Over(last) => Cell::tag(words.over, Tone::Neutral).note(period(last)),
         MeasureStanding::ImposesNothing => Cell::tag(words.nothing, Tone::Alarm),
     }
 }

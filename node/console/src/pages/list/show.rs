@@ -4,36 +4,38 @@ use askama::Template;
 use comity_client::answer::Entry;
 use comity_core::{MemberId, Role};
 
-use super::entry::{entry_of, name, status};
+use super::entry::{is_annulled, name, status};
 use super::{history, measures};
 use crate::case::Case;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::parts::{Cell, Change, Fact, Table};
+use crate::parts::{Cell, Change, Fact, Listing};
 use crate::problem::Problem;
 use crate::texts::texts;
 use crate::visit::Visit;
 
 texts! { struct Words {
-    number: "Number", "Numéro";
+    number: "Reference", "Référence";
     status: "Status", "Statut";
     ended: "No longer listed since", "Ne figure plus sur la liste depuis le";
     listed: "Listed", "Inscription";
-    proposed_by: "Proposed by", "Proposé par";
+    proposed_by: "Proposed by", "Proposée par";
     consents: "Voted yes", "Ont voté pour";
     silent: "Did not object (abstained or did not vote)", "Sans objection (abstention ou absence de vote)";
     absent: "Not counted", "Non comptés";
     review: "To be reviewed by", "À réexaminer avant le";
     overdue: "overdue", "en retard";
-    ballot: "Decided by", "Décidé par";
+    ballot: "Decided by", "Décidée par";
     see_ballot: "See the ballot", "Voir le scrutin";
-    no_text: "There is no text: the listing was annulled, and its text erased. Do not rely on older copies.", "Il n’y a pas de texte : l’inscription a été annulée et son texte effacé. Ne vous fondez pas sur d’anciennes copies.";
-    own: "What your ministry can do", "Ce que votre ministère peut faire";
-    delist: "Propose to delist it", "Proposer sa radiation de la liste";
-    amend: "Propose an amendment", "Proposer une modification de cette inscription";
-    attach: "Add a measure of your state", "Ajouter une mesure de votre État";
+    no_text: "The listing was annulled and its text has been erased. Do not rely on earlier copies.", "L’inscription a été annulée et son texte a été effacé. Ne vous fondez pas sur des copies antérieures.";
+    unreadable: "This version of the console cannot display the text of this entry. Ask your administrator to upgrade it.", "Cette version de la console ne peut pas afficher le texte de cette inscription. Demandez sa mise à niveau à votre administrateur.";
+    own: "Actions on this entry", "Actions sur cette inscription";
+    delist: "Propose delisting", "Proposer la radiation";
+    amend: "Propose an amendment", "Proposer une modification";
+    attach: "Add a national measure", "Ajouter une mesure nationale";
     request: "Register a delisting request", "Enregistrer une demande de radiation";
-    keep: "Record a review, or end a measure of your state", "Consigner un réexamen, ou lever une mesure de votre État";
+    keep: "Record a review", "Consigner un réexamen";
+    end: "End a national measure", "Lever une mesure nationale";
 } }
 
 #[derive(Template)]
@@ -41,37 +43,57 @@ texts! { struct Words {
 struct One {
     words: &'static Words,
     about: Vec<Fact>,
-    measures: Table,
+    measures: Listing,
     /// Links to forms for this person.
     own: Vec<Cell>,
-    case: Option<Case>,
-    history: Table,
+    published: Option<Box<Published>>,
+}
+
+/// The text and its history.
+struct Published {
+    /// The error says why there is no text.
+    case: Result<Case, &'static str>,
+    history: Listing,
     changes: Vec<Change>,
 }
 
-pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+/// The part of a case page that is about its entry. The text and the history are left out below a proposal, which has its own text.
+pub(in crate::pages) async fn section(visit: &Visit, entry: &Entry, with_text: bool) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let entry = entry_of(visit).await?;
-    let part = entry.text().ok();
-    let (history, changes) = history::read(visit, &entry.id).await?;
-    let can_ask = visit.person.role == Role::Operator && visit.node().row().voting && entry.is_listed();
-    let own = [(words.attach, "measure"), (words.keep, "review")];
-    let own = own.into_iter().filter(|_| can_ask);
+    let mut published = None;
+    if with_text {
+        let (history, changes) = history::read(visit, &entry.id).await?;
+        let why_not = if is_annulled(entry) { words.no_text } else { words.unreadable };
+        let case = entry.text().map(|part| Case::new(language, &part)).map_err(|_| why_not);
+        published = Some(Box::new(Published { case, history: visit.named_listing("history", history), changes }));
+    }
     let page = One {
         words,
-        about: about(visit, &entry),
-        measures: measures::table(language, &entry),
-        own: own
-            .map(|(text, page)| Cell::link(text, format!("/list/{}/{page}", entry.id)))
-            .chain(can_ask.then(|| Cell::link(words.amend, format!("/proposals/new?entry={}", entry.id))))
-            .chain(can_ask.then(|| Cell::link(words.delist, format!("/list/{}/delist", entry.id))))
-            .chain(can_ask.then(|| Cell::link(words.request, format!("/requests/register/{}", entry.id))))
-            .collect(),
-        case: part.map(|part| Case::new(language, &part)),
-        history,
-        changes,
+        about: about(visit, entry),
+        measures: visit.named_listing("measures", measures::table(language, entry)),
+        own: actions(visit, entry),
+        published,
     };
-    PageContent::new(name(&entry), HighestMarking::default(), &page)?.with_undecided(visit, &entry.id).await
+    let page =
+        PageContent::new(name(entry), HighestMarking::default(), &page)?.status(status(language, entry).note(""));
+    page.with_undecided(visit, &entry.id).await
+}
+
+fn actions(visit: &Visit, entry: &Entry) -> Vec<Cell> {
+    let (words, id) = (Words::of(visit.language), &entry.id);
+    if visit.person.role != Role::Operator || !visit.node().row().voting {
+        return Vec::new();
+    }
+    let (is_listed, has_measure) = (entry.is_listed(), entry.measures_of(visit.person.member).next().is_some());
+    let actions = [
+        (is_listed, words.attach, format!("/list/{id}/measure")),
+        (has_measure, words.end, format!("/list/{id}/end")),
+        (is_listed, words.keep, format!("/list/{id}/review")),
+        (is_listed, words.amend, format!("/proposals/new?entry={id}")),
+        (is_listed, words.delist, format!("/list/{id}/delist")),
+        (is_listed, words.request, format!("/requests/register/{id}")),
+    ];
+    actions.into_iter().filter(|(is_offered, ..)| *is_offered).map(|(_, text, to)| Cell::button(text, to)).collect()
 }
 
 fn about(visit: &Visit, entry: &Entry) -> Vec<Fact> {

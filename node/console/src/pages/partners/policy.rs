@@ -1,21 +1,64 @@
 //! Reads the policy that is in force for a partner.
 
 use comity_client::answer::Policy;
-use comity_core::MemberId;
+use comity_core::{MemberId, Role};
 
-use crate::permission::Permission;
+use crate::language::Language;
+use crate::parts::{Cell, Tone};
+use crate::permission::Access;
 use crate::problem::Problem;
 use crate::roster;
+use crate::texts::texts;
 use crate::visit::Visit;
 
-/// The kind of policy for a partner.
+texts! { struct Words {
+    by_hand: "Access is defined by a policy that was written by hand.", "L’accès est défini par une politique rédigée à la main.";
+    no_access: "No access", "Aucun accès";
+    expired: "Expired", "Expirée";
+    in_force: "In force", "En vigueur";
+    by_hand_tag: "Written by hand", "Rédigée à la main";
+    partners: "Partners", "Partenaires";
+} }
+
+/// The kind of a policy.
 pub(super) enum InForce {
-    /// There is none, so the partner sees nothing.
-    Nothing,
-    /// It was chosen in a form.
-    Chosen(Permission),
+    /// It was chosen in a form. Having no policy is the same as choosing nothing.
+    Chosen(Access),
     /// It was written by hand, and no form can read it.
     ByHand,
+}
+
+impl InForce {
+    pub(super) fn of(policy: Option<&Policy>) -> Self {
+        match policy.filter(|policy| !policy.text.trim().is_empty()) {
+            Some(policy) => Access::of_policy(&policy.text).map_or(Self::ByHand, |(_, access)| Self::Chosen(access)),
+            None => Self::Chosen(Access::nothing()),
+        }
+    }
+
+    pub(super) const fn chosen(&self) -> Option<&Access> {
+        match self {
+            Self::Chosen(access) => Some(access),
+            Self::ByHand => None,
+        }
+    }
+
+    /// The sentence about one partner, or about each member of a group.
+    pub(super) fn in_words(&self, language: Language, party: Option<MemberId>) -> String {
+        self.chosen().map_or_else(|| Words::of(language).by_hand.to_owned(), |access| access.in_words(language, party))
+    }
+
+    pub(super) fn tag(&self, language: Language) -> Cell {
+        let words = Words::of(language);
+        match self {
+            Self::ByHand => Cell::tag(words.by_hand_tag, Tone::Active),
+            Self::Chosen(access) if access.records.is_empty() => Cell::tag(words.no_access, Tone::Neutral),
+            Self::Chosen(access) if access.until.is_some_and(|until| until.to_jiff() <= jiff::Timestamp::now()) => {
+                Cell::tag(words.expired, Tone::Neutral)
+            }
+            Self::Chosen(_) => Cell::tag(words.in_force, Tone::Calm),
+        }
+    }
 }
 
 /// The policy for a partner, if there is one.
@@ -35,30 +78,34 @@ impl PartnerPolicy {
         if policy.is_none() && !roster::others(visit).await?.contains(&party) {
             return Err(Problem::Missing);
         }
-        Ok(Self { kind: policy.as_ref().map_or(InForce::Nothing, InForce::of), party, policy })
-    }
-
-    /// The chosen permissions, as the beginning for the form. `None` if a form must not replace the policy.
-    pub(super) fn chosen(&self) -> Option<Permission> {
-        match &self.kind {
-            InForce::Nothing => Some(Permission::nothing(self.party)),
-            InForce::Chosen(permission) => Some(permission.clone()),
-            InForce::ByHand => None,
-        }
+        Ok(Self { kind: InForce::of(policy.as_ref()), party, policy })
     }
 
     /// The version. 0 if there is no policy.
     pub(super) fn version(&self) -> u64 {
         self.policy.as_ref().map_or(0, |policy| policy.version.unsigned_abs())
     }
+
+    /// The text, if it was written by hand.
+    pub(super) fn hand_written(&self) -> Option<String> {
+        self.policy.as_ref().filter(|_| self.kind.chosen().is_none()).map(|policy| policy.text.clone())
+    }
+
+    pub(super) fn address(&self) -> String {
+        format!("/partners/{}", self.party)
+    }
+
+    /// The breadcrumbs of a page below the partner's.
+    pub(super) fn breadcrumbs(&self, language: Language) -> Vec<(String, String)> {
+        vec![partners_breadcrumb(language), (language.member(self.party.as_str()).to_owned(), self.address())]
+    }
 }
 
-impl InForce {
-    pub(super) fn of(policy: &Policy) -> Self {
-        match Permission::of_policy(&policy.text) {
-            Some(permission) => Self::Chosen(permission),
-            None if policy.text.trim().is_empty() => Self::Nothing,
-            None => Self::ByHand,
-        }
-    }
+pub(super) fn partners_breadcrumb(language: Language) -> (String, String) {
+    (Words::of(language).partners.to_owned(), "/partners".to_owned())
+}
+
+/// Refuses other roles a form that the node would refuse only when it is sent.
+pub(super) fn ensure_officer(visit: &Visit) -> Result<(), Problem> {
+    if visit.person.role == Role::Policy { Ok(()) } else { Err(Problem::OtherRole) }
 }

@@ -1,117 +1,135 @@
-//! Shows which records a partner would newly see and lose, before approval is requested.
+//! Shows which records a partner would gain and lose, before approval is requested.
 
 use askama::Template;
 use comity_client::answer::{Policy, SimulatedChange, Simulation};
-use comity_core::Role;
 
-use super::choose;
-use super::describe::record;
-use super::policy::PartnerPolicy;
-use crate::fields::Fields;
+use super::blocked::Blocked;
+use super::describe::{record, sees};
+use super::form;
+use super::policy::{PartnerPolicy, ensure_officer};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item, NextPage, Table};
-use crate::permission::Permission;
+use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item, Listing, Table};
+use crate::permission::Access;
 use crate::problem::Problem;
 use crate::signatures;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
-texts! { struct Words {
-    title: "What would change for {}", "Ce qui changerait pour un partenaire : {}";
-    now: "Now", "Actuellement";
-    then: "Afterwards", "Ensuite";
-    gained: "It would newly see", "Il verrait en plus";
-    lost: "It would no longer see, or see less of", "Il ne verrait plus, ou verrait moins";
+texts! { pub(super) struct Words {
+    title: "What would change for {}", "Ce qui changerait pour {}";
+    now: "Current policy", "Politique actuelle";
+    then: "New policy", "Nouvelle politique";
+    gained: "Access that would be gained", "Accès qui seraient accordés";
+    lost: "Access that would be lost or reduced", "Accès qui seraient retirés ou réduits";
     record: "Record", "Document";
     marking: "Marking", "Marquage";
-    sees_now: "It sees now", "Il voit actuellement";
-    sees_then: "It would see", "Il verrait";
-    same: "Of the records that are shared with it, it would see what it sees now. The change applies to those that you share later.", "Des documents partagés avec lui, il verrait la même chose qu’actuellement. La modification vaut pour ceux que vous partagerez plus tard.";
-    more: "{} more changes are not named here.", "{} autres changements ne sont pas désignés ici.";
-    sentence: "nothing changes before a second person of your ministry has approved this. What the partner then receives can be recalled, but not unsent.", "rien ne change avant qu’une seconde personne de votre ministère l’ait approuvé. Ce que le partenaire reçoit ensuite peut être rappelé, mais l’envoi ne peut être annulé.";
+    sees_now: "Visible now", "Visible actuellement";
+    sees_then: "Visible afterwards", "Visible ensuite";
+    same: "Access to the records already shared would not change. The new policy also applies to records that you share later.", "L’accès aux documents déjà partagés ne changerait pas. La nouvelle politique s’applique aussi à ceux que vous partagerez par la suite.";
+    more: "Further changes not listed here: {}.", "Autres changements non affichés ici : {}.";
+    by_hand: "This replaces the whole of a policy that was written by hand. Its exceptions and prohibitions will no longer apply, including to records that you share later.", "Une politique rédigée à la main sera entièrement remplacée. Ses exceptions et ses interdictions cesseront de s’appliquer, y compris aux documents que vous partagerez par la suite.";
+    replaced: "Text of the policy that would be replaced", "Texte de la politique qui serait remplacée";
+    sentence: "nothing changes until a second person in your ministry has approved this. Records that a partner then receives can be recalled, but may already have been read.", "rien ne change tant qu’une seconde personne de votre ministère n’a pas donné son approbation. Les documents qu’un partenaire reçoit ensuite peuvent être rappelés, mais il aura pu les lire.";
     send: "Request approval", "Demander l’approbation";
-    back: "Choose something else", "Choisir autre chose";
-    no_change: "This is what it may see already: there is nothing to request.", "C’est déjà ce qu’il peut voir : il n’y a rien à demander.";
-    changed: "Somebody else has changed this while you were looking at it. Compare again below.", "Quelqu’un d’autre a modifié ceci pendant que vous le consultiez. Comparez de nouveau ci-dessous.";
+    back: "Change your choices", "Modifier vos choix";
+    no_change: "This policy is already in force, so there is nothing to request.", "Cette politique est déjà en vigueur : il n’y a rien à demander.";
+    changed: "A colleague made a change while this page was open. Check the preview again before you request approval.", "Un collègue a effectué une modification pendant que cette page était ouverte. Vérifiez de nouveau l’aperçu avant de demander l’approbation.";
 } }
 
-/// The field with the version of the policy that was shown.
-const VERSION: &str = "version";
+/// The field with the versions of the policies that were shown.
+pub(super) const VERSION: &str = "version";
 
+/// The preview for a partner or a group.
 #[derive(Template)]
 #[template(path = "partners/preview.html")]
-struct Preview {
-    words: &'static Words,
+pub(super) struct Preview {
+    pub(super) words: &'static Words,
     /// The permissions now and afterwards.
-    both: Vec<Fact>,
-    both_id: String,
-    changes: Vec<Table>,
-    more: String,
-    pages: NextPage,
-    back: Cell,
+    pub(super) both: Vec<Fact>,
+    pub(super) both_id: String,
+    pub(super) warnings: Vec<String>,
+    /// The policy that would be replaced, if it was written by hand.
+    pub(super) hand_written: Option<String>,
+    pub(super) changes: Vec<Listing>,
+    pub(super) more: String,
+    pub(super) back: Cell,
     /// `None` if nothing would change.
-    ask: Option<CompleteForm>,
+    pub(super) ask: Option<CompleteForm>,
 }
 
-/// The choices of the last page.
-fn chosen(visit: &Visit, current: &PartnerPolicy) -> Result<Permission, Problem> {
-    let fields: &Fields = if visit.typed.is_empty() { &visit.query } else { &visit.typed };
-    choose::read(visit.language, current.party, fields)
+/// The form that requests approval of the choices in the address.
+pub(super) fn request_form(visit: &Visit, chosen: &Access, version: String) -> CompleteForm {
+    let words = Words::of(visit.language);
+    let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(visit.language, words.sentence, words.send));
+    form::fields(chosen).into_iter().chain([(VERSION, version)]).fold(ask, |ask, (name, value)| ask.hidden(name, value))
+}
+
+/// Fails unless the form was made for this version.
+pub(super) fn ensure_unchanged(visit: &Visit, version: &str) -> Result<(), Problem> {
+    if visit.typed(VERSION) == version {
+        Ok(())
+    } else {
+        Err(Problem::field(VERSION, Words::of(visit.language).changed))
+    }
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    ensure_officer(visit)?;
     let (language, words) = (visit.language, Words::of(visit.language));
-    if visit.person.role != Role::Policy {
-        return Err(Problem::OtherRole);
-    }
     let current = PartnerPolicy::of(visit).await?;
-    // INVARIANT: no form replaces a policy that was written by hand.
-    let now = current.chosen().ok_or(Problem::Missing)?;
-    let then = chosen(visit, &current)?;
-    let name = language.member(current.party.as_str());
-    let simulated = Simulation::get(visit.node(), current.party, then.to_policy()).await?;
-    let marking = HighestMarking::of(simulated.changes.iter().map(|change| change.banner.as_str()));
-    let (changes, pages) = visit.part_of(simulated.changes);
-    let (gained, lost): (Vec<_>, Vec<_>) = changes.into_iter().partition(|change| change.after > change.before);
-    let table = |caption: &'static str, changes: Vec<SimulatedChange>| {
-        let rows = changes.into_iter().map(|change| {
-            let sees = |level| Cell::from(super::describe::sees(language, change.record, level));
-            vec![record(language, change.record), change.banner.into(), sees(change.before), sees(change.after)]
+    let (party, then) = (current.party, form::chosen(visit)?);
+    let simulated = Simulation::get(visit.node(), party, then.to_policy(Some(party))).await?;
+    let blocked = Blocked::to(visit, party).await?;
+    let marking =
+        HighestMarking::of(simulated.changes.iter().map(|change| change.banner.as_str())).and(&blocked.marking());
+    let hand_written = current.hand_written();
+    let mut warnings: Vec<String> = hand_written.iter().map(|_| words.by_hand.to_owned()).collect();
+    // A change that is not listed may be that of a blocked message.
+    warnings.extend(
+        Some(blocked.remaining(language, &simulated.changes)).filter(|it| !it.is_empty() && simulated.unnamed == 0),
+    );
+    let (gained, lost): (Vec<_>, Vec<_>) =
+        simulated.changes.into_iter().partition(|change| change.after > change.before);
+    let listing = |(key, caption, changes): (&'static str, &'static str, Vec<SimulatedChange>)| {
+        let rows = changes.iter().map(|change| {
+            let sees = |level| Cell::from(sees(language, change.record, level));
+            vec![
+                record(language, change.record),
+                Cell::marking(&change.banner),
+                sees(change.before),
+                sees(change.after),
+            ]
         });
         let columns = [words.record, words.marking, words.sees_now, words.sees_then];
-        Table::new(language, caption, &columns, rows.collect())
+        (!changes.is_empty()).then(|| visit.named_listing(key, Table::new(language, caption, &columns, rows.collect())))
     };
-    let ask = (now != then).then(|| {
-        let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.send));
-        let fields = choose::fields(&then).into_iter().chain([(VERSION, current.version().to_string())]);
-        fields.fold(ask, |ask, (name, value)| ask.hidden(name, value))
-    });
     let page = Preview {
         words,
-        both: vec![Fact::new(words.now, now.in_words(language)), Fact::new(words.then, then.in_words(language))],
+        both: vec![
+            Fact::new(words.now, current.kind.in_words(language, Some(party))),
+            Fact::new(words.then, then.in_words(language, Some(party))),
+        ],
         both_id: visit.field(VERSION, words.now).id,
-        changes: [table(words.lost, lost), table(words.gained, gained)]
+        warnings,
+        hand_written,
+        changes: [("lost", words.lost, lost), ("gained", words.gained, gained)]
             .into_iter()
-            .filter(|it| !it.rows.is_empty())
+            .filter_map(listing)
             .collect(),
         more: if simulated.unnamed > 0 { fill(words.more, &[&simulated.unnamed.to_string()]) } else { String::new() },
-        pages,
-        back: Cell::link(words.back, choose::address_of("change", &then)),
-        ask,
+        back: Cell::link(words.back, form::address_of(&format!("{}/change", current.address()), &then)),
+        ask: (current.kind.chosen() != Some(&then)).then(|| request_form(visit, &then, current.version().to_string())),
     };
-    PageContent::new(fill(words.title, &[name]), marking, &page)
+    let title = fill(words.title, &[&language.the(party.as_str())]);
+    Ok(PageContent::new(title, marking, &page)?.breadcrumbs(current.breadcrumbs(language)))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let current = PartnerPolicy::of(visit).await?;
-    current.chosen().ok_or(Problem::Missing)?;
-    let chosen = chosen(visit, &current)?;
-    if visit.typed(VERSION) != current.version().to_string() {
-        return Err(Problem::field(VERSION, Words::of(visit.language).changed));
-    }
-    let party = current.party;
-    let approval = Policy::apply(visit.node(), party, chosen.to_policy(), Some(current.version())).await?;
+    let text = form::chosen(visit)?.to_policy(Some(current.party));
+    ensure_unchanged(visit, &current.version().to_string())?;
+    let approval = Policy::apply(visit.node(), current.party, text, Some(current.version())).await?;
     // There is no signed command for a policy.
-    signatures::deferred(visit, format!("/partners/{party}"), approval, |_| false).await
+    signatures::deferred(visit, current.address(), approval, |_| false).await
 }

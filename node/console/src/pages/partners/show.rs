@@ -1,33 +1,34 @@
-//! One partner: what it may see, in a sentence; what it sees now; and since when.
+//! One partner: what it may see, in a sentence; what the policy blocks; what it sees now; and since when.
 
 use askama::Template;
 use comity_client::answer::Simulation;
 use comity_core::{MemberId, Role};
 
-use super::policy::{InForce, PartnerPolicy};
+use super::blocked::Blocked;
+use super::describe::{record, sees};
+use super::policy::PartnerPolicy;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::parts::{Cell, Fact, NextPage, Table};
-use crate::permission::Permission;
+use crate::parts::{Cell, Fact, Listing, Table};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "What {} may see", "Ce que peut voir un partenaire : {}";
-    by_hand: "What {} may see is defined by the policy below, which was written by hand.", "{} : les documents accessibles sont définis par une politique écrite à la main, ci-dessous.";
-    change: "Change this", "Modifier";
-    edit: "Its author edits it in the file where it was written. No form here changes it. In a terminal, with that file:", "Son auteur la modifie dans le fichier où elle a été écrite. Aucun formulaire ne la modifie ici. Dans un terminal, avec ce fichier :";
-    sees_now: "What it sees at present", "Ce qu’il voit actuellement";
-    sees_nothing: "At present it sees none of your ministry’s records.", "Actuellement, il ne voit aucun document de votre ministère.";
+    title: "What {} may see", "Politique de partage pour {}";
+    change: "Change the policy", "Modifier la politique";
+    replace: "Replace the policy", "Remplacer la politique";
+    blocked: "The messages below were approved, but this policy is blocking them. They will be sent as soon as a policy allows it. If one should not be sent, ask an operator to withdraw it.", "Les messages ci-dessous ont été approuvés, mais cette politique les bloque. Ils seront transmis dès qu’une politique le permettra. Si l’un d’eux ne doit pas l’être, demandez à un opérateur de le retirer.";
+    sees_now: "Records that this partner can see now", "Documents auxquels ce partenaire a actuellement accès";
+    sees_nothing: "At present this partner can see none of your ministry’s records.", "Ce partenaire n’a actuellement accès à aucun document de votre ministère.";
     record: "Record", "Document";
     marking: "Marking", "Marquage";
-    sees: "It sees", "Il voit";
-    more: "{} more are not named here.", "{} autres ne sont pas désignés ici.";
-    since: "Since", "Depuis";
-    author: "Requested by", "Demandé par";
-    approver: "Approved by", "Approuvé par";
-    policy: "The policy, as the node reads it", "La politique, telle que le nœud la lit";
+    sees: "Visible to the partner", "Visible par le partenaire";
+    more: "Further records not listed here: {}.", "Autres documents non affichés ici : {}.";
+    since: "In force since", "En vigueur depuis le";
+    author: "Requested by", "Demandée par";
+    approver: "Approved by", "Approuvée par";
+    policy: "Text of the policy", "Texte de la politique";
 } }
 
 #[derive(Template)]
@@ -35,10 +36,10 @@ texts! { struct Words {
 struct One {
     words: &'static Words,
     sentence: String,
-    change: Option<Cell>,
+    /// The text and address of the button for a policy officer.
+    change: Option<(&'static str, String)>,
     is_by_hand: bool,
-    /// The command that changes a policy that was written by hand.
-    command: String,
+    blocked: Option<Listing>,
     text: String,
     about: Vec<Fact>,
     sees: Option<Sees>,
@@ -46,22 +47,18 @@ struct One {
 
 /// The records that a partner sees now.
 struct Sees {
-    records: Table,
-    more: String,
-    pages: NextPage,
+    /// `None` if none can be listed.
+    records: Option<Listing>,
+    /// How many are not listed, or that there are none at all.
+    note: String,
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let current = PartnerPolicy::of(visit).await?;
     let (party, is_officer) = (current.party, visit.person.role == Role::Policy);
-    let name = language.member(party.as_str());
-    let is_by_hand = matches!(current.kind, InForce::ByHand);
-    let sentence = match &current.kind {
-        InForce::Nothing => Permission::nothing(party).in_words(language),
-        InForce::Chosen(permission) => permission.in_words(language),
-        InForce::ByHand => fill(words.by_hand, &[name]),
-    };
+    let is_by_hand = current.kind.chosen().is_none();
+    let blocked = Blocked::to(visit, party).await?;
     let (sees, marking) = match is_officer {
         true => sees_now(visit, party).await.map(|(sees, marking)| (Some(sees), marking))?,
         false => (None, HighestMarking::default()),
@@ -69,26 +66,23 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let about = current.policy.as_ref().map(|policy| {
         vec![
             Fact::new(words.since, language.time(policy.apply_time)),
-            Fact::new(words.author, language.person(&policy.author.to_string())),
-            Fact::new(words.approver, language.person(&policy.approver.to_string())),
+            Fact::new(words.author, visit.colleague(&policy.author.to_string())),
+            Fact::new(words.approver, visit.colleague(&policy.approver.to_string())),
         ]
     });
-    let can_change = is_officer && !is_by_hand;
+    let change = if is_by_hand { words.replace } else { words.change };
     let page = One {
         words,
-        sentence,
+        sentence: current.kind.in_words(language, Some(party)),
         is_by_hand,
-        change: can_change.then(|| Cell::link(words.change, format!("/partners/{party}/change"))),
-        command: if is_officer && is_by_hand {
-            format!("comity policy apply --party {party} {party}.cedar")
-        } else {
-            String::new()
-        },
+        change: is_officer.then(|| (change, format!("/partners/{party}/change"))),
+        blocked: blocked.listing(visit),
         about: about.unwrap_or_default(),
         text: current.policy.map(|policy| policy.text).unwrap_or_default(),
         sees,
     };
-    PageContent::new(fill(words.title, &[name]), marking, &page)?
+    PageContent::new(fill(words.title, &[&language.the(party.as_str())]), marking.and(&blocked.marking()), &page)?
+        .status(current.kind.tag(language))
         .with_undecided(visit, &format!("policy/{party}"))
         .await
 }
@@ -96,18 +90,17 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
 /// Asks the node what the partner would lose without a policy. That is everything that it sees now.
 async fn sees_now(visit: &Visit, party: MemberId) -> Result<(Sees, HighestMarking), Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
-    let simulated = Simulation::get(visit.node(), party, String::new()).await?;
-    let marking = HighestMarking::of(simulated.changes.iter().map(|change| change.banner.as_str()));
-    let (changes, pages) = visit.part_of(simulated.changes);
-    let rows = changes.into_iter().map(|change| {
-        vec![
-            super::describe::record(language, change.record),
-            change.banner.into(),
-            super::describe::sees(language, change.record, change.before).into(),
-        ]
+    let Simulation { changes, unnamed, .. } = Simulation::get(visit.node(), party, String::new()).await?;
+    let marking = HighestMarking::of(changes.iter().map(|change| change.banner.as_str()));
+    let rows = changes.iter().map(|change| {
+        let sees = sees(language, change.record, change.before);
+        vec![record(language, change.record), Cell::marking(&change.banner), sees.into()]
     });
-    let columns = [words.record, words.marking, words.sees];
-    let records = Table::new(language, words.sees_now, &columns, rows.collect());
-    let more = if simulated.unnamed > 0 { fill(words.more, &[&simulated.unnamed.to_string()]) } else { String::new() };
-    Ok((Sees { records, more, pages }, marking))
+    let table = Table::new(language, words.sees_now, &[words.record, words.marking, words.sees], rows.collect());
+    let note = match unnamed {
+        0 if changes.is_empty() => words.sees_nothing.to_owned(),
+        0 => String::new(),
+        more => fill(words.more, &[&more.to_string()]),
+    };
+    Ok((Sees { records: (!changes.is_empty()).then(|| visit.listing(table)), note }, marking))
 }

@@ -3,17 +3,18 @@
 //! Delisting requests and their refusals are shown among them.
 
 use askama::Template;
-use comity_client::answer::{AccessLevel, Reached, Record, RecordFilter, RecordState, ShareRequest};
+use comity_client::answer::{AccessLevel, Reached, Record, RecordFilter, ShareRequest};
 use comity_core::document::{Document, Opinion, ReadBody, Stance};
 use comity_core::marking::Marking;
 use comity_core::{MemberId, RecordId, RecordKind, Role};
 use futures::future::try_join_all;
 
+use super::delivery;
 use super::record::record_of;
 use super::share::chosen_parties;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::parts::{Cell, Choice, CompleteForm, Confirm, Item};
 use crate::problem::Problem;
 use crate::signatures;
 use crate::texts::{fill, texts};
@@ -21,41 +22,45 @@ use crate::visit::Visit;
 
 texts! { pub(super) struct Words {
     title: "Questions and opinions", "Questions et avis";
-    waits: "waits for a second person of your ministry", "attend une seconde personne de votre ministère";
-    only_existence: "(its text was not released to you)", "(son texte ne vous a pas été communiqué)";
-    answers: "answers", "répond";
-    supports: "supports it", "la soutient";
-    co_sponsors: "would co-sponsor it", "la coparrainerait";
-    asks: "asks", "demande";
-    has_concerns: "has concerns", "a des réserves";
+    only_existence: "(The text has not been released to you.)", "(Le texte ne vous a pas été communiqué.)";
+    answers: "reply", "réponse";
+    supports: "supports the proposal", "soutien à la proposition";
+    co_sponsors: "would co-sponsor the proposal", "offre de coparrainage";
+    asks: "question", "question";
+    has_concerns: "has concerns", "réserves";
     requests_delisting: "delisting request", "demande de radiation";
     refuses_delisting: "refusal to delist", "refus de radiation";
-    answer_title: "Answer", "Répondre";
-    to: "Who shall read the answer?", "Qui doit lire la réponse ?";
-    text: "Your answer", "Votre réponse";
-    say_title: "Ask or say something about this proposal", "Poser une question ou donner un avis sur cette proposition";
-    stance: "What is it?", "De quoi s’agit-il ?";
-    question: "We ask something first", "Nous posons d’abord une question";
+    answer_title: "Reply", "Répondre";
+    to: "Who should receive your reply?", "À qui votre réponse est-elle destinée ?";
+    text: "Your reply", "Votre réponse";
+    say_title: "Ask a question or give an opinion", "Poser une question ou donner un avis";
+    stance: "What is your ministry’s position?", "Quelle est la position de votre ministère ?";
+    question: "We have a question", "Nous avons une question";
     concern: "We have concerns", "Nous avons des réserves";
     support: "We support it", "Nous la soutenons";
     co_sponsor: "We would co-sponsor it", "Nous la coparrainerions";
-    your_text: "Your question or your reasons", "Votre question ou vos raisons";
-    sentence: "no partner reads it before a second person of your ministry has approved it. It binds nobody, and is never published.", "aucun partenaire ne le lit avant qu’une seconde personne de votre ministère l’ait approuvé. Cela n’engage personne et n’est jamais publié.";
+    your_text: "Your question or comments", "Votre question ou vos observations";
+    sentence: "this is sent only once a second person in your ministry has approved it. It is not binding, and is never published.", "ce message n’est envoyé qu’après l’approbation d’une seconde personne de votre ministère. Il n’a pas de valeur contraignante et n’est jamais publié.";
     send: "Request approval", "Demander l’approbation";
-    choose: "Choose one of these.", "Choisissez l’une de ces réponses.";
-    choose_party: "Choose who shall read it.", "Choisissez qui doit la lire.";
-    write: "Write your answer.", "Écrivez votre réponse.";
-    unseen: "{} {} would see nothing of it. {}", "{} Ce partenaire n’en verrait rien : {}. {}";
-    page: "Questions and opinions on {}", "Questions et avis sur {}";
+    choose: "Select your ministry’s position.", "Sélectionnez la position de votre ministère.";
+    choose_party: "Select at least one recipient.", "Sélectionnez au moins un destinataire.";
+    write: "Enter your reply.", "Saisissez votre réponse.";
+    unseen: "{} As things stand, {} would see nothing of it. {}", "{} En l’état, ce message ne serait pas accessible pour {}. {}";
+    earlier: "Show earlier messages", "Afficher les messages antérieurs";
+    page: "Questions and opinions on “{}”", "Questions et avis sur « {} »";
 } }
 
-/// How many are shown with a proposal.
-const MESSAGES_MAX: usize = 50;
+/// How many of the newest are shown with a proposal, and how many are fetched at once.
+const NEWEST_MAX: usize = 50;
+/// How many are shown if the reader asks for the earlier ones.
+const MESSAGES_MAX: usize = 1000;
 
 /// The conversation, and the form for this person.
 pub(super) struct Conversation {
     pub(super) words: &'static Words,
     pub(super) messages: Vec<Message>,
+    /// The link to the messages that are left out.
+    pub(super) earlier: Option<Cell>,
     pub(super) form: Option<AnswerForm>,
     /// The marking lines of these opinions.
     pub(super) banners: Vec<String>,
@@ -67,6 +72,8 @@ pub(super) struct Message {
     pub(super) stance: String,
     pub(super) when: String,
     pub(super) text: String,
+    /// Whether an own message has left the ministry. Empty for others.
+    pub(super) status: Vec<Cell>,
 }
 
 /// The form.
@@ -83,7 +90,11 @@ struct Page {
 
 pub(super) async fn conversation(visit: &Visit, proposal: &Record) -> Result<Conversation, Problem> {
     let filter = RecordFilter { about: Some(proposal.id), ..RecordFilter::of_kind(RecordKind::Opinion) };
-    let (mut found, _) = Record::list(visit.node(), &filter, MESSAGES_MAX).await?;
+    let (words, is_all) = (Words::of(visit.language), visit.asked("messages") == "all");
+    let limit = if is_all { MESSAGES_MAX } else { NEWEST_MAX };
+    let (mut found, has_more) = Record::list(visit.node(), &filter, limit).await?;
+    let earlier = (has_more && !is_all && found.len() == limit)
+        .then(|| Cell::link(words.earlier, format!("/proposals/{}?messages=all#questions", proposal.id)));
     found.retain(|record| !record.is_withdrawn_or_recalled());
     // In the order in which they were written.
     found.sort_by_key(Record::write_time);
@@ -92,8 +103,11 @@ pub(super) async fn conversation(visit: &Visit, proposal: &Record) -> Result<Con
     askers.sort_unstable();
     askers.dedup();
     let banners = found.iter().map(|record| record.banner.clone()).collect();
-    let messages = try_join_all(found.iter().map(|record| message(visit, record.id, proposal.originator))).await?;
-    Ok(Conversation { words: Words::of(visit.language), messages, form: offer(visit, proposal, &askers), banners })
+    let mut messages = Vec::new();
+    for part in found.chunks(NEWEST_MAX) {
+        messages.extend(try_join_all(part.iter().map(|record| message(visit, record.id, proposal.originator))).await?);
+    }
+    Ok(Conversation { words, messages, earlier, form: offer(visit, proposal, &askers), banners })
 }
 
 /// An opinion with its text.
@@ -120,12 +134,13 @@ async fn message(visit: &Visit, id: RecordId, proposer: MemberId) -> Result<Mess
         Some(ReadBody::DelistingRefusal(refusal)) => record.originator != refusal.request.originator(),
         Some(_) | None => true,
     };
-    let is_pending = is_for_partner && record.state == RecordState::Draft && record.all_shares.is_empty();
-    let when = language.time(record.write_time());
+    let is_outgoing = is_for_partner && record.originator == visit.person.member;
+    let status = if is_outgoing { Box::pin(delivery::status(visit, &record)).await? } else { Vec::new() };
     Ok(Message {
         who: language.member(record.originator.as_str()).to_owned(),
         stance: stance.to_owned(),
-        when: if is_pending { format!("{when}, {}", words.waits) } else { when },
+        when: language.time(record.write_time()),
+        status,
         text: body.and_then(|body| language.document_text(&body)).unwrap_or_else(|| words.only_existence.to_owned()),
     })
 }
@@ -168,11 +183,9 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let conversation = conversation(visit, &proposal).await?;
     let banners = conversation.banners.iter().map(String::as_str).chain([proposal.banner.as_str()]);
     let marking = HighestMarking::of(banners);
-    PageContent::new(
-        fill(Words::of(visit.language).page, &[&visit.language.record_title(&proposal)]),
-        marking,
-        &Page { conversation },
-    )
+    let title = visit.language.record_title(&proposal);
+    let page = PageContent::new(fill(Words::of(visit.language).page, &[&title]), marking, &Page { conversation })?;
+    Ok(page.breadcrumbs(vec![(title, format!("/proposals/{}", proposal.id))]))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
@@ -219,7 +232,7 @@ fn with_warnings(visit: &Visit, mut done: Done, reached: &[Reached]) -> Done {
     let (language, words) = (visit.language, Words::of(visit.language));
     for hidden in reached.iter().filter(|reached| reached.sees == AccessLevel::Nothing) {
         let why = hidden.obstacle.as_ref().map(|obstacle| language.obstacle(obstacle)).unwrap_or_default();
-        done.message = fill(words.unseen, &[&done.message, language.member(hidden.party.as_str()), &why]);
+        done.message = fill(words.unseen, &[&done.message, &language.the(hidden.party.as_str()), &why]);
     }
     done
 }

@@ -1,56 +1,39 @@
-//! The form for writing a proposal: a new one, one that begins with an entry or an official list, or a new version.
+//! Writes a proposal: the page that creates it, empty or from an entry or an official list, its task list, and the pages of that.
 
-use askama::Template;
 use comity_client::answer::{Entry, Record};
-use comity_core::document::Document;
+use comity_core::Role;
+use comity_core::common_words::{common_words, in_public};
 use comity_core::list::EntryId;
 use comity_core::marking::{Marking, Tier};
 use comity_core::proposal::Proposal;
 use comity_core::subject::{Subject, SubjectKind};
-use comity_core::{MemberId, Role};
 
-use super::record::{form_etag, names, own_proposal};
-use super::{form, official, read};
-use crate::marking::HighestMarking;
+use super::form::{incidents, names, statement};
+use super::official;
+use super::record::own_proposal;
 use crate::page::{Done, PageContent};
-use crate::parts::{Cell, Confirm, Form, Item, Section};
+use crate::pages::editor::input::Group;
+use crate::pages::editor::reader::Reader;
+use crate::pages::editor::step::{Draft as _, State};
+use crate::pages::editor::step_page::{StepForm, StepPage, created};
+use crate::pages::editor::{marking, task_list};
+use crate::parts::Cell;
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    new: "A new proposal", "Une nouvelle proposition";
-    change: "Edit the proposal on {}", "Modifier la proposition concernant {}";
-    amend: "An amendment of the entry on {}", "Une modification de l’inscription de {}";
-    amend_intro: "The form begins with the text as it is on the agreed list now. Write it as it should be. Before the states decide, you and they see the old and the new side by side.", "Le formulaire commence par le texte qui figure actuellement sur la liste commune. Écrivez-le tel qu’il devrait être. Avant la décision des États, vous et eux voyez l’ancien et le nouveau côte à côte.";
-    official: "A new proposal, from official lists", "Une nouvelle proposition, d’après des listes officielles";
-    official_intro: "The form begins with what these official lists say: {}. Check it, and describe its involvement with chemical weapons.", "Le formulaire commence par ce que disent ces listes officielles : {}. Vérifiez-le, et écrivez quel est le lien avec les armes chimiques.";
-    intro: "A draft needs only the name. Everything is kept on your ministry’s node, nothing in this browser.", "Pour un projet, seul le nom est nécessaire. Tout est conservé sur le nœud de votre ministère, rien dans ce navigateur.";
-    sentence: "this saves a draft in your ministry. No other state sees it.", "ceci enregistre un projet dans votre ministère. Aucun autre État ne le voit.";
-    sentence_shared: "this saves a new version. Partners who have the old one lose it immediately; share the new one with them afterwards.", "ceci enregistre une nouvelle version. Les partenaires qui ont l’ancienne la perdent immédiatement ; partagez ensuite la nouvelle avec eux.";
-    save: "Save the draft", "Enregistrer le projet";
-    saved: "Saved: {}. No other state sees it yet.", "Enregistré : {}. Aucun autre État ne le voit encore.";
-    withdrawn: "Saved: {}. These no longer have it, until you share the new version with them: {}.", "Enregistré : {}. Ceux-ci ne l’ont plus, jusqu’à ce que vous partagiez la nouvelle version avec eux : {}.";
-    changed: "Somebody else changed this proposal while you were writing. If you save now, your text replaces theirs. First look at", "Quelqu’un d’autre a modifié cette proposition pendant que vous écriviez. Si vous enregistrez maintenant, votre texte remplace le sien. Consultez d’abord";
-    their_text: "the text as it is now", "le texte actuel";
+    new: "New proposal", "Nouvelle proposition";
+    intro: "Start with the name and the classification. You can then complete the proposal one section at a time.", "Commencez par le nom et le niveau de classification. Vous compléterez ensuite la proposition rubrique par rubrique.";
+    amend: "Propose an amendment: {}", "Proposer une modification : {}";
+    amend_intro: "The draft starts with the entry’s current text, which you can then edit one section at a time. Before the ballot, you and the other states will see both texts side by side.", "Le projet reprend le texte actuel de l’inscription, que vous modifierez ensuite rubrique par rubrique. Avant le scrutin, les deux textes seront présentés côte à côte, à vous comme aux autres États.";
+    official: "New proposal from official lists", "Nouvelle proposition à partir de listes officielles";
+    official_intro: "The draft starts with the details from these official lists: {}. You can then check them and write the statement of case.", "Le projet reprend les informations des listes officielles suivantes : {}. Vous pourrez ensuite les vérifier et rédiger l’exposé des motifs.";
+    preview: "See who will read what", "Voir qui lira quoi";
+    evidence: "Add evidence", "Ajouter un élément de preuve";
+    share: "Share with partners", "Partager avec des partenaires";
+    table: "Table the proposal", "Déposer la proposition";
 } }
-
-#[derive(Template)]
-#[template(path = "proposals/form.html")]
-struct Edit {
-    intro: String,
-    words: &'static Words,
-    form: Form,
-    /// The version that will be replaced. Empty for a new proposal.
-    etag: String,
-    /// The entry or official record with which a new proposal begins. Empty if there is none.
-    entry: String,
-    record: String,
-    /// The link to a newer version that somebody else wrote meanwhile.
-    theirs: Option<Cell>,
-    sections: Vec<Section>,
-    confirm: Confirm,
-}
 
 /// The beginning of a new proposal.
 struct Beginning {
@@ -79,7 +62,7 @@ async fn beginning(visit: &Visit) -> Result<Beginning, Problem> {
         title: String::new(),
         marking,
         subject: Subject::new(SubjectKind::Person),
-        statement_of_case: String::new(),
+        statement_of_case: statement::unwritten(visit.language),
         measures: Vec::new(),
         incidents: Vec::new(),
         involvement: Default::default(),
@@ -115,66 +98,62 @@ pub(super) async fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
     if visit.person.role != Role::Operator {
         return Err(Problem::OtherRole);
     }
-    let words = Words::of(visit.language);
     let Beginning { proposal, title, intro } = beginning(visit).await?;
-    let page = Edit {
-        intro,
-        words,
-        form: visit.form(),
-        etag: String::new(),
-        entry: began_with(visit, "entry").to_owned(),
-        record: began_with(visit, "record").to_owned(),
-        theirs: None,
-        sections: form::sections(visit, &proposal).await?,
-        confirm: Confirm::new(visit.language, words.sentence, words.save),
-    };
-    PageContent::new(title, read::chosen_marking(visit), &page)
+    let mut inputs = names::primary_inputs(visit.language, &proposal.subject);
+    inputs.push(marking::tier_input(visit.language, proposal.marking.tier));
+    let mut form = StepForm::first(visit, intro, vec![Group::plain(inputs)]);
+    form.hidden.extend(["entry", "record"].map(|name| (name, began_with(visit, name).to_owned())));
+    PageContent::new(title, marking::chosen(visit), &form)
 }
 
 pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
-    let proposal = read::read(visit, beginning(visit).await?.proposal)?;
-    let document = Document::Proposal(Box::new(proposal));
-    saved(visit, &Record::create(visit.node(), &document, amended_entry(visit)?.as_ref()).await?, &[])
+    let mut proposal = beginning(visit).await?.proposal;
+    let mut reader = Reader::new(visit.language, visit.typed.clone());
+    names::read_primary(&mut reader, &mut proposal.subject);
+    marking::read_tier(&mut reader, &mut proposal.marking);
+    reader.check()?;
+    proposal.title = names::default_title(&proposal.subject);
+    let record = Record::create(visit.node(), &proposal.into_document(), amended_entry(visit)?.as_ref()).await?;
+    Ok(created::<Proposal>(visit, &record))
+}
+
+async fn step_page<'a>(
+    visit: &'a Visit,
+    record: &'a Record,
+    proposal: &'a Proposal,
+) -> Result<Option<StepPage<'a, Proposal>>, Problem> {
+    let Some(mut page) = StepPage::open(visit, record, proposal).await? else { return Ok(None) };
+    if page.step.name == incidents::PAGE {
+        page.context.incidents = incidents::recorded(visit).await?;
+    }
+    Ok(Some(page))
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
-    let words = Words::of(visit.language);
     let (record, proposal) = own_proposal(visit).await?;
-    let is_shared = !record.all_shares.is_empty();
-    let seen = visit.typed("etag");
-    let is_changed = !seen.is_empty() && seen != record.etag.to_string();
-    let page = Edit {
-        intro: words.intro.to_owned(),
-        words,
-        form: visit.form(),
-        etag: record.etag.to_string(),
-        entry: String::new(),
-        record: String::new(),
-        theirs: is_changed.then(|| Cell::link(words.their_text, format!("/proposals/{}", record.id))),
-        sections: form::sections(visit, &proposal).await?,
-        confirm: Confirm::new(
-            visit.language,
-            if is_shared { words.sentence_shared } else { words.sentence },
-            words.save,
-        ),
+    let content = match step_page(visit, &record, &proposal).await? {
+        Some(page) => page.show()?,
+        None => {
+            let common = in_public(&proposal, &common_words(&proposal));
+            task_list::show(visit, &record, &proposal, common, next(visit, &record, &proposal))?
+        }
     };
-    let title = fill(words.change, &[proposal.subject.primary_name()]);
-    let marking = HighestMarking::of([record.banner.as_str()]).and(&read::chosen_marking(visit));
-    PageContent::new(title, marking, &page)?.with_undecided(visit, &record.id).await
+    content.with_undecided(visit, &record.id).await
+}
+
+/// Links to what follows the writing.
+fn next(visit: &Visit, record: &Record, proposal: &Proposal) -> Vec<Cell> {
+    let words = Words::of(visit.language);
+    let can_table = visit.node().row().voting && statement::state(proposal) == State::Completed;
+    let pages = [(words.preview, "preview"), (words.evidence, "evidence"), (words.share, "share")];
+    let pages = pages.into_iter().chain(can_table.then_some((words.table, "lay")));
+    pages.map(|(text, page)| Cell::link(text, format!("/proposals/{}/{page}", record.id))).collect()
 }
 
 pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
-    let proposal = read::read(visit, proposal)?;
-    let updated =
-        Record::update(visit.node(), record.id, form_etag(visit)?, &Document::Proposal(Box::new(proposal))).await?;
-    saved(visit, &updated, &record.shared_with)
-}
-
-/// `lost_by`: the partners that had the version before.
-fn saved(visit: &Visit, record: &Record, lost_by: &[MemberId]) -> Result<Done, Problem> {
-    let words = Words::of(visit.language);
-    let text = if lost_by.is_empty() { words.saved } else { words.withdrawn };
-    let message = fill(text, &[&visit.language.record_title(record), &names(visit.language, lost_by)]);
-    Ok(Done::new(format!("/proposals/{}", record.id), message).marked(&record.banner))
+    let page = step_page(visit, &record, &proposal).await?.ok_or(Problem::Missing)?;
+    let mut edited = page.read()?;
+    incidents::cite(&page.context, &mut edited.draft).await?;
+    Box::pin(page.save(edited)).await
 }

@@ -1,4 +1,4 @@
-//! Creates a reference to evidence. The file is hashed on the person's own machine and is sent nowhere.
+//! Creates a reference to evidence. The browser hashes the file (`assets/evidence.js`), or the person types its hash. No form has the file.
 
 use askama::Template;
 use comity_client::answer::Record;
@@ -8,51 +8,57 @@ use comity_core::document::{Document, Evidence, LinkTarget};
 use comity_core::proposal::Proposal;
 
 use super::record::own_proposal;
-use super::{form, read};
-use crate::hashed_files::{self, HashedFile};
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::editor::marking;
 use crate::parts::{Choice, Choices, Confirm, Field, Form, Item, Section};
-use crate::problem::Problem;
+use crate::problem::{Problem, invalid_field};
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Add evidence to the proposal on {}", "Ajouter une preuve à la proposition concernant {}";
-    intro: "The material stays where it is. Your ministry’s node gets a description and the fingerprint of the file, by which anybody can tell later that it is the same.", "Le matériel reste où il est. Le nœud de votre ministère reçoit une description et l’empreinte du fichier, qui permettra de prouver plus tard qu’il s’agit bien du même.";
+    title: "Add evidence to the proposal on {}", "Ajouter un élément de preuve à la proposition concernant {}";
+    proposals: "Proposals", "Propositions";
+    intro: "The file is never uploaded. You register a description and the file’s fingerprint, which lets anyone check later that it has not been altered.", "Le fichier n’est jamais transmis. Vous enregistrez une description et l’empreinte du fichier, qui permettra de vérifier plus tard qu’il n’a pas été altéré.";
     file: "The file", "Le fichier";
-    file_hint: "Only this machine reads it. It is sent nowhere, and no copy is kept. A large file takes some time.", "Seule cette machine le lit. Il n’est envoyé nulle part et aucune copie n’est conservée. Un gros fichier prend un certain temps.";
-    kept: "Read already: {}, {} bytes, SHA-256 {}. Choose a file only to take another one.", "Déjà lu : {}, {} octets, SHA-256 {}. Ne choisissez un fichier que pour en prendre un autre.";
-    about: "What it is", "Ce que c’est";
-    name: "What do you call it?", "Comment l’appelez-vous ?";
-    name_hint: "Such as “Intercepted call of 4 April 2017”. Left empty, it is the file’s name.", "Par exemple « Appel intercepté du 4 avril 2017 ». Laissé vide, c’est le nom du fichier.";
-    material: "What sort of material is it?", "De quel type de matériel s’agit-il ?";
-    description: "What does it show?", "Que montre-t-il ?";
-    holder: "Who keeps it?", "Qui le conserve ?";
-    holder_hint: "Only for those whom you let see sources.", "Seulement pour ceux que vous autorisez à voir les sources.";
-    locator: "Where do they find it?", "Où le trouve-t-on ?";
-    locator_hint: "Never leaves your ministry.", "Ne quitte jamais votre ministère.";
-    marking: "Who may have this reference at all", "Qui peut avoir cette référence";
-    marking_hint: "It can be stricter than the proposal’s.", "Ce peut être plus strict que pour la proposition.";
-    sentence: "this registers the reference in your ministry. No other state sees it before you share it.", "ceci enregistre la référence dans votre ministère. Aucun autre État ne la voit avant que vous la partagiez.";
-    send: "Register it", "L’enregistrer";
-    done: "Registered: {}. Its file was not sent and not kept. You can share the reference with partners here.", "Enregistré : {}. Son fichier n’a été ni envoyé ni conservé. Vous pouvez partager la référence avec des partenaires ici.";
-    choose: "Choose a file.", "Choisissez un fichier.";
-    choose_one: "Choose one of these.", "Choisissez l’une de ces réponses.";
+    choose_file: "Choose the file", "Choisissez le fichier";
+    file_hint: "Your browser reads it on this computer and completes the three fields below.", "Votre navigateur le lit sur cet ordinateur et remplit les trois champs ci-dessous.";
+    reading: "Reading the file. Wait until this has finished before you register it.", "Lecture du fichier en cours. Attendez la fin avant de l’enregistrer.";
+    read: "The fingerprint has been calculated. The file has not left this computer.", "L’empreinte a été calculée. Le fichier n’a pas quitté cet ordinateur.";
+    unreadable: "The file could not be read. Choose it again, or enter its fingerprint below.", "Le fichier n’a pas pu être lu. Choisissez-le de nouveau ou saisissez son empreinte ci-dessous.";
+    sha256: "Fingerprint (SHA-256)", "Empreinte (SHA-256)";
+    sha256_hint: "64 characters. Whoever holds the file can give it to you. On Windows, Get-FileHash shows it.", "64 caractères. Le détenteur du fichier peut vous la communiquer. Sous Windows, Get-FileHash l’affiche.";
+    bytes: "Size in bytes (optional)", "Taille en octets (facultatif)";
+    file_name: "File name (optional)", "Nom du fichier (facultatif)";
+    about: "Description", "Description";
+    name: "Title", "Intitulé";
+    name_hint: "For example, “Intercepted call of 4 April 2017”. If you leave this blank, the file name is used.", "Par exemple « Appel intercepté du 4 avril 2017 ». À défaut, le nom du fichier est utilisé.";
+    material: "What type of material is it?", "De quel type de pièce s’agit-il ?";
+    description: "What does it show?", "Que montre-t-elle ?";
+    holder: "Who holds it?", "Qui la détient ?";
+    holder_hint: "Only partners who may see your sources can read this.", "Seuls les partenaires autorisés à voir vos sources peuvent lire cette mention.";
+    locator: "Where is it kept?", "Où est-elle conservée ?";
+    locator_hint: "This never leaves your ministry.", "Cette mention ne quitte jamais votre ministère.";
+    marking: "Marking", "Marquage";
+    marking_hint: "It can be stricter than the marking of the proposal.", "Il peut être plus strict que celui de la proposition.";
+    sentence: "this registers the reference in your ministry. No other state can see it until you share it.", "ceci enregistre la référence dans votre ministère. Aucun autre État ne peut la voir tant que vous ne l’avez pas partagée.";
+    send: "Register the evidence", "Enregistrer l’élément de preuve";
+    done: "Registered: {}. The file was not uploaded. You can share the reference with partners from this page.", "Enregistré : {}. Le fichier n’a pas été transmis. Vous pouvez partager la référence avec des partenaires depuis cette page.";
+    no_sha256: "Choose the file, or enter its fingerprint: 64 characters, using only 0 to 9 and a to f.", "Choisissez le fichier ou saisissez son empreinte : 64 caractères, de 0 à 9 et de a à f.";
+    no_bytes: "Enter a whole number, such as 1048576, or leave this blank.", "Saisissez un nombre entier, par exemple 1048576, ou laissez ce champ vide.";
+    no_title: "Enter a title or a file name.", "Saisissez un intitulé ou un nom de fichier.";
+    no_material: "Select the type of material.", "Sélectionnez le type de pièce.";
 } }
 
 /// The most frequent kinds of material.
 const MATERIALS: [&str; 6] = ["document", "image", "video", "recording", "sample", "testimony"];
-const FILE: &str = "material_file";
 
 #[derive(Template)]
 #[template(path = "proposals/evidence.html")]
 struct Page {
     words: &'static Words,
     form: Form,
-    file: Field,
-    /// A file that was hashed for this form before.
-    hashed: Option<HashedFile>,
+    file: Vec<Field>,
     about: Vec<Field>,
     material: Choices,
     marking: Section,
@@ -62,21 +68,15 @@ struct Page {
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let (record, proposal) = own_proposal(visit).await?;
-    // INVARIANT: a file never leaves the machine on which it is.
-    if !visit.shared.is_on_this_machine() {
-        return Err(Problem::Missing);
-    }
-    let hashed = hashed_files::of(&visit.typed, FILE);
-    let hint = match &hashed {
-        Some(file) => fill(words.kept, &[&file.name, &file.bytes.to_string(), &file.sha256]),
-        None => words.file_hint.to_owned(),
-    };
     let materials = MATERIALS.map(|code| Choice::new(code, language.term("material", code)));
     let page = Page {
         words,
         form: visit.form(),
-        file: visit.field(FILE, words.file).hint(hint),
-        hashed,
+        file: vec![
+            visit.field("sha256", words.sha256).hint(words.sha256_hint),
+            visit.field("bytes", words.bytes),
+            visit.field("file_name", words.file_name),
+        ],
         about: vec![
             visit.field("title", words.name).hint(words.name_hint),
             visit.field("description", words.description).rows(4),
@@ -84,41 +84,63 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             visit.field("locator", words.locator).hint(words.locator_hint),
         ],
         material: visit.choices("material", words.material, materials.into()),
-        marking: Section::new(words.marking, words.marking_hint, form::marking(visit, &proposal.marking).await?),
+        marking: Section::new(words.marking, words.marking_hint, marking::items(visit, &proposal.marking).await?),
         confirm: Confirm::new(language, words.sentence, words.send),
     };
     let title = fill(words.title, &[proposal.subject.primary_name()]);
-    PageContent::new(title, HighestMarking::of([record.banner.as_str()]).and(&read::chosen_marking(visit)), &page)
+    let above = vec![
+        (words.proposals.to_owned(), "/proposals".to_owned()),
+        (proposal.subject.primary_name().to_owned(), format!("/cases/{}", record.id)),
+    ];
+    Ok(PageContent::new(title, HighestMarking::of([record.banner.as_str()]).and(&marking::chosen(visit)), &page)?
+        .breadcrumbs(above))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let words = Words::of(visit.language);
     let (record, proposal) = own_proposal(visit).await?;
-    let file = hashed_files::of(&visit.typed, FILE).ok_or_else(|| Problem::field(FILE, words.choose))?;
-    let evidence = evidence(visit, record.id, &proposal, &file)?;
+    let evidence = evidence(visit, record.id, &proposal)?;
     let created = Record::create(visit.node(), &Document::Evidence(Box::new(evidence)), None).await?;
     let message = fill(words.done, &[&visit.language.record_title(&created)]);
     Ok(Done::new(format!("/evidence/{}", created.id), message).marked(&created.banner))
 }
 
-fn evidence(visit: &Visit, record: RecordId, proposal: &Proposal, file: &HashedFile) -> Result<Evidence, Problem> {
+fn evidence(visit: &Visit, record: RecordId, proposal: &Proposal) -> Result<Evidence, Problem> {
     let words = Words::of(visit.language);
     let text = |name: &str| Some(visit.typed(name).to_owned()).filter(|text| !text.is_empty());
-    let name: String = file.name.chars().take(Proposal::TITLE_MAX_CHARS).collect();
-    let sha256: Hex32 = file.sha256.parse().map_err(|_| Problem::field(FILE, words.choose))?;
+    let file_name = text("file_name").map(|name| name.chars().take(Proposal::TITLE_MAX_CHARS).collect());
+    let (title, material) = (text("title").or(file_name), visit.typed("material").parse().ok());
+    let sha256 = without_separators(visit.typed("sha256")).to_ascii_lowercase().parse::<Hex32>().ok();
+    let bytes = text("bytes").map(|bytes| without_separators(&bytes).parse().ok().and_then(SafeInt::new));
+    let checks = [
+        (sha256.is_none(), "sha256", words.no_sha256),
+        (bytes.as_ref().is_some_and(Option::is_none), "bytes", words.no_bytes),
+        (material.is_none(), "material", words.no_material),
+        (title.is_none(), "title", words.no_title),
+    ];
+    let errors: Vec<_> =
+        checks.into_iter().filter(|check| check.0).map(|(_, field, why)| invalid_field(field, why)).collect();
+    let (Some(title), Some(material), true) = (title, material, errors.is_empty()) else {
+        return Err(Problem::Fields(errors));
+    };
     Ok(Evidence {
-        title: text("title").unwrap_or(name),
-        marking: read::marking(visit, proposal.marking.clone())?,
-        material: visit.typed("material").parse().map_err(|_| Problem::field("material", words.choose_one))?,
+        title,
+        marking: marking::read(visit, proposal.marking.clone())?,
+        material,
         description: text("description"),
         holder: text("holder"),
         locator: text("locator"),
-        sha256: Some(sha256),
-        bytes: SafeInt::new(file.bytes),
+        sha256,
+        bytes: bytes.flatten(),
         collected: None,
         reliability: None,
         credibility: None,
         custody: Vec::new(),
         links: vec![LinkTarget::Record(record)],
     })
+}
+
+/// Tools write hashes and numbers in groups.
+fn without_separators(text: &str) -> String {
+    text.chars().filter(|c| !c.is_whitespace() && !matches!(c, ':' | ',')).collect()
 }

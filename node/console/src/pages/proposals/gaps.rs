@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use askama::Template;
-use comity_client::answer::{self, Drafted, Gap, GapDrafts, GapFilter, NewDraft};
+use comity_client::answer::{self, Drafted, Gap, GapDrafts, GapFilter, NewDraft, ScopeVersion, Snapshot};
 use comity_core::Role;
 use comity_core::gaps::{GapKind, MissingDetail};
 use comity_core::marking::{Marking, Tier};
+use futures::try_join;
 use tokio::time::timeout;
 
 use super::official;
@@ -14,42 +15,47 @@ use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::pages::subject::Task;
-use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item, NextPage, Search, Table, Tone};
+use crate::parts::{Cell, Choice, CompleteForm, Confirm, Fact, Item, Listing, Search, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Gaps in the agreed list", "Lacunes de la liste commune";
-    intro: "A gap is something that official lists imported by your ministry contain, and the agreed list lacks.", "Une lacune est un élément qui figure dans les listes officielles importées par votre ministère et qui manque à la liste commune.";
-    search: "Find somebody", "Trouver quelqu’un";
-    search_hint: "One of the names or a part of it, in any script and spelling.", "L’un des noms ou une partie, dans n’importe quelle écriture et orthographe.";
+    intro: "A gap is a person, an entity or a detail that appears on the official lists your ministry has imported, but not on the agreed list.", "Une lacune est une personne, une entité ou un élément qui figure sur les listes officielles importées par votre ministère, mais pas sur la liste commune.";
+    no_lists: "No official list has been imported, so there is nothing to compare the agreed list with.", "Aucune liste officielle n’a été importée : la liste commune ne peut donc être comparée à aucune autre.";
+    by_commands: "Your administrator imports official lists and sets the scope.", "Votre administrateur importe les listes officielles et définit le périmètre.";
+    no_scope: "No scope has been defined, so it is not known who is missing from the agreed list. Only details missing from existing entries can be shown.", "Aucun périmètre n’est défini : il est donc impossible de savoir qui manque à la liste commune. Seuls les éléments manquant aux inscriptions existantes peuvent être signalés.";
+    search: "Search by name", "Rechercher par nom";
+    search_hint: "All or part of any name, in any script or spelling.", "Tout ou partie d’un nom, quelles qu’en soient l’écriture et l’orthographe.";
     gaps: "Gaps", "Lacunes";
-    who: "Who", "Qui";
-    what: "What is missing", "Ce qui manque";
+    who: "Name", "Nom";
+    entry: "Entry", "Inscription";
+    what: "What is missing", "Élément manquant";
     status: "Status", "Statut";
-    open: "open", "à traiter";
-    drafted: "there is a proposal", "une proposition existe";
-    missing_entry: "an entry", "une inscription";
-    by: "sanctioned by {}", "sanctionné par : {}";
-    by_lists: "is on official lists", "figure sur des listes officielles";
-    missing_detail: "something in its entry", "un élément de son inscription";
+    open: "To review", "À examiner";
+    drafted: "Proposal drafted", "Proposition rédigée";
+    drafted_already: "A proposal has already been drafted for this gap.", "Une proposition a déjà été rédigée pour cette lacune.";
+    missing_entry: "An entry", "Une inscription";
+    by: "sanctioned by {}", "sanctions imposées par {}";
+    by_lists: "appears on official lists", "figure sur des listes officielles";
+    missing_detail: "A detail in the entry", "Un élément de l’inscription";
     name: "name: {}", "nom : {}";
-    birth_date: "birth date: {}", "date de naissance : {}";
+    birth_date: "date of birth: {}", "date de naissance : {}";
     nationality: "nationality: {}", "nationalité : {}";
     identifier: "identifier: {}", "identifiant : {}";
     address: "address: {}", "adresse : {}";
     missing_reasons: "reasons: {}", "motifs : {}";
     one: "{}: gap in the agreed list", "{} : lacune de la liste commune";
-    lists: "What official lists say", "Ce que disent les listes officielles";
-    since: "since {}", "depuis : {}";
-    reasons: "Reasons", "Motifs";
-    see_draft: "See the proposal", "Voir la proposition";
-    tier: "How much harm would the draft do in the wrong hands?", "Quel tort le projet causerait-il en de mauvaises mains ?";
-    sentence: "this writes a draft in your ministry with all that the lists say. No other state sees it. You complete it on the next page.", "ceci rédige un projet dans votre ministère avec tout ce que disent les listes. Aucun autre État ne le voit. Vous le complétez à la page suivante.";
+    lists: "Information on official lists", "Informations figurant sur les listes officielles";
+    since: "listed: {}", "date d’inscription : {}";
+    reasons: "Statement of reasons", "Exposé des motifs";
+    see_draft: "View the proposal", "Consulter la proposition";
+    tier: "Classification of the draft", "Niveau de classification du projet";
+    sentence: "a draft is created in your ministry from the information on the lists. No other state can see it. You complete it on the next page.", "un projet est créé dans votre ministère à partir des informations des listes. Aucun autre État n’y a accès. Vous le compléterez à la page suivante.";
     begin: "Start a proposal", "Commencer une proposition";
-    begun: "Draft created: {}. Check what the lists say, and describe the involvement in chemical weapons.", "Projet créé : {}. Vérifiez ce que disent les listes, et décrivez l’implication dans les armes chimiques.";
-    choose: "Choose one of these.", "Choisissez l’une de ces réponses.";
+    begun: "Draft created: {}. Check the information from the lists, and describe the involvement in chemical weapons.", "Projet créé : {}. Vérifiez les informations issues des listes et décrivez l’implication en matière d’armes chimiques.";
+    choose: "Select a classification.", "Sélectionnez un niveau de classification.";
     task: "Review gaps in the agreed list: {}", "Examiner les lacunes de la liste commune : {}";
     later: "Review gaps in the agreed list: the lists are being compared", "Examiner les lacunes de la liste commune : comparaison en cours";
     more_than: "more than {}", "plus de {}";
@@ -60,7 +66,6 @@ texts! { struct Words {
 const KINDS: [GapKind; 2] = [GapKind::MissingEntry, GapKind::MissingDetail];
 /// How many gaps the start page counts.
 const COUNTED_MAX: u16 = 1_000;
-const PAGE_SIZE: u16 = 50;
 const NAMED_MAX: usize = 3;
 /// How long the start page waits for the gaps.
 const WAIT_MAX: Duration = Duration::from_secs(1);
@@ -69,9 +74,11 @@ const WAIT_MAX: Duration = Duration::from_secs(1);
 #[template(path = "proposals/gaps.html")]
 struct Gaps {
     words: &'static Words,
+    /// Why the comparison is incomplete.
+    lacks: Option<&'static str>,
     search: Search,
-    gaps: Table,
-    pages: NextPage,
+    /// `None` if an empty list would only mean that nothing was compared.
+    gaps: Option<Listing>,
 }
 
 #[derive(Template)]
@@ -85,9 +92,9 @@ struct One {
     ask: CompleteForm,
 }
 
-/// Gaps, and the token of the next page.
-async fn read(visit: &Visit, filter: &GapFilter, size: u16, token: &str) -> Result<(Vec<Gap>, String), Problem> {
-    let found = answer::Gaps::page(visit.node(), filter, size, token).await?.ok_or(Problem::NotMade)?;
+/// At most `size` gaps, or all for 0, and the token of the next page.
+async fn read(visit: &Visit, filter: &GapFilter, size: u16) -> Result<(Vec<Gap>, String), Problem> {
+    let found = answer::Gaps::page(visit.node(), filter, size, "").await?.ok_or(Problem::NotMade)?;
     Ok((found.gaps, found.next_page_token))
 }
 
@@ -100,7 +107,7 @@ pub(super) async fn waiting(visit: &Visit) -> Result<Option<Task>, Problem> {
     let words = Words::of(visit.language);
     let filter = GapFilter { kinds: vec![GapKind::MissingEntry], ..Default::default() };
     // After a list has changed, the first comparison takes long. The node finishes it, and the next page shows the result.
-    let Ok(read) = timeout(WAIT_MAX, read(visit, &filter, COUNTED_MAX, "")).await else {
+    let Ok(read) = timeout(WAIT_MAX, read(visit, &filter, COUNTED_MAX)).await else {
         return Ok(Some(Task {
             text: words.later.to_owned(),
             to: "/proposals/gaps".to_owned(),
@@ -131,7 +138,7 @@ fn missing(language: Language, gap: &Gap) -> Cell {
     if gap.kind != Some(GapKind::MissingEntry) {
         return Cell::from(words.missing_detail).note(detail(language, gap));
     }
-    let members = gap.members.iter().map(|member| language.member(member.as_str())).collect::<Vec<_>>().join(", ");
+    let members = language.the_states(gap.members.iter().map(|member| member.as_str()));
     let by = if members.is_empty() { words.by_lists.to_owned() } else { fill(words.by, &[&members]) };
     Cell::from(words.missing_entry).note(by)
 }
@@ -161,7 +168,7 @@ fn address_of(drafted: &Drafted) -> String {
 pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let filter = GapFilter { kinds: KINDS.into(), name: visit.asked(Search::NAME).to_owned(), ..Default::default() };
-    let (gaps, token) = read(visit, &filter, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
+    let ((gaps, _), lacks) = try_join!(Box::pin(read(visit, &filter, 0)), Box::pin(lacks(visit)))?;
     let rows = gaps.iter().map(|gap| {
         let status = if gap.drafted.is_none() {
             Cell::tag(words.open, Tone::Waiting)
@@ -174,13 +181,19 @@ pub(super) async fn list(visit: &Visit) -> Result<PageContent, Problem> {
         };
         vec![who, missing(language, gap), status]
     });
-    let page = Gaps {
-        words,
-        search: visit.search(words.search, words.search_hint),
-        gaps: Table::new(language, words.gaps, &[words.who, words.what, words.status], rows.collect()),
-        pages: visit.next_page(&token),
-    };
+    let table = Table::new(language, words.gaps, &[words.who, words.what, words.status], rows.collect());
+    let gaps = (lacks.is_none() || !table.rows.is_empty()).then(|| visit.listing(table));
+    let page = Gaps { words, lacks, search: visit.search(words.search, words.search_hint), gaps };
     PageContent::new(words.title, HighestMarking::default(), &page)
+}
+
+async fn lacks(visit: &Visit) -> Result<Option<&'static str>, Problem> {
+    let words = Words::of(visit.language);
+    if Snapshot::newest(visit.node()).await?.is_empty() {
+        return Ok(Some(words.no_lists));
+    }
+    let scope = ScopeVersion::get(visit.node(), 0).await?.scope().map_err(|_| Problem::NotMade)?;
+    Ok(scope.include.is_empty().then_some(words.no_scope))
 }
 
 /// The gap in the address.
@@ -189,7 +202,7 @@ async fn gap_of(visit: &Visit) -> Result<Gap, Problem> {
         return Err(Problem::OtherRole);
     }
     let filter = GapFilter { ids: vec![visit.parsed_id("gap")?], ..Default::default() };
-    let (gaps, _) = read(visit, &filter, PAGE_SIZE, "").await?;
+    let (gaps, _) = read(visit, &filter, 0).await?;
     gaps.into_iter().find(|gap| gap.kind.is_some_and(|kind| KINDS.contains(&kind))).ok_or(Problem::Missing)
 }
 
@@ -213,10 +226,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         if tier == Tier::Restricted { choice.chosen() } else { choice }
     });
     let entry = gap.entry.as_ref().map(|entry| Cell::link(entry.to_string(), format!("/list/{entry}")));
-    let about = [
-        Fact::several(words.what, [missing(language, &gap)]),
-        Fact::several(super::words::Words::of(language).entry, entry),
-    ];
+    let about = [Fact::several(words.what, [missing(language, &gap)]), Fact::several(words.entry, entry)];
     let page = One {
         words,
         about: about.into_iter().flatten().collect(),
@@ -228,7 +238,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             Confirm::new(language, words.sentence, words.begin),
         ),
     };
-    PageContent::new(fill(words.one, &[&gap.subject]), HighestMarking::default(), &page)
+    let above = vec![(words.title.to_owned(), "/proposals/gaps".to_owned())];
+    Ok(PageContent::new(fill(words.one, &[&gap.subject]), HighestMarking::default(), &page)?.breadcrumbs(above))
 }
 
 pub(super) async fn draft(visit: &Visit) -> Result<Done, Problem> {
@@ -246,5 +257,5 @@ pub(super) async fn draft(visit: &Visit) -> Result<Done, Problem> {
     }
     // Somebody else has created the draft already.
     let drafted = gap_of(visit).await?.drafted.ok_or(Problem::Missing)?;
-    Ok(Done::new(address_of(&drafted), words.drafted))
+    Ok(Done::new(address_of(&drafted), words.drafted_already))
 }

@@ -10,22 +10,25 @@ use futures::future::try_join_all;
 use crate::fields::address;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
-use crate::parts::{Cell, NextPage, Search, Table};
+use crate::parts::{Cell, NextPage, Search, Table, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Find somebody on official lists", "Trouver quelqu’un sur les listes officielles";
-    intro: "These are the lists of states and bodies that your ministry has imported. A proposal can start with what they say.", "Ce sont les listes d’États et d’organismes que votre ministère a importées. Une proposition peut commencer par ce qu’elles disent.";
+    title: "Search official lists", "Rechercher dans les listes officielles";
+    intro: "Search the lists of states and international bodies that your ministry has imported, and start a proposal from their information.", "Effectuez une recherche dans les listes d’États et d’organisations internationales importées par votre ministère, puis commencez une proposition à partir de leurs informations.";
     search: "Name", "Nom";
-    search_hint: "One of the names or a part of it, in any script and spelling.", "L’un des noms ou une partie, dans n’importe quelle écriture et orthographe.";
-    found: "Found", "Résultats";
+    search_hint: "All or part of any name, in any script or spelling.", "Tout ou partie d’un nom, quelles qu’en soient l’écriture et l’orthographe.";
+    found: "Results", "Résultats";
     name: "Name", "Nom";
-    lists: "On the lists of", "Sur les listes de";
-    next: "What you can do", "Ce que vous pouvez faire";
-    write: "Write a proposal on {}", "Rédiger une proposition concernant {}";
-    entry: "On the agreed list already: see the entry on {}", "Déjà sur la liste commune : voir l’inscription de {}";
+    lists: "Official lists", "Listes officielles";
+    scope: "Scope", "Périmètre";
+    within: "Within the scope", "Dans le périmètre";
+    outside: "Outside the scope", "Hors périmètre";
+    next: "Next step", "Étape suivante";
+    write: "Start a proposal on {}", "Commencer une proposition concernant {}";
+    entry: "Already on the agreed list: view the entry for {}", "Déjà sur la liste commune : consulter l’inscription de {}";
 } }
 
 /// How many records of one subject are read.
@@ -50,7 +53,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             let (subjects, token) =
                 MatchedSubject::find_page(visit.node(), name, PAGE_SIZE, visit.asked(NextPage::TOKEN)).await?;
             let rows = subjects.iter().map(|subject| row(visit, subject)).collect();
-            (Some(Table::new(language, words.found, &[words.name, words.lists, words.next], rows)), token)
+            (Some(Table::new(language, words.found, &[words.name, words.lists, words.scope, words.next], rows)), token)
         }
     };
     let search = visit.search(words.search, words.search_hint);
@@ -72,7 +75,12 @@ fn row(visit: &Visit, subject: &MatchedSubject) -> Vec<Cell> {
         }
         _ => Cell::default(),
     };
-    vec![Cell::from(&subject.name), lists.join(", ").into(), next]
+    let scope = if subject.is_in_scope {
+        Cell::tag(words.within, Tone::Active)
+    } else {
+        Cell::tag(words.outside, Tone::Neutral)
+    };
+    vec![Cell::from(&subject.name), lists.join(", ").into(), scope, next]
 }
 
 /// The data of all official lists about the subject of a record.

@@ -11,6 +11,7 @@ use super::record::own_proposal;
 use crate::case::Case;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
+use crate::pages::editor::step::Draft as _;
 use crate::parts::{Cell, Table, Tone};
 use crate::problem::Problem;
 use crate::roster;
@@ -18,28 +19,28 @@ use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    title: "Who will read what of the proposal on {}", "Qui lira quoi de la proposition concernant {}";
-    intro: "Nothing is sent by looking. Choose somebody to see exactly what they would see.", "Consulter ceci n’envoie rien. Choisissez quelqu’un pour voir exactement ce qu’il verrait.";
+    title: "Who will read what: {}", "Qui lira quoi : {}";
+    intro: "Select a reader to preview exactly what they would see. Previewing sends nothing.", "Sélectionnez un lecteur pour afficher exactement ce qu’il verrait. Cet aperçu n’envoie rien.";
     readers: "Readers", "Lecteurs";
-    who: "Who", "Qui";
+    who: "Reader", "Lecteur";
     sees: "What they would see", "Ce qu’il verrait";
     when: "When", "Quand";
-    public: "Everybody", "Tout le monde";
+    public: "The public", "Le public";
     public_sees: "the public part", "la partie publique";
-    public_when: "once the states have adopted it; all states as soon as you table it", "une fois que les États l’ont adoptée ; tous les États dès que vous la déposez";
-    partner_when: "once you share it with them, and a second person has approved that", "une fois que vous la partagez avec lui et qu’une seconde personne l’a approuvé";
-    shared_now: "now: it is shared with them", "maintenant : elle est partagée avec lui";
-    never: "not in its current state", "pas en l’état";
+    public_when: "on adoption; all states receive it on tabling", "dès l’adoption ; tous les États la reçoivent dès le dépôt";
+    partner_when: "once you share it, with a second person’s approval", "dès le partage, après approbation par une seconde personne";
+    shared_now: "now: it is already shared", "dès à présent : elle est déjà partagée";
+    never: "not as things stand", "pas en l’état";
     after_upgrade: "once it is shared and their node is upgraded", "une fois la proposition partagée et son nœud mis à niveau";
-    unknown: "a part that this console does not know", "une partie que cette console ne connaît pas";
+    unknown: "a part that this version of the console cannot display", "une partie que cette version de la console ne peut pas afficher";
     discover: "that it exists, and its marking", "son existence et son marquage";
     read: "the text with your assessment, without your sources", "le texte avec votre évaluation, sans vos sources";
     read_sources: "the text with your assessment and your sources", "le texte avec votre évaluation et vos sources";
     nothing: "nothing", "rien";
-    by_marking: "The proposal’s marking does not name them.", "Le marquage de la proposition ne le nomme pas.";
-    nobody: "Nobody else sees anything of it, nor that it exists.", "Personne d’autre n’en voit quoi que ce soit, ni qu’elle existe.";
-    exactly: "Exactly this is what {} would see", "Voici exactement ce que verrait : {}";
-    common: "Words that also appear in your assessment or your sources are marked.", "Les mots qui figurent aussi dans votre évaluation ou vos sources sont surlignés.";
+    by_marking: "The proposal is not marked as releasable to this partner.", "Le marquage de la proposition n’autorise pas sa communication à ce partenaire.";
+    nobody: "No other partner can see the proposal or know that it exists.", "Aucun autre partenaire ne peut consulter la proposition ni en connaître l’existence.";
+    exactly: "Preview for {}", "Aperçu pour {}";
+    common: "Words that also appear in your assessment or your sources are highlighted.", "Les mots qui figurent aussi dans votre évaluation ou vos sources sont surlignés.";
 } }
 
 /// The value for the public in the address. Partners have their codes.
@@ -69,7 +70,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     rows.extend(others.iter().map(|party| {
         let name = language.member(party.as_str());
         let nothing =
-            |why: String, when: &str| vec![name.into(), Cell::tag(words.nothing, Tone::Calm).note(why), when.into()];
+            |why: String, when: &str| vec![name.into(), Cell::tag(words.nothing, Tone::Neutral).note(why), when.into()];
         let Some(reached) = reached.iter().find(|it| it.party == *party) else {
             return nothing(words.by_marking.to_owned(), words.never);
         };
@@ -96,18 +97,22 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
             (reader == PUBLIC).then(|| Case::new(language, &proposal.public_part()))
         }
     };
-    let name = if reader == PUBLIC { words.public } else { language.member(reader) };
+    let name = if reader == PUBLIC { words.public.to_lowercase() } else { language.the(reader) };
     let sees_something = case.is_some() || sees == AccessLevel::Discover;
     let page = Preview {
         words,
         readers: Table::new(language, words.readers, &[words.who, words.sees, words.when], rows),
-        exactly: if sees_something { fill(words.exactly, &[name]) } else { String::new() },
+        exactly: if sees_something { fill(words.exactly, &[&name]) } else { String::new() },
         has_common: case.is_some() && !in_public(&proposal, &common).is_empty(),
         case: case.map(|case| case.mark(&common)),
         marking: if sees == AccessLevel::Discover { record.banner.clone() } else { String::new() },
     };
     let title = fill(words.title, &[proposal.subject.primary_name()]);
-    PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &page)
+    let above = vec![
+        (Proposal::list_title(language).to_owned(), Proposal::PATH.to_owned()),
+        (proposal.name().to_owned(), format!("/proposals/{}", record.id)),
+    ];
+    Ok(PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &page)?.breadcrumbs(above))
 }
 
 /// The parts that the node would release, made by the same functions.

@@ -37,25 +37,25 @@ pub(super) fn names<'a>(language: Language, parties: impl IntoIterator<Item = &'
 }
 
 /// One cell for each party that an own record is shared with.
-pub(super) fn shares(language: Language, record: &Record) -> impl Iterator<Item = Cell> {
+pub(in crate::pages) fn shares(language: Language, record: &Record) -> impl Iterator<Item = Cell> {
     let words = Terms::of(language);
     record.all_shares.iter().map(move |share| {
         let name = language.member(share.party.as_str());
-        let why = if record.is_withdrawn_or_recalled() {
-            words.withdrawn
+        let (why, tone) = if record.is_withdrawn_or_recalled() {
+            (words.withdrawn, Tone::Neutral)
         } else if share.until.is_some_and(|until| until <= jiff::Timestamp::now()) {
-            words.expired
+            (words.expired, Tone::Neutral)
         } else if share.is_held_back {
-            words.held_back
+            (words.held_back, Tone::Waiting)
         } else {
-            words.not_allowed
+            (words.not_allowed, Tone::Alarm)
         };
-        if share.sees_nothing { Cell::tag(name, Tone::Alarm).note(why) } else { Cell::from(name) }
+        if share.sees_nothing { Cell::tag(name, tone).note(why) } else { Cell::from(name) }
     })
 }
 
 /// What a partner's record was released for, and whether it may be used in court. Empty for an own record.
-pub(super) fn terms(language: Language, record: &Record) -> Vec<Fact> {
+pub(in crate::pages) fn terms(language: Language, record: &Record) -> Vec<Fact> {
     let Some(marking) = record.marking().filter(|_| record.document.is_none()) else { return Vec::new() };
     let words = Terms::of(language);
     let handling = match marking.handling {
@@ -69,10 +69,10 @@ pub(super) fn terms(language: Language, record: &Record) -> Vec<Fact> {
 
 texts! { struct Terms {
     in_court: "Use in court", "Usage en justice";
-    with_consent: "only with the consent of the state that wrote it", "seulement avec l’accord de l’État qui l’a rédigé";
-    released_for: "Released to you for", "Communiqué dans ce but";
-    withdrawn: "sees nothing: it was withdrawn or recalled", "ne voit rien : elle a été retirée ou rappelée";
-    expired: "sees nothing: the share has expired", "ne voit rien : le partage a expiré";
-    not_allowed: "sees nothing: your ministry’s policy does not allow it", "ne voit rien : la politique de partage de votre ministère ne le permet pas";
-    held_back: "sees nothing until its node is upgraded", "ne voit rien avant la mise à niveau de son nœud";
+    with_consent: "only with the originator’s consent", "uniquement avec l’accord de l’émetteur";
+    released_for: "Purpose of the release", "Finalité de la communication";
+    withdrawn: "has no access: the record was withdrawn or recalled", "aucun accès : le document a été retiré ou rappelé";
+    expired: "has no access: the share has expired", "aucun accès : le partage a expiré";
+    not_allowed: "has no access: your ministry’s sharing policy does not allow it", "aucun accès : la politique de partage de votre ministère ne le permet pas";
+    held_back: "has no access until its node is upgraded", "aucun accès avant la mise à jour de son nœud";
 } }

@@ -1,7 +1,7 @@
 //! One reference to evidence: its content, the partners that have it, and the form for sharing it.
 
 use askama::Template;
-use comity_client::answer::Record;
+use comity_client::answer::{Record, RecordState};
 use comity_core::document::{Document, LinkTarget, ReadBody, SourcesBody};
 use comity_core::{RecordKind, Role};
 
@@ -10,28 +10,33 @@ use super::share;
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
-use crate::parts::{Cell, CompleteForm, Fact, Item};
+use crate::pages::{record_actions, record_page};
+use crate::parts::{Cell, CompleteForm, Fact, Item, Tone};
 use crate::problem::Problem;
 use crate::texts::{fill, texts};
 use crate::visit::Visit;
 
 texts! { struct Words {
-    material: "What it is", "Ce que c’est";
-    description: "What it shows", "Ce qu’il montre";
-    holder: "Who keeps it", "Qui le conserve";
-    locator: "Where it is kept", "Où il est conservé";
+    caption: "Evidence reference", "Référence de preuve";
+    material: "Type of material", "Nature de la pièce";
+    description: "Description", "Description";
+    holder: "Custodian", "Détenteur";
+    locator: "Location", "Lieu de conservation";
     never_leaves: "never leaves your ministry", "ne quitte jamais votre ministère";
-    file: "The file’s fingerprint (SHA-256)", "Empreinte du fichier (SHA-256)";
+    file: "File fingerprint (SHA-256)", "Empreinte du fichier (SHA-256)";
     size: "{} bytes", "{} octets";
     bears_on: "Relates to", "Concerne";
     marking: "Marking", "Marquage";
     shared: "Shared with", "Partagée avec";
-    nobody: "nobody else", "personne d’autre";
-    received: "This is what {} released to you of its reference. The material itself stays there.", "Voici ce que cet État vous a communiqué de sa référence : {}. Le matériel lui-même y reste.";
-    own: "This reference says that the material exists. The material itself stays where it is, even if you share the reference.", "Cette référence dit que le matériel existe. Le matériel lui-même reste où il est, même si vous partagez la référence.";
+    nobody: "No partner", "Aucun partenaire";
+    received: "This reference was released to you by {}. The material itself has not been sent.", "Cette référence vous a été communiquée par {}. La pièce elle-même n’a pas été transmise.";
+    own: "This reference records that the material exists. The material itself stays where it is, even if you share the reference.", "Cette référence atteste l’existence de la pièce. Celle-ci reste où elle se trouve, même si vous partagez la référence.";
     show: "Share this reference with partners", "Partager cette référence avec des partenaires";
-    for_nobody: "Its marking lets no other state have it.", "Son marquage ne permet à aucun autre État de l’avoir.";
-    no_title: "A reference that you may only know to exist", "Une référence dont vous ne pouvez connaître que l’existence";
+    for_nobody: "Its marking does not allow it to be released to any partner.", "Son marquage n’en autorise la communication à aucun partenaire.";
+    no_title: "Reference whose content was not released to you", "Référence dont le contenu ne vous a pas été communiqué";
+    custody: "Chain of custody", "Chaîne de conservation";
+    withdrawn: "Withdrawn", "Retirée";
+    recalled: "Recalled", "Rappelée";
 } }
 
 #[derive(Template)]
@@ -40,6 +45,7 @@ struct One {
     words: &'static Words,
     intro: String,
     about: Vec<Fact>,
+    actions: Vec<Cell>,
     /// Whether this person may share it.
     can_share: bool,
     /// `None` if the marking names no partner.
@@ -58,19 +64,28 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         Some(own) => Some(share::offer(visit, &record, own.marking()).await?),
         None => None,
     };
+    let has_custody = own.is_some() && visit.person.role == Role::Operator;
+    let custody = has_custody.then(|| Cell::link(words.custody, format!("/evidence/{}/handover", record.id)));
     let page = One {
         words,
         intro: match own {
             Some(_) => words.own.to_owned(),
-            None => fill(words.received, &[language.member(record.originator.as_str())]),
+            None => fill(words.received, &[&language.the(record.originator.as_str())]),
         },
         about: about(language, &record, own.as_ref()),
+        actions: custody.into_iter().chain(record_actions::links(visit, &record)).collect(),
         can_share: share.is_some(),
         share: share.flatten(),
     };
     let title = language.record_title(&record);
     let title = if title.is_empty() { words.no_title } else { &title };
-    PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &page)
+    let content = PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &page)?.caption(words.caption);
+    let content = match record.state {
+        RecordState::Withdrawn => content.status(Cell::tag(words.withdrawn, Tone::Neutral)),
+        RecordState::Recalled => content.status(Cell::tag(words.recalled, Tone::Removed)),
+        _ => content,
+    };
+    Box::pin(content.with_undecided(visit, record.id)).await
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
@@ -103,7 +118,7 @@ fn about(language: Language, record: &Record, own: Option<&Document>) -> Vec<Fac
         facts.extend(Fact::several(words.locator, locator));
         facts.extend(Fact::several(words.bears_on, own.links.iter().map(link)));
     }
-    facts.push(Fact::new(words.marking, record.banner.as_str()));
+    facts.push(Fact::new(words.marking, Cell::marking(&record.banner)));
     facts.extend(terms(language, record));
     if own.is_some() {
         let shared = shares(language, record);
@@ -112,14 +127,10 @@ fn about(language: Language, record: &Record, own: Option<&Document>) -> Vec<Fac
     facts
 }
 
-/// The related record, as a link if it has a page.
 fn link(target: &LinkTarget) -> Cell {
     let id = target.to_string();
     match target {
-        LinkTarget::Entry(_) => Cell::link(&id, format!("/list/{id}")),
-        LinkTarget::Record(record) if record.kind() == RecordKind::Proposal => {
-            Cell::link(&id, format!("/proposals/{id}"))
-        }
-        LinkTarget::Record(_) => Cell::from(id),
+        LinkTarget::Entry(_) => Cell::link(&id, format!("/cases/{id}")),
+        LinkTarget::Record(record) => Cell::link(id, record_page::address_of(*record).unwrap_or_default()),
     }
 }

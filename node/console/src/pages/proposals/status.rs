@@ -10,7 +10,8 @@ use crate::texts::{fill, texts};
 texts! { struct Words {
     draft: "draft", "projet";
     shared: "shared with partners", "partagée avec des partenaires";
-    received: "from {}", "de {}";
+    received: "received", "reçue";
+    from: "from {}", "de la part {}";
     tabled: "tabled", "déposée";
     tabled_amendment: "tabled as an amendment of {}", "déposée comme modification de {}";
     adopted: "adopted as {}", "adoptée sous le numéro {}";
@@ -21,20 +22,18 @@ texts! { struct Words {
     withdrawn: "withdrawn", "retirée";
     recalled: "recalled", "rappelée";
     unknown: "unknown", "inconnu";
-    both: "{}: {}", "{} : {}";
 } }
 
 pub(super) fn status_cell(language: Language, record: &Record, status: &ProposalStatus) -> Cell {
     let words = Words::of(language);
-    let received = fill(words.received, &[language.member(record.originator.as_str())]);
     let mut note = String::new();
     let (text, tone) = match status {
-        ProposalStatus::Received => return Cell::from(received),
-        ProposalStatus::Draft => (words.draft.to_owned(), Tone::Waiting),
-        ProposalStatus::Shared => (words.shared.to_owned(), Tone::Waiting),
-        ProposalStatus::Tabled { amends: None, .. } => (words.tabled.to_owned(), Tone::Waiting),
+        ProposalStatus::Received => (words.received.to_owned(), Tone::Active),
+        ProposalStatus::Draft => (words.draft.to_owned(), Tone::Neutral),
+        ProposalStatus::Shared => (words.shared.to_owned(), Tone::Active),
+        ProposalStatus::Tabled { amends: None, .. } => (words.tabled.to_owned(), Tone::Active),
         ProposalStatus::Tabled { amends: Some(entry), .. } => {
-            (fill(words.tabled_amendment, &[&entry.to_string()]), Tone::Waiting)
+            (fill(words.tabled_amendment, &[&entry.to_string()]), Tone::Active)
         }
         ProposalStatus::Adopted { entry, is_amendment, .. } => {
             let text = if *is_amendment { words.adopted_amendment } else { words.adopted };
@@ -44,12 +43,17 @@ pub(super) fn status_cell(language: Language, record: &Record, status: &Proposal
             note = ballot_outcome::of_coded(language, reason);
             (words.rejected.to_owned(), Tone::Alarm)
         }
-        ProposalStatus::BallotWithdrawn { .. } => (words.ballot_withdrawn.to_owned(), Tone::Calm),
-        ProposalStatus::NotAdopted => (words.not_adopted.to_owned(), Tone::Calm),
-        ProposalStatus::Withdrawn => (words.withdrawn.to_owned(), Tone::Calm),
-        ProposalStatus::Recalled => (words.recalled.to_owned(), Tone::Alarm),
-        ProposalStatus::Unknown => (words.unknown.to_owned(), Tone::Calm),
+        ProposalStatus::BallotWithdrawn { .. } => (words.ballot_withdrawn.to_owned(), Tone::Neutral),
+        ProposalStatus::NotAdopted => (words.not_adopted.to_owned(), Tone::Neutral),
+        ProposalStatus::Withdrawn => (words.withdrawn.to_owned(), Tone::Neutral),
+        ProposalStatus::Recalled => (words.recalled.to_owned(), Tone::Removed),
+        ProposalStatus::Unknown => (words.unknown.to_owned(), Tone::Neutral),
     };
-    let text = if record.state == RecordState::Received { fill(words.both, &[&received, &text]) } else { text };
+    if record.state == RecordState::Received {
+        let code = record.originator.as_str();
+        let state = if language == Language::French { language.of_state(code) } else { language.the(code) };
+        let from = fill(words.from, &[&state]);
+        note = if note.is_empty() { from } else { format!("{from}. {note}") };
+    }
     Cell::tag(text, tone).note(note)
 }

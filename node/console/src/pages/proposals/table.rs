@@ -1,7 +1,7 @@
 //! Tables the public part of a proposal, as a designation or as an amendment.
 
 use askama::Template;
-use comity_client::answer::{Entry, EntryFilter, Record};
+use comity_client::answer::{Entry, EntryFilter, ProposalStatus, Record};
 use comity_core::common_words::{common_words, in_public};
 use comity_core::list::{EntryId, Motion};
 use comity_core::proposal::Proposal;
@@ -19,19 +19,26 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Table the proposal on {}", "Déposer la proposition concernant {}";
-    intro: "To table it is to submit it to the decision of all states. They read exactly this, and everybody does once they have adopted it:", "La déposer, c’est la soumettre à la décision de tous les États. Ils lisent exactement ceci, et tout le monde le lit une fois qu’ils l’ont adopté :";
-    common: "These words also appear in your assessment or your sources, and are marked below. Change them first, if they give something away:", "Ces mots figurent aussi dans votre évaluation ou vos sources, et sont surlignés ci-dessous. Modifiez-les d’abord s’ils révèlent quelque chose :";
-    search: "Does this amend an entry that is not offered below? Find it", "Ceci modifie-t-il une inscription qui n’est pas proposée ci-dessous ? Trouvez-la";
-    search_hint: "One of its names or a part of it, in any script.", "L’un de ses noms ou une partie, dans n’importe quelle écriture.";
+    intro: "Tabling submits the proposal for decision by all states. They will receive exactly this text, and it will be published if they adopt it.", "Le dépôt soumet la proposition à la décision de tous les États. Ils recevront exactement ce texte, qui sera publié s’ils l’adoptent.";
+    common: "These passages also appear in your assessment or your sources, and are highlighted below. Reword them first if they disclose anything sensitive:", "Ces passages figurent aussi dans votre évaluation ou vos sources, et sont surlignés ci-dessous. Reformulez-les d’abord s’ils révèlent une information sensible :";
+    search: "To amend an entry that is not shown below, search for it", "Pour modifier une inscription qui ne figure pas ci-dessous, recherchez-la";
+    search_hint: "Enter all or part of a name, in any script.", "Saisissez tout ou partie d’un nom, quelle qu’en soit l’écriture.";
     change: "What would change in {}: {}", "Ce qui changerait dans {} : {}";
-    aim: "What shall the states decide?", "Que doivent décider les États ?";
-    list: "Designate the subject, as a new entry", "Désigner le sujet, par une nouvelle inscription";
+    aim: "What are the states asked to decide?", "Quelle décision est demandée aux États ?";
+    list: "Designate the subject, as a new entry", "Désigner la personne ou l’entité, par une nouvelle inscription";
     amend: "Amend {}: {}", "Modifier {} : {}";
-    sentence: "no state receives it before a second person of your ministry has approved it. After that you can withdraw it from decision, but they will have read it.", "aucun État ne le reçoit avant qu’une seconde personne de votre ministère l’ait approuvé. Ensuite, vous pourrez le retirer de la décision, mais ils l’auront lu.";
+    sentence: "no state receives it until a second person in your ministry has approved it. You can then withdraw it until it is decided, but the other states will have read it.", "aucun État ne la reçoit avant son approbation par une seconde personne de votre ministère. Vous pourrez ensuite la retirer tant que la décision n’est pas prise, mais les autres États l’auront lue.";
     send: "Request approval", "Demander l’approbation";
-    incomplete: "The states cannot decide on this yet:", "Les États ne peuvent pas encore en décider :";
+    incomplete: "The proposal cannot be tabled yet:", "La proposition ne peut pas encore être déposée :";
     complete_it: "Complete the proposal", "Compléter la proposition";
-    choose: "Choose what the states shall decide.", "Choisissez ce que les États doivent décider.";
+    choose: "Select what the states are asked to decide.", "Sélectionnez la décision demandée aux États.";
+    proposals: "Proposals", "Propositions";
+    unchanged: "This text has already been tabled and was not adopted. You can table it again as it is, or revise it first.", "Ce texte a déjà été déposé et n’a pas été adopté. Vous pouvez le déposer de nouveau en l’état, ou le remanier d’abord.";
+    revise: "Revise the proposal", "Remanier la proposition";
+    open: "This proposal has already been tabled, and its ballot is open.", "Cette proposition a déjà été déposée, et le scrutin est en cours.";
+    adopted: "This proposal has already been adopted. To change the entry, propose an amendment from its case page.", "Cette proposition a déjà été adoptée. Pour changer l’inscription, proposez une modification depuis son dossier.";
+    gone: "This proposal has been withdrawn or recalled, and cannot be tabled.", "Cette proposition a été retirée ou rappelée, et ne peut pas être déposée.";
+    back: "Return to the case", "Revenir au dossier";
 } }
 
 /// The value for a new entry.
@@ -45,6 +52,11 @@ const NAMES_MAX: usize = 5;
 #[template(path = "proposals/table.html")]
 struct Tabling {
     words: &'static Words,
+    /// Why it cannot be tabled. Empty if it can.
+    closed: &'static str,
+    is_unchanged: bool,
+    /// The address of the proposal.
+    address: String,
     case: Case,
     common: Vec<String>,
     /// The parts that must be written first.
@@ -62,6 +74,18 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let name = proposal.subject.primary_name();
     let entries = entries(visit, &proposal, record.amends.as_ref()).await?;
     let part = proposal.public_part();
+    let (closed, is_unchanged) = match ProposalStatus::of(visit.node(), &record).await? {
+        ProposalStatus::Tabled { .. } => (words.open, false),
+        ProposalStatus::Adopted { .. } => (words.adopted, false),
+        ProposalStatus::Withdrawn | ProposalStatus::Recalled => (words.gone, false),
+        ProposalStatus::Rejected { .. } | ProposalStatus::BallotWithdrawn { .. } | ProposalStatus::NotAdopted => {
+            ("", true)
+        }
+        ProposalStatus::Draft | ProposalStatus::Shared | ProposalStatus::Received | ProposalStatus::Unknown => {
+            ("", false)
+        }
+    };
+    let address = format!("/proposals/{}", record.id);
     let change = |entry: &Entry| {
         let now = entry.text().ok()?;
         Some(Case::change(language, fill(words.change, &[&entry.id.to_string(), &entry.subject]), &now, &part))
@@ -78,12 +102,15 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let incomplete = incomplete.iter().flat_map(|wrong| wrong.as_slice());
     let page = Tabling {
         words,
+        closed,
+        is_unchanged,
+        address: address.clone(),
         case: Case::new(language, &part).mark(&common),
         common: in_public(&proposal, &common),
         changes: entries.iter().filter_map(change).collect(),
         search: visit.search(words.search, words.search_hint),
         incomplete: incomplete.map(|wrong| language.violation(wrong)).collect(),
-        edit: Cell::link(words.complete_it, format!("/proposals/{}/edit", record.id)),
+        edit: Cell::button(words.complete_it, format!("{address}/edit?page=case")),
         ask: CompleteForm::new(
             visit.form(),
             vec![visit.choices("amends", words.aim, aims).into()],
@@ -92,6 +119,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         .hidden("etag", record.etag.to_string()),
     };
     PageContent::new(fill(words.title, &[name]), HighestMarking::of([record.banner.as_str()]), &page)?
+        .breadcrumbs(vec![(words.proposals.to_owned(), "/proposals".to_owned()), (name.to_owned(), address)])
         .with_undecided(visit, &record.id)
         .await
 }

@@ -5,6 +5,7 @@ use comity_core::Role;
 
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
+use crate::pages::list::breadcrumbs;
 use crate::parts::{CompleteForm, Confirm, FormPage};
 use crate::problem::Problem;
 use crate::signatures;
@@ -13,19 +14,19 @@ use crate::visit::Visit;
 
 texts! { struct Words {
     title: "Register a request to delist {}", "Enregistrer une demande de radiation de {}";
-    intro: "Somebody asked your ministry to have this entry delisted. {} proposed the entry and has to answer.", "Quelqu’un a demandé à votre ministère la radiation de cette inscription. L’État qui l’a proposée doit répondre : {}.";
-    intro_own: "Somebody asked your ministry to have this entry delisted. Your state proposed the entry and has to answer.", "Quelqu’un a demandé à votre ministère la radiation de cette inscription. Votre État l’a proposée et doit répondre.";
-    received: "When did the request reach you?", "Quand la demande vous est-elle parvenue ?";
-    day_hint: "Such as 3 February 2026.", "Par exemple 3 février 2026.";
-    due: "By which day is an answer due?", "Pour quel jour une réponse est-elle attendue ?";
-    from: "Who wrote, and how can they be reached?", "Qui a écrit, et comment le joindre ?";
-    from_hint: "Only your ministry sees this.", "Visible de votre ministère seulement.";
-    note: "What should the state that answers know?", "Que doit savoir l’État qui répond ?";
-    note_hint: "One or two sentences, without the name of whoever wrote. It may stay empty.", "Une ou deux phrases, sans le nom de l’auteur. Ce champ peut rester vide.";
-    sentence: "once a second person of your ministry has approved it, the other state receives the days and your note.", "une fois la demande approuvée par une seconde personne de votre ministère, l’autre État reçoit les dates et votre note.";
-    sentence_own: "the request waits on your ministry’s start page until it is answered.", "la demande attend sur la page d’accueil de votre ministère jusqu’à ce qu’elle reçoive une réponse.";
+    intro: "Use this form when your ministry receives a request to delist this entry. The entry was proposed by {}, which must reply.", "Utilisez ce formulaire lorsque votre ministère reçoit une demande de radiation de cette inscription. L’inscription a été proposée par {}, à qui il appartient de répondre.";
+    intro_own: "Use this form when your ministry receives a request to delist this entry. Your state proposed the entry and must reply.", "Utilisez ce formulaire lorsque votre ministère reçoit une demande de radiation de cette inscription. Votre État l’a proposée et doit répondre.";
+    received: "When did you receive the request?", "Quand avez-vous reçu la demande ?";
+    day_hint: "For example, 3 February 2026.", "Par exemple, 3 février 2026.";
+    due: "When is the reply due?", "Quelle est l’échéance de la réponse ?";
+    from: "Applicant’s name and contact details", "Nom et coordonnées du demandeur";
+    from_hint: "Visible to your ministry only.", "Visible de votre ministère uniquement.";
+    note: "Note for the responsible state (optional)", "Note à l’attention de l’État responsable (facultatif)";
+    note_hint: "One or two sentences. Do not name the applicant.", "Une ou deux phrases. Ne nommez pas le demandeur.";
+    sentence: "once a second person in your ministry has approved it, the responsible state receives the dates and your note.", "après approbation par une seconde personne de votre ministère, l’État responsable reçoit les dates et votre note.";
+    sentence_own: "the request remains among your ministry’s tasks until you reply to it.", "la demande figure parmi les tâches de votre ministère jusqu’à ce que vous y répondiez.";
     send: "Register the request", "Enregistrer la demande";
-    registered: "Registered. It waits for your ministry’s answer.", "Demande enregistrée. Elle attend la réponse de votre ministère.";
+    registered: "The request has been registered and awaits your ministry’s reply.", "La demande a été enregistrée et attend la réponse de votre ministère.";
 } }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -37,7 +38,7 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let (intro, sentence) = if entry.proposer == visit.person.member {
         (words.intro_own.to_owned(), words.sentence_own)
     } else {
-        (fill(words.intro, &[language.member(entry.proposer.as_str())]), words.sentence)
+        (fill(words.intro, &[&language.the(entry.proposer.as_str())]), words.sentence)
     };
     let items = vec![
         visit.field("received", words.received).hint(words.day_hint).into(),
@@ -48,7 +49,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let page =
         FormPage { intro, ask: CompleteForm::new(visit.form(), items, Confirm::new(language, sentence, words.send)) };
     let name = if entry.subject.is_empty() { entry.id.to_string() } else { entry.subject.clone() };
-    PageContent::new(fill(words.title, &[&name]), HighestMarking::default(), &page)
+    Ok(PageContent::new(fill(words.title, &[&name]), HighestMarking::default(), &page)?
+        .breadcrumbs(breadcrumbs(language, &entry)))
 }
 
 pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {

@@ -1,10 +1,11 @@
 //! One request, and the forms for the answer.
 
 use askama::Template;
-use comity_client::answer::DelistingRequest;
+use comity_client::answer::{DelistingRequest, DelistingState};
 use comity_core::{RecordId, Role};
 
-use super::status::{is_to_answer, name_of, status, why_not_sent};
+use super::status::{Names, NotSent, is_to_answer, status_cell};
+use super::words;
 use crate::marking::HighestMarking;
 use crate::page::{Done, PageContent};
 use crate::parts::{Cell, CompleteForm, Confirm, Fact, Item};
@@ -18,25 +19,27 @@ texts! { struct Words {
     entry: "Entry", "Inscription";
     status: "Status", "Statut";
     received: "Received on", "Reçue le";
-    due: "Answer due by the end of", "Réponse attendue avant la fin du";
+    due: "Reply due by", "Échéance de la réponse";
     registered_by: "Registered by", "Enregistrée par";
-    answers: "Who answers", "Qui répond";
-    from: "Who wrote", "Qui a écrit";
-    from_note: "only your ministry sees this", "visible de votre ministère seulement";
+    answers: "Responsible state", "État responsable";
+    from: "Applicant", "Demandeur";
+    from_note: "visible to your ministry only", "visible de votre ministère uniquement";
     note: "Note", "Note";
     refusal: "Reason for the refusal", "Motif du refus";
-    ballot: "Decided by", "Décidée par";
+    ballot: "Ballot on the delisting", "Scrutin sur la radiation";
     see_ballot: "See the ballot", "Voir le scrutin";
-    answer: "Answer it", "Répondre";
-    delist: "To agree, table the delisting for decision by all states. That answers the request:", "Pour y faire droit, déposez la radiation afin que tous les États en décident. La demande aura alors reçu sa réponse :";
-    delist_link: "Propose the delisting", "Proposer la radiation";
-    refuse: "If the entry should stay, give a reason:", "Si l’inscription doit être maintenue, indiquez le motif :";
+    answer: "Reply to the request", "Répondre à la demande";
+    delist: "To support the request, table a delisting for decision by all states.", "Pour appuyer la demande, déposez une radiation, sur laquelle tous les États se prononceront.";
+    delist_link: "Propose delisting", "Proposer la radiation";
+    refuse: "If the entry is to be maintained, refuse the request and give your reasons.", "Si l’inscription doit être maintenue, refusez la demande en indiquant vos motifs.";
     why: "Reason", "Motif";
-    why_hint: "For whoever asked, in words that can be passed on.", "Pour l’auteur de la demande, en des termes qui peuvent lui être transmis.";
-    sentence_here: "the request counts as refused immediately. You tell whoever wrote.", "la demande est aussitôt considérée comme refusée. Vous en informez son auteur.";
-    sentence: "once a second person of your ministry has approved it, {} receives your reason and tells whoever wrote.", "une fois approuvé par une seconde personne de votre ministère, le motif parvient à l’État suivant, qui en informe l’auteur : {}.";
+    why_hint: "Use wording that can be passed on to the applicant.", "Employez des termes qui peuvent être communiqués au demandeur.";
+    sentence_here: "the request is refused immediately. Your ministry must inform the applicant.", "la demande est refusée immédiatement. Il appartient à votre ministère d’en informer le demandeur.";
+    sentence: "once a second person in your ministry has approved it, your reasons are sent {}, which will inform the applicant.", "après approbation par une seconde personne de votre ministère, vos motifs sont transmis {}, pour information du demandeur.";
     send: "Refuse the request", "Refuser la demande";
-    refused: "The request is refused. Tell whoever wrote.", "La demande est refusée. Informez-en son auteur.";
+    refused: "The request has been refused. Inform the applicant.", "La demande a été refusée. Informez-en le demandeur.";
+    inform: "Your ministry registered this request, and is responsible for informing the applicant of the outcome.", "Votre ministère a enregistré cette demande : il lui appartient d’informer le demandeur de la suite donnée.";
+    withdraw: "Withdraw the request", "Retirer la demande";
 } }
 
 #[derive(Template)]
@@ -44,6 +47,9 @@ texts! { struct Words {
 struct One {
     words: &'static Words,
     about: Vec<Fact>,
+    /// What the ministry that registered it should do. Empty if nothing.
+    next: &'static str,
+    withdraw: Option<Cell>,
     answer: Option<Answer>,
 }
 
@@ -61,32 +67,41 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
     let sentence = if request.member == visit.person.member {
         words.sentence_here.to_owned()
     } else {
-        fill(words.sentence, &[language.member(request.member.as_str())])
+        fill(words.sentence, &[&language.to_state(request.member.as_str())])
     };
     let reason = visit.field("because", words.why).hint(words.why_hint).rows(4).into();
     let answer = can_answer.then(|| Answer {
         refuse: CompleteForm::new(visit.form(), vec![reason], Confirm::new(language, sentence, words.send)),
-        delist: Cell::link(words.delist_link, format!("/list/{}/delist", request.entry)),
+        delist: Cell::button(words.delist_link, format!("/list/{}/delist", request.entry)),
     });
-    let why = why_not_sent(visit, &request).await.unwrap_or_default();
-    let page = One { words, about: about(visit, &request, &why), answer };
+    let one = std::slice::from_ref(&request);
+    let (names, not_sent) = futures::try_join!(Names::get(visit, one), NotSent::of(visit, one))?;
+    let (is_own, not_sent) = (request.member == visit.person.member, not_sent.get(&request.id).copied());
+    let is_settled =
+        matches!(request.state, DelistingState::Refused | DelistingState::LeftList) || request.has_left_list;
+    let next = not_sent.map_or(if is_own && is_settled { words.inform } else { "" }, |why| why.in_words(language));
+    let withdraw = (visit.person.role == Role::Operator && not_sent == Some(NotSent::OldNode))
+        .then(|| Cell::button(words.withdraw, format!("/records/{}/withdraw", request.id)));
+    let page = One { words, about: facts(visit, &request), next, withdraw, answer };
     PageContent::new(
-        fill(words.title, &[&name_of(visit, &request.entry).await]),
+        fill(words.title, &[&names.of(&request.entry)]),
         HighestMarking::of([request.banner.as_str()]),
         &page,
     )?
+    .breadcrumbs(vec![(words::Words::of(language).title.to_owned(), "/requests".to_owned())])
+    .status(status_cell(language, &request).note(""))
     .with_undecided(visit, request.id)
     .await
 }
 
-fn about(visit: &Visit, request: &DelistingRequest, status_note: &str) -> Vec<Fact> {
+pub(in crate::pages) fn facts(visit: &Visit, request: &DelistingRequest) -> Vec<Fact> {
     let (language, words) = (visit.language, Words::of(visit.language));
     let text = |label: &str, text: &str| (!text.is_empty()).then(|| Fact::new(label, text));
     let from = (!request.from.is_empty()).then(|| Cell::from(request.from.as_str()).note(words.from_note));
     let ballot = request.ballot.map(|ballot| Cell::link(words.see_ballot, format!("/ballots/{ballot}")));
     let facts = [
         Fact::several(words.entry, [Cell::link(request.entry.to_string(), format!("/list/{}", request.entry))]),
-        Fact::several(words.status, [status(language, request).note(status_note)]),
+        Fact::several(words.status, [status_cell(language, request)]),
         ballot.and_then(|ballot| Fact::several(words.ballot, [ballot])),
         text(words.refusal, &request.reason),
         Some(Fact::new(words.received, language.day(request.received))),

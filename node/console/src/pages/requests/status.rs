@@ -1,35 +1,85 @@
 //! The status of a request, and the name of its entry.
 
-use comity_client::answer::{DelistingRequest, DelistingState, Entry, Record, Share};
-use comity_core::RecordId;
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_client::answer::{DelistingRequest, DelistingState, Entry, Record, RecordFilter, RecordState};
+use comity_core::document::Title;
 use comity_core::list::EntryId;
+use comity_core::{RecordId, RecordKind};
 
 use super::words::Words;
 use crate::language::Language;
 use crate::parts::{Cell, Tone};
-use crate::texts::fill;
+use crate::problem::Problem;
 use crate::visit::Visit;
 
-/// Why the proposer does not see a request that two people decided to send. `None` for any other request.
-pub(super) async fn why_not_sent(visit: &Visit, request: &DelistingRequest) -> Option<String> {
-    if request.state != DelistingState::NotSent {
-        return None;
+/// Why the other state does not see a request, or its refusal, that two people decided to send.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum NotSent {
+    Policy,
+    OldNode,
+    RefusalByPolicy,
+    RefusalByOldNode,
+}
+
+impl NotSent {
+    /// Has only the requests that were approved and are not sent, or whose refusal is. No record is opened.
+    pub(super) async fn of(visit: &Visit, requests: &[DelistingRequest]) -> Result<BTreeMap<RecordId, Self>, Problem> {
+        let addressee = |request: &DelistingRequest| {
+            if request.state == DelistingState::NotSent {
+                return Some((request.id, request.proposer));
+            }
+            // To the node, a request is unanswered until the state that registered it can see the refusal.
+            (is_to_answer(visit, request) && request.member != request.proposer).then_some((request.id, request.member))
+        };
+        let addressees: BTreeMap<_, _> = requests.iter().filter_map(addressee).collect();
+        if addressees.is_empty() {
+            return Ok(BTreeMap::new());
+        }
+        // A record that no partner can see counts as a draft.
+        let filter = RecordFilter { state: Some(RecordState::Draft), ..RecordFilter::of_kind(RecordKind::Opinion) };
+        let (records, _) = Record::list(visit.node(), &filter, usize::MAX).await?;
+        let why = |record: &Record| {
+            let (request, by_policy, by_old_node) = match &record.title.code {
+                Some(Title::DelistingRefusal { request }) => (*request, Self::RefusalByPolicy, Self::RefusalByOldNode),
+                _ => (record.id, Self::Policy, Self::OldNode),
+            };
+            let addressee = addressees.get(&request)?;
+            let share = record.all_shares.iter().find(|share| share.party == *addressee)?;
+            Some((request, if share.is_held_back { by_old_node } else { by_policy }))
+        };
+        Ok(records.iter().filter_map(why).collect())
     }
-    let record = Record::get(visit.node(), request.id).await.ok()?;
-    let share = record.all_shares.iter().find(|share| share.party == request.proposer)?;
-    Some(obstacle(visit.language, request.id, share))
+
+    pub(super) fn in_words(self, language: Language) -> &'static str {
+        match self {
+            Self::Policy => Words::of(language).denied,
+            Self::OldNode => Words::of(language).held_back,
+            Self::RefusalByPolicy => Words::of(language).refusal_denied,
+            Self::RefusalByOldNode => Words::of(language).refusal_held_back,
+        }
+    }
+
+    pub(super) const fn is_refusal(self) -> bool {
+        matches!(self, Self::RefusalByPolicy | Self::RefusalByOldNode)
+    }
 }
 
-fn obstacle(language: Language, request: RecordId, share: &Share) -> String {
-    let words = Words::of(language);
-    if share.is_held_back { fill(words.held_back, &[&request.to_string()]) } else { words.denied.to_owned() }
-}
+/// The names of the entries that some requests are about.
+pub(super) struct Names(BTreeMap<EntryId, String>);
 
-/// The name and number of an entry. Only the number if its text was erased or cannot be read.
-pub(super) async fn name_of(visit: &Visit, entry: &EntryId) -> String {
-    match Entry::get(visit.node(), entry).await {
-        Ok(found) if !found.subject.is_empty() => format!("{} ({entry})", found.subject),
-        _ => entry.to_string(),
+impl Names {
+    pub(super) async fn get(visit: &Visit, requests: &[DelistingRequest]) -> Result<Self, Problem> {
+        let ids: BTreeSet<&EntryId> = requests.iter().map(|request| &request.entry).collect();
+        let ids: Vec<EntryId> = ids.into_iter().cloned().collect();
+        let entries = Entry::several(visit.node(), &ids).await?;
+        Ok(Self(entries.into_iter().map(|entry| (entry.id, entry.subject)).collect()))
+    }
+
+    /// The name and number. Only the number if the text was erased.
+    pub(super) fn of(&self, entry: &EntryId) -> String {
+        let name = self.0.get(entry).filter(|name| !name.is_empty());
+        name.map_or_else(|| entry.to_string(), |name| format!("{name} ({entry})"))
     }
 }
 
@@ -38,43 +88,18 @@ pub(super) fn is_to_answer(visit: &Visit, request: &DelistingRequest) -> bool {
 }
 
 /// The status of a request, as a tag.
-pub(super) fn status(language: Language, request: &DelistingRequest) -> Cell {
+pub(in crate::pages) fn status_cell(language: Language, request: &DelistingRequest) -> Cell {
     let words = Words::of(language);
     match request.state {
         DelistingState::NotSent => Cell::tag(words.not_sent, Tone::Waiting),
-        DelistingState::Waiting => Cell::tag(words.waiting, Tone::Waiting),
-        DelistingState::Tabled => Cell::tag(words.tabled, Tone::Calm),
+        DelistingState::Waiting => {
+            Cell::tag(words.waiting, Tone::Waiting).note(if request.ballot.is_some() { words.after_ballot } else { "" })
+        }
+        DelistingState::Tabled if !request.has_left_list => Cell::tag(words.tabled, Tone::Active),
         DelistingState::Refused => Cell::tag(words.refused, Tone::Alarm),
-        DelistingState::LeftList => Cell::tag(words.left_list, Tone::Calm),
-        DelistingState::Unknown => Cell::tag(words.unknown, Tone::Calm),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_policy_is_not_blamed_for_an_old_node() {
-        let id = "FR-O-8K3M9QXT2V4N6R7W";
-        let note = |is_held_back| {
-            let party = "DE".parse().unwrap();
-            let share = Share {
-                party,
-                until: None,
-                grant: None,
-                purpose: String::new(),
-                intended_use: None,
-                sees_nothing: true,
-                is_held_back,
-            };
-            obstacle(Language::English, id.parse().unwrap(), &share)
-        };
-        let (held_back, denied) = (note(true), note(false));
-        assert!(
-            held_back.contains("upgraded") && held_back.ends_with(id) && !held_back.contains("policy"),
-            "{held_back}"
-        );
-        assert!(denied.contains("policy") && !denied.contains("upgraded"), "{denied}");
+        DelistingState::Tabled | DelistingState::LeftList => {
+            Cell::tag(words.left_list, Tone::Neutral).note(words.no_longer_listed)
+        }
+        DelistingState::Unknown => Cell::tag(words.unknown, Tone::Neutral),
     }
 }

@@ -11,9 +11,8 @@ use crate::list::state::ListState;
 use crate::roster::{MemberStatus, PersonName, Standing};
 
 impl ListState {
-    /// Checks the member's status and the signatures. Returns the member's decision key.
-    pub(super) fn authorize(&self, checked: &Checked) -> Result<PublicKey, Refusal> {
-        let command = checked.command();
+    /// Checks that the member's status lets it send this command.
+    pub(super) fn sender(&self, command: &Command) -> Result<&Standing, Refusal> {
         let member = command.member();
         let standing = self.roster.get(member).ok_or(Refusal::NotAMember(member))?;
         match standing.status {
@@ -24,6 +23,29 @@ impl ListState {
             MemberStatus::Suspended => return Err(Refusal::Suspended(member)),
             MemberStatus::Expelled => return Err(Refusal::Expelled(member)),
         }
+        if command.is_deciding() {
+            let is_housekeeping = matches!(
+                command,
+                Command::RotateKeys(_)
+                    | Command::EnrollPerson(_)
+                    | Command::RevokePerson(_)
+                    | Command::RequireSignatures(_)
+            );
+            // Recipients can change their own keys, and decide nothing.
+            if !is_housekeeping && !standing.is_voter() {
+                return Err(Refusal::NotAMember(member));
+            }
+            if standing.decision_revoked {
+                return Err(Refusal::KeyRevoked { member, which: "decision" });
+            }
+        }
+        Ok(standing)
+    }
+
+    /// Checks the member's status and the signatures. Returns the member's decision key.
+    pub(super) fn authorize(&self, checked: &Checked) -> Result<PublicKey, Refusal> {
+        let command = checked.command();
+        let (member, standing) = (command.member(), self.sender(command)?);
         match command {
             Command::AttestTime(_) if !standing.is_voter() => return Err(Refusal::NotAMember(member)),
             Command::AttestTime(_) => {
@@ -39,23 +61,7 @@ impl ListState {
                 let accounted = signed_by_new(checked, &standing.row.recovery_key, &new_keys)?;
                 no_stranger(&signers(checked), &accounted, checked)?;
             }
-            command => {
-                let is_housekeeping = matches!(
-                    command,
-                    Command::RotateKeys(_)
-                        | Command::EnrollPerson(_)
-                        | Command::RevokePerson(_)
-                        | Command::RequireSignatures(_)
-                );
-                // Recipients can change their own keys, and decide nothing.
-                if !is_housekeeping && !standing.is_voter() {
-                    return Err(Refusal::NotAMember(member));
-                }
-                if standing.decision_revoked {
-                    return Err(Refusal::KeyRevoked { member, which: "decision" });
-                }
-                signed_by_member(checked, standing)?;
-            }
+            _ => signed_by_member(checked, standing)?,
         }
         Ok(standing.row.decision_key)
     }

@@ -129,7 +129,7 @@ impl ListState {
     }
 
     /// An entry and all entries that were merged into it: they are one subject.
-    fn merged_into<'a>(&'a self, id: &'a EntryId) -> Vec<&'a EntryId> {
+    pub(super) fn merged_into<'a>(&'a self, id: &'a EntryId) -> Vec<&'a EntryId> {
         let mut redirects: BTreeMap<&EntryId, Vec<&EntryId>> = BTreeMap::new();
         for entry in self.entries.values() {
             if let EntryStatus::Merged { into, .. } = &entry.status {

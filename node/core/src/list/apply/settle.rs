@@ -45,7 +45,7 @@ impl ListState {
         }
     }
 
-    fn conclude(&mut self, id: BallotId, verdict: Verdict, step: &mut Step<'_>) {
+    pub(super) fn conclude(&mut self, id: BallotId, verdict: Verdict, step: &mut Step<'_>) {
         match verdict {
             Verdict::Undecided => {}
             Verdict::Rejected(why) => self.reject(id, why, step),

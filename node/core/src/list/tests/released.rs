@@ -1,11 +1,24 @@
-//! The logs of released versions give the same roots today that their nodes signed.
+//! The logs of released versions give the same roots and digests today that their nodes signed.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use super::stored_state::fill;
 use crate::canonical::Hex32;
 use crate::genesis::Genesis;
+use crate::list::state::StatePosition;
 use crate::list::{ListState, check_accepted};
+use crate::roster::KeptRoster;
+
+/// A file in `tests/released`.
+macro_rules! kept {
+    ($file:literal) => {
+        include_str!(concat!("../../../../../tests/released/", $file))
+    };
+}
+
+/// An invented history under all three versions of the rules, with every kind of command and procedure.
+const RICH_LOG: &str = kept!("b081b2f0/cosigned/list-log.json");
 
 /// The log of a released federation, with the commands that its nodes refused.
 #[derive(serde::Deserialize)]
@@ -18,14 +31,49 @@ struct Kept {
 
 #[test]
 fn the_log_of_a_released_federation_leads_to_the_state_that_its_nodes_signed() {
-    for (kept, rules_version, ballots) in [
-        (include_str!("../../../../../tests/released/b2f7a5d/list-log.json"), 1, 2),
-        (include_str!("../../../../../tests/released/0f55eb7c/list-log.json"), 2, 3),
+    for (kept, rules_version, ballots, entries) in [
+        (kept!("b2f7a5d/list-log.json"), 1, 2, 1),
+        (kept!("0f55eb7c/list-log.json"), 2, 3, 1),
+        (kept!("b081b2f0/list-log.json"), 3, 6, 4),
     ] {
         let state = replayed(kept);
-        assert_eq!((state.rules_version(), state.ballots().count(), state.entry_count()), (rules_version, ballots, 1));
+        let found = (state.rules_version(), state.ballots().count(), state.entry_count());
+        assert_eq!(found, (rules_version, ballots, entries));
         assert!(state.ballots().all(|ballot| ballot.rules_version == rules_version));
     }
+}
+
+/// If this fails, new nodes cosign another digest than released ones, and both report a fork. Never change the kept files.
+#[test]
+fn a_state_has_the_released_bytes() {
+    let (kept, mut state) = (kept!("b081b2f0/cosigned/state.json"), replayed(RICH_LOG));
+    fill(&mut state, 0);
+    state.last_state = Some(StatePosition { commands: state.commands.size(), list_time: state.list_time });
+    assert_same(&state.to_state_bytes().unwrap(), kept);
+    let read = ListState::from_state_bytes(kept.as_bytes(), state.genesis()).unwrap();
+    assert_same(&read.to_state_bytes().unwrap(), kept);
+}
+
+/// If this fails, recipients get no roster from a federation of old and new nodes. Never change the kept files.
+#[test]
+fn the_roster_for_recipients_has_the_released_bytes() {
+    let (kept, state) = (kept!("b081b2f0/cosigned/roster.json"), replayed(RICH_LOG));
+    let genesis = state.genesis();
+    let restarted = ListState::from_state_bytes(kept!("b081b2f0/cosigned/state.json").as_bytes(), genesis).unwrap();
+    let read = KeptRoster::from_bytes(kept.as_bytes(), genesis).unwrap();
+    for roster in [KeptRoster::for_recipients(&state), KeptRoster::for_recipients(&restarted), read] {
+        assert_same(&roster.to_bytes(genesis.federation()), kept);
+    }
+}
+
+/// Shows only the first difference, because the texts are long.
+#[track_caller]
+fn assert_same(written: &[u8], kept: &str) {
+    let same = written.iter().zip(kept.as_bytes()).take_while(|(written, kept)| written == kept).count();
+    let around = |bytes: &[u8]| {
+        String::from_utf8_lossy(&bytes[same.saturating_sub(100)..bytes.len().min(same + 100)]).into_owned()
+    };
+    assert_eq!(around(written), around(kept.as_bytes()), "at byte {same}");
 }
 
 /// The state after a log, whose roots must be those that were signed.

@@ -12,7 +12,7 @@ fn under(version: u32) -> History {
 }
 
 /// Adds leaves until the segment lacks this many.
-fn fill(state: &mut ListState, lacking: u64) {
+pub(super) fn fill(state: &mut ListState, lacking: u64) {
     while !(state.commands.size() + lacking).is_multiple_of(SEGMENT_COMMANDS) {
         state.commands.append(Hex32([7; 32]));
     }

@@ -1,0 +1,121 @@
+//! The invented subjects and attacks, as documents.
+
+use serde_json::{Value, json};
+
+const SUBJECTS: &str = include_str!("subjects.tsv");
+
+/// An invented attack.
+pub(super) struct Attack {
+    /// Its name in `subjects.tsv`.
+    key: &'static str,
+    date: &'static str,
+    place: &'static str,
+    agent: &'static str,
+    description: &'static str,
+}
+
+pub(super) const ATTACKS: [Attack; 2] = [
+    Attack {
+        key: "tellban",
+        date: "2017-04-04",
+        place: "Tellban",
+        agent: "sarin",
+        description: "An aircraft dropped one munition on the northern quarter shortly after dawn. Samples from the crater contained sarin.",
+    },
+    Attack {
+        key: "orvan",
+        date: "2018-09-12",
+        place: "Orvan",
+        agent: "chlorine",
+        description: "A helicopter dropped two cylinders beside the market. The clinic treated 41 people for exposure to chlorine.",
+    },
+];
+
+impl Attack {
+    fn mention(&self) -> Value {
+        json!({ "date": self.date, "place": self.place, "country": "SY", "agent": self.agent })
+    }
+
+    /// The incident report, for these partners.
+    pub(super) fn report(&self, partners: &[&str]) -> Value {
+        json!({
+            "title": format!("Attack on {}", self.place),
+            "marking": { "tier": "restricted", "releasable_to": partners },
+            "date": self.date, "place": self.place, "country": "SY", "agent": self.agent,
+            "description": self.description,
+        })
+    }
+}
+
+/// The proposals that a member tables, which all members adopt.
+pub(super) fn proposals_of(member: &str) -> Vec<Value> {
+    let rows = SUBJECTS.lines().filter(|line| !line.starts_with('#')).filter_map(|line| {
+        let cells: [&str; 10] = line.split('\t').collect::<Vec<_>>().try_into().ok()?;
+        let [name, kind, proposer, born, position, country, links, involvement, attacks, reasons] = cells;
+        let mut subject = json!({
+            "kind": kind,
+            "names": [{ "full": name, "kind": "primary" }],
+            "links": links.split(';').filter_map(|link| link.split_once(':'))
+                .map(|(relation, name)| json!({ "relation": relation, "name": name })).collect::<Vec<_>>(),
+        });
+        let details = match kind {
+            "person" => json!({ "birth_dates": [born], "positions": [position], "nationalities": [country] }),
+            _ => json!({ "addresses": [{ "country": country }] }),
+        };
+        subject.as_object_mut()?.extend(details.as_object()?.clone());
+        let attacks = ATTACKS.iter().filter(|attack| attacks.split(',').any(|key| key == attack.key));
+        (proposer == member).then(|| {
+            json!({
+                "title": name,
+                "marking": { "tier": "restricted" },
+                "subject": subject,
+                "statement_of_case": reasons,
+                "involvement": involvement.split(',').collect::<Vec<_>>(),
+                "incidents": attacks.map(Attack::mention).collect::<Vec<_>>(),
+                "measures": [{ "kind": "asset_freeze" }],
+            })
+        })
+    });
+    rows.collect()
+}
+
+/// A proposal about a person, for one of the tasks that are left waiting.
+pub(super) fn person(name: &str, born: &str, reasons: &str, partners: &[&str]) -> Value {
+    json!({
+        "title": name,
+        "marking": { "tier": "restricted", "releasable_to": partners },
+        "subject": { "kind": "person", "names": [{ "full": name, "kind": "primary" }], "birth_dates": [born] },
+        "statement_of_case": reasons,
+        "involvement": ["assists"],
+        "measures": [{ "kind": "asset_freeze" }, { "kind": "travel_ban" }],
+    })
+}
+
+/// A reference to evidence that supports a proposal.
+pub(super) fn evidence(title: &str, proposal: &str, partners: &[&str]) -> Value {
+    json!({
+        "title": title,
+        "marking": { "tier": "confidential", "caveats": ["orcon"], "releasable_to": partners, "handling": "with_consent" },
+        "material": "document",
+        "description": "A copy that customs officers made during an inspection.",
+        "links": [proposal],
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::proposal::Proposal;
+
+    use super::*;
+
+    #[test]
+    fn every_row_is_a_valid_proposal_whose_links_name_other_rows() {
+        let documents: Vec<Value> = ["FR", "DE", "CA", "AU"].into_iter().flat_map(proposals_of).collect();
+        assert_eq!(documents.len(), SUBJECTS.lines().count() - 1);
+        let proposals: Vec<Proposal> =
+            documents.iter().map(|document| Proposal::from_json(document.to_string().as_bytes()).unwrap()).collect();
+        for link in proposals.iter().flat_map(|proposal| &proposal.subject.links) {
+            assert!(proposals.iter().any(|other| other.title == link.name), "{}", link.name);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+//! `CaseService`.
+
+use comity_app::{NewsFilter, NewsLine};
+use comity_core::FieldProblem;
+use comity_core::access::Touched;
+use comity_core::code::{Code as _, RawCode};
+use comity_core::list::CaseId;
+use comity_core::news::NewsKind;
+use comity_proto::v1;
+use tonic::{Request, Response, Status};
+
+use crate::caller::context;
+use crate::paging::PAGE_MAX;
+use crate::services::service::service;
+use crate::{convert, status};
+
+service!(Cases);
+
+const LINES_DEFAULT: usize = 50;
+
+#[tonic::async_trait]
+impl v1::case_service_server::CaseService for Cases {
+    async fn get_case(&self, request: Request<v1::GetCaseRequest>) -> Result<Response<v1::Case>, Status> {
+        let (_, scope) = context(&request)?;
+        let id: CaseId = convert::parse("id", &request.into_inner().id)?;
+        if let CaseId::Proposal(proposal) = &id {
+            // The answer has nothing of the record itself, which need not exist.
+            scope.touch(Touched::record(*proposal, None).by("no_title"));
+        }
+        let (entry, ballots) = self.node.ballots.case(&id).await.map_err(status::of)?;
+        let entry = entry.map(|view| convert::entry(view, false));
+        let ballots: Vec<v1::Ballot> = ballots.into_iter().map(|view| convert::ballot(view, false)).collect();
+        let ids = entry.iter().map(|entry| &entry.id).chain(ballots.iter().map(|ballot| &ballot.id));
+        scope.touch_all(ids.map(Touched::resource));
+        Ok(Response::new(v1::Case { entry, ballots }))
+    }
+
+    async fn get_news(&self, request: Request<v1::GetNewsRequest>) -> Result<Response<v1::GetNewsResponse>, Status> {
+        let (caller, scope) = context(&request)?;
+        let v1::GetNewsRequest { limit, kind, member } = request.into_inner();
+        let unknown =
+            || status::field("kind", FieldProblem::Invalid.explained("is not a kind of news that this node knows"));
+        let filter = NewsFilter {
+            kind: (!kind.is_empty())
+                .then(|| NewsKind::from_raw(&RawCode::new(kind)).ok_or_else(unknown))
+                .transpose()?,
+            member: convert::parse_optional("member", &member)?,
+            lines_max: convert::limit("limit", limit, LINES_DEFAULT, PAGE_MAX)?,
+        };
+        let (lines, incomplete) = self.node.ballots.news(&caller.peer.id, filter).await.map_err(status::of)?;
+        // A ballot has the id of its proposal, also for those who may not see that.
+        let records = lines.iter().filter_map(|line| line.event.record);
+        scope.touch_all(records.map(|record| Touched::record(record, None).by("no_title")));
+        Ok(Response::new(v1::GetNewsResponse { lines: lines.into_iter().map(news_line).collect(), incomplete }))
+    }
+}
+
+fn news_line(NewsLine { event, count, subject }: NewsLine) -> v1::NewsLine {
+    v1::NewsLine {
+        kind: Some(convert::code(&event.kind)),
+        count: u32::try_from(count).unwrap_or(u32::MAX),
+        member: event.member.map(|member| member.to_string()).unwrap_or_default(),
+        time: convert::time(event.time),
+        record: event.record.map(|record| record.to_string()).unwrap_or_default(),
+        entry: event.entry.map(|entry| entry.to_string()).unwrap_or_default(),
+        ballot: event.ballot.map(|(id, _)| id.to_string()).unwrap_or_default(),
+        ballot_kind: event.ballot.map(|(_, kind)| kind.as_str().to_owned()).unwrap_or_default(),
+        subject,
+    }
+}

@@ -1,0 +1,83 @@
+//! The entry and the ballots of one subject, and the news.
+
+use comity_core::list::{Ballot, CaseId};
+use comity_core::news::{self, NewsEvent, NewsKind};
+use comity_core::{MemberId, SpiffeId};
+
+use crate::agreed_list::EntryView;
+use crate::ballots::{BallotView, Ballots, subject_name};
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+
+/// The most ballots of a case that are shown.
+const BALLOTS_MAX: usize = 200;
+
+/// Which news is wanted.
+#[derive(Debug, Clone, Copy)]
+pub struct NewsFilter {
+    /// Only these events, each on a line of its own.
+    pub kind: Option<NewsKind>,
+    pub member: Option<MemberId>,
+    pub lines_max: usize,
+}
+
+#[derive(Debug, Clone)]
+pub struct NewsLine {
+    /// The newest of the events on this line.
+    pub event: NewsEvent,
+    pub count: usize,
+    /// The primary name of the event's entry. Empty if it has none, or if that was erased.
+    pub subject: String,
+}
+
+impl Ballots {
+    /// The entry of a case, and its ballots, the oldest first.
+    ///
+    /// # Errors
+    /// The list's storage cannot be read.
+    #[boxed]
+    pub async fn case(&self, id: &CaseId) -> Result<(Option<EntryView>, Vec<BallotView>), AppError> {
+        let (entry, ballots) = self.consensus.read(|list| {
+            let (entry, ballots) = id.find(list);
+            let older = ballots.len().saturating_sub(BALLOTS_MAX);
+            (entry, ballots.into_iter().skip(older).cloned().collect::<Vec<Ballot>>())
+        });
+        let entry = match entry {
+            Some(entry) => Some(self.agreed_list.entry(&entry).await?),
+            None => None,
+        };
+        let mut views = Vec::with_capacity(ballots.len());
+        for ballot in ballots {
+            views.push(self.with_text(ballot).await?);
+        }
+        Ok((entry, views))
+    }
+
+    /// The news that a person may know, the newest first, and whether there was too much to read it all.
+    ///
+    /// # Errors
+    /// The store or the list's storage cannot be read.
+    #[boxed]
+    pub async fn news(&self, person: &SpiffeId, filter: NewsFilter) -> Result<(Vec<NewsLine>, bool), AppError> {
+        let now = fresh::now();
+        let (mut events, is_incomplete) = self.records.arrivals(person, now).await?;
+        events.extend(self.consensus.read(|list| news::decisions(list, now)));
+        events.retain(|event| {
+            filter.kind.is_none_or(|kind| kind == event.kind) && filter.member.is_none_or(|it| event.member == Some(it))
+        });
+        let lines = news::lines(events, filter.kind.is_none(), filter.lines_max);
+        let digests: Vec<_> = self.consensus.read(|list| {
+            // INVARIANT: an annulled entry has no name, even before its text is erased.
+            let entries = lines.iter().map(|(event, _)| event.entry.as_ref().filter(|id| !list.is_annulled(id)));
+            entries.map(|id| Some(list.entry(id?)?.public_part)).collect()
+        });
+        let wanted: Vec<_> = digests.iter().flatten().copied().collect();
+        let texts = self.consensus.public_texts(&wanted).await.map_err(InternalError::List)?;
+        let lines = lines.into_iter().zip(digests).map(|((event, count), digest)| {
+            let text = digest.and_then(|digest| texts.get(&digest));
+            NewsLine { event, count, subject: text.map(|text| subject_name(&text.bytes)).unwrap_or_default() }
+        });
+        Ok((lines.collect(), is_incomplete))
+    }
+}

@@ -1,0 +1,79 @@
+//! Answers and requests that two people approved, and that a policy keeps from their partner.
+
+use std::collections::BTreeMap;
+
+use comity_core::obstacle::Obstacle;
+use comity_core::release::{Action as View, Party};
+use comity_core::{MemberId, RecordId, RecordKind, SpiffeId};
+use comity_store::outbox::Candidate;
+
+use crate::boxed::boxed;
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+use crate::policies::Policies;
+use crate::policies::releases::share_of;
+
+/// How many of the newest records of each kind are looked at.
+const NEWEST_MAX: usize = 500;
+
+/// An approved answer or request that has never reached its partner.
+#[derive(Debug, Clone)]
+pub struct BlockedAnswer {
+    /// An opinion, a request or the answer to one.
+    pub record: RecordId,
+    /// The partner that it is for.
+    pub party: MemberId,
+    /// Its marking, as a banner line.
+    pub banner: String,
+}
+
+impl Policies {
+    /// The answers that another policy would deliver, as far as the person may know of them. What a partner once had is left out,
+    /// because an officer who narrowed the policy meant to take it away.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn blocked_answers(&self, person: &SpiffeId) -> Result<Vec<BlockedAnswer>, AppError> {
+        let mut shared: BTreeMap<MemberId, Vec<RecordId>> = BTreeMap::new();
+        for kind in [RecordKind::Opinion, RecordKind::Request, RecordKind::Grant] {
+            for row in self.store.records().list(Some(kind), None, NEWEST_MAX).await.map_err(InternalError::Store)? {
+                row.shares.keys().for_each(|party| shared.entry(*party).or_default().push(row.id));
+            }
+        }
+        let (outbox, mut blocked) = (self.store.outbox(), Vec::new());
+        for (member, records) in shared {
+            let Some(party) = self.members.party(member) else { continue };
+            for candidate in outbox.candidates(member, &records).await.map_err(InternalError::Store)? {
+                if self.may_see(person, View::Discover, &self.candidate_header(&candidate), None)
+                    && self.is_blocked_by_policy(&party, &candidate)
+                    && !outbox.ever_received(candidate.record).await.map_err(InternalError::Store)?.contains(&member)
+                {
+                    let banner = candidate.marking.to_string();
+                    blocked.push(BlockedAnswer { record: candidate.record, party: member, banner });
+                }
+            }
+        }
+        Ok(blocked)
+    }
+
+    /// Whether the party sees nothing, and no hard rule is the reason.
+    fn is_blocked_by_policy(&self, party: &Party, candidate: &Candidate) -> bool {
+        let now = fresh::now();
+        if candidate.taken_back || self.level(party, candidate, now).action.is_some() {
+            return false;
+        }
+        let (header, share) = (self.candidate_header(candidate), candidate.share.as_ref().map(share_of));
+        let explained = self.in_force.load().explain(self.members.member(), party, &header, share.as_ref(), now);
+        explained.missing.iter().all(|obstacle| {
+            matches!(
+                obstacle,
+                Obstacle::NoPolicy { .. }
+                    | Obstacle::PolicyError { .. }
+                    | Obstacle::Undecided
+                    | Obstacle::Forbidden { .. }
+                    | Obstacle::NotPermitted { .. }
+            )
+        })
+    }
+}

@@ -1,0 +1,54 @@
+//! The files that `[console]` names.
+
+use comity_console::{Emblem, read_emblem};
+use comity_identity::browser::{PortCertificate, PortCertificateError};
+use comity_identity::shared::Shared;
+
+use crate::config::{Config, Console};
+
+/// Clones share the certificate, which can be reloaded.
+#[derive(Debug, Clone)]
+pub(crate) struct ConsoleFiles {
+    pub(crate) settings: Console,
+    pub(crate) certificate: Shared<PortCertificate>,
+    pub(crate) emblem: Emblem,
+}
+
+#[derive(Debug, thiserror::Error)]
+pub enum ConsoleFileError {
+    #[error("console.certificate: {0}")]
+    Certificate(#[from] PortCertificateError),
+    #[error("console.emblem: {0}")]
+    Emblem(#[source] std::io::Error),
+}
+
+impl ConsoleFiles {
+    /// `None` without `[console]`.
+    pub(crate) fn load(config: &Config) -> Result<Option<Self>, ConsoleFileError> {
+        let Some(settings) = config.console.clone() else { return Ok(None) };
+        Ok(Some(Self {
+            certificate: Shared::new(certificate(&settings)?),
+            emblem: read_emblem(settings.emblem.as_deref()).map_err(ConsoleFileError::Emblem)?,
+            settings,
+        }))
+    }
+
+    /// Returns what has changed.
+    pub(crate) fn reload_certificate(&self) -> Result<Option<String>, PortCertificateError> {
+        let new = certificate(&self.settings)?;
+        if new.is_same_chain(&self.certificate.load()) {
+            return Ok(None);
+        }
+        self.certificate.replace(new);
+        Ok(Some(format!("the console at {}", self.summary())))
+    }
+
+    /// The address, and when its certificate expires.
+    pub(crate) fn summary(&self) -> String {
+        format!("{}, until {}", self.settings.address(), self.certificate.load().not_after())
+    }
+}
+
+fn certificate(settings: &Console) -> Result<PortCertificate, PortCertificateError> {
+    PortCertificate::load(&settings.certificate, &settings.key, &settings.dns_names())
+}

@@ -1,0 +1,33 @@
+//! Checks the files of `[console]`.
+
+use comity_identity::with_causes;
+
+use super::credentials::warned_days;
+use super::finding::Finding;
+use super::installation::{Installation, now, quoted};
+use crate::console_files::ConsoleFiles;
+
+const CHECK: &str = "console";
+
+pub(super) fn check(installation: &Installation<'_>) -> Vec<Finding> {
+    let files = match ConsoleFiles::load(installation.config) {
+        Ok(Some(files)) => files,
+        Ok(None) => return Vec::new(),
+        Err(error) => return vec![Finding::failed(CHECK, with_causes(&error), installation.edit())],
+    };
+    let install = |mode, file, path| format!("install -m {mode} -o {} {file} {}", installation.user, quoted(path));
+    let settings = &files.settings;
+    let renew = format!(
+        "{} && {}",
+        install(600, "NEW_KEY", &settings.key),
+        install(644, "NEW_CERTIFICATE", &settings.certificate)
+    );
+    let until = files.certificate.load().not_after();
+    vec![match warned_days(until) {
+        _ if until < now() => {
+            Finding::failed(CHECK, format!("its certificate expired at {until}, so browsers refuse it"), renew)
+        }
+        Some(days) => Finding::warning(CHECK, format!("its certificate expires in {days}, at {until}"), renew),
+        None => Finding::ok(CHECK, files.summary()),
+    }]
+}

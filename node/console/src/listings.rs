@@ -1,0 +1,16 @@
+//! Makes the lists of a page from the values after its `?`.
+
+use crate::parts::{Listing, Table};
+use crate::visit::Visit;
+
+impl Visit {
+    /// A list that sorts, filters and counts. `table` has all rows.
+    pub(crate) fn listing(&self, table: Table) -> Listing {
+        self.named_listing("", table)
+    }
+
+    /// A further list of the same page, with a filter and an order of its own.
+    pub(crate) fn named_listing(&self, key: &'static str, table: Table) -> Listing {
+        Listing::new(self.language, key, &self.path, &self.query, table)
+    }
+}

@@ -1,0 +1,102 @@
+//! Checks every entry of the access log against its signed checkpoints.
+
+use std::time::Duration;
+
+use askama::Template;
+use comity_client::log_check::{LogCheck, LogFault};
+use comity_client::log_proof::Tampering;
+
+use super::proof::{Proof, facts};
+use super::unverified::not_proven;
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+/// How long a person waits for a page.
+const CHECK_MAX: Duration = Duration::from_secs(120);
+
+texts! { struct Words {
+    title: "Integrity of the access log", "Intégrité du journal des accès";
+    intact: "No entry has been changed or removed", "Aucune entrée n’a été modifiée ni supprimée";
+    here: "The log was verified on this computer against its signed checkpoint. Entries: {}.", "Le journal a été vérifié sur cet ordinateur au regard de son point de contrôle signé. Nombre d’entrées : {}.";
+    by_node: "The log was checked by this node against its signed checkpoint. Entries: {}.", "Le journal a été contrôlé par ce nœud au regard de son point de contrôle signé. Nombre d’entrées : {}.";
+    independent: "For a check that does not rely on the node, run “comity audit verify” on another computer.", "Pour un contrôle indépendant du nœud, exécutez « comity audit verify » sur un autre ordinateur.";
+    alone: "The log matches its checkpoint, but too few states have cosigned it", "Le journal est conforme à son point de contrôle, mais trop peu d’États l’ont cosigné";
+    newer: "The most recent entries are signed only by your ministry’s node.", "Les entrées les plus récentes ne sont signées que par le nœud de votre ministère.";
+    archived: "Entries in archive files, of which only the hashes were checked: {}.", "Entrées versées aux archives, dont seules les empreintes ont été contrôlées : {}.";
+    lost: "The log matches its checkpoint, but part of it has been declared lost", "Le journal est conforme à son point de contrôle, mais une partie en a été déclarée perdue";
+    failed: "The log has failed the check", "Le contrôle du journal a échoué";
+    report: "Report this to your security officer now. Do not rely on searches of the log until it has been explained.", "Signalez-le sans délai à votre officier de sécurité. Ne vous fiez pas aux recherches dans le journal tant que la cause n’est pas établie.";
+    edited: "At least one of entries {} to {} was changed after it was signed.", "Au moins une des entrées {} à {} a été modifiée après sa signature.";
+    withheld: "Entries {} to {} are missing.", "Les entrées {} à {} sont manquantes.";
+    missing: "Entry {} is missing.", "L’entrée {} est manquante.";
+    rewritten: "The log does not continue the one that other states have cosigned.", "Le journal ne prolonge pas celui que d’autres États ont cosigné.";
+    unreadable: "An entry cannot be read.", "Une entrée est illisible.";
+    index: "The entries are intact, but the node’s search index does not match them.", "Les entrées sont intactes, mais l’index de recherche du nœud ne leur correspond pas.";
+    files: "These archive files are not in the node’s archive folder, or have been changed: {}. Ask your administrator where they are kept.", "Ces fichiers d’archive sont absents du dossier d’archives du nœud, ou ont été modifiés : {}. Demandez à votre administrateur où ils sont conservés.";
+    incomplete: "The check could not be completed", "Le contrôle n’a pas pu être mené à son terme";
+    too_long: "The log is too long to check in two minutes. Run “comity audit verify”, which has no time limit.", "Le journal est trop long pour être contrôlé en deux minutes. Exécutez « comity audit verify », qui n’a pas de limite de durée.";
+} }
+
+#[derive(Template)]
+#[template(path = "audit/proof.html")]
+struct Page {
+    proof: Proof,
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let words = Words::of(visit.language);
+    let proof = match tokio::time::timeout(CHECK_MAX, Box::pin(LogCheck::run(visit.node()))).await {
+        Ok(check) => result(visit, &check.map_err(|error| not_proven(visit.language, error))?),
+        Err(_) => {
+            Proof { title: words.incomplete, sentence: words.too_long.to_owned(), class: "warning", facts: Vec::new() }
+        }
+    };
+    PageContent::new(words.title, HighestMarking::default(), &Page { proof })
+}
+
+fn result(visit: &Visit, check: &LogCheck) -> Proof {
+    let words = Words::of(visit.language);
+    let facts = facts(visit.language, check.cosigned.checkpoint.size, &check.cosigned.attested);
+    if let Some(fault) = &check.fault {
+        let (title, class) = match fault {
+            LogFault::Archives(_) => (words.incomplete, "warning"),
+            LogFault::Tampering(_) | LogFault::UnreadableLeaf | LogFault::Index => (words.failed, "error"),
+        };
+        return Proof { title, sentence: describe(words, fault), class, facts };
+    }
+    let (title, class) = match (check.losses, check.cosigned.is_confirmed) {
+        (0, true) => (words.intact, "success"),
+        (0, false) => (words.alone, "warning"),
+        _ => (words.lost, "warning"),
+    };
+    let is_by_node = visit.is_served_by_node();
+    let sentences = [
+        Some(fill(if is_by_node { words.by_node } else { words.here }, &[&check.size.to_string()])),
+        (check.archived > 0).then(|| fill(words.archived, &[&check.archived.to_string()])),
+        (check.cosigned.checkpoint.size < check.size).then(|| words.newer.to_owned()),
+        is_by_node.then(|| words.independent.to_owned()),
+    ];
+    Proof { title, sentence: sentences.into_iter().flatten().collect::<Vec<_>>().join(" "), class, facts }
+}
+
+fn describe(words: &Words, fault: &LogFault) -> String {
+    let range = |text: &str, first: &u64, last: &u64| fill(text, &[&first.to_string(), &last.to_string()]);
+    let what = match fault {
+        LogFault::Archives(files) => return fill(words.files, &[&files.join(", ")]),
+        LogFault::Index => words.index.to_owned(),
+        LogFault::UnreadableLeaf => words.unreadable.to_owned(),
+        LogFault::Tampering(Tampering::Edited { first, last, .. }) => range(words.edited, first, last),
+        LogFault::Tampering(Tampering::Withheld { first, last }) => range(words.withheld, first, last),
+        LogFault::Tampering(Tampering::Missing { expected, .. }) => fill(words.missing, &[&expected.to_string()]),
+        LogFault::Tampering(
+            Tampering::RolledBack { .. }
+            | Tampering::ClosedAgain { .. }
+            | Tampering::Undeclared { .. }
+            | Tampering::Rewritten { .. },
+        ) => words.rewritten.to_owned(),
+    };
+    format!("{what} {}", words.report)
+}

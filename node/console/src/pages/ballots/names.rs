@@ -1,0 +1,19 @@
+//! Names for ballots whose text was erased because they were not adopted.
+
+use comity_client::answer::{Ballot, Titles};
+
+use crate::marking::HighestMarking;
+use crate::problem::Problem;
+use crate::visit::Visit;
+
+/// Gives each such ballot the title of its proposal, if the reader still holds that. Returns the marking of these titles.
+pub(super) async fn from_proposals(visit: &Visit, ballots: &mut [Ballot]) -> Result<HighestMarking, Problem> {
+    let ids: Vec<_> = ballots.iter().filter_map(Ballot::proposal_with_name).collect();
+    let titles = Titles::get(visit.node(), ids).await?;
+    for ballot in ballots {
+        if let Some(found) = ballot.proposal_with_name().and_then(|id| titles.of(id)) {
+            ballot.subject = visit.language.title(&found.title);
+        }
+    }
+    Ok(HighestMarking::of(titles.banners()))
+}

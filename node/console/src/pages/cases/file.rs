@@ -1,0 +1,154 @@
+//! Reads what belongs to a case.
+
+use comity_client::CallError;
+use comity_client::answer::{
+    Ballot, CaseOutline, DelistingRequest, Entry, ProposalStatus, Record, RecordFilter, Titles,
+};
+use comity_core::list::CaseId;
+use comity_core::reason::Reason;
+use comity_core::{RecordId, RecordKind, Role};
+use futures::try_join;
+
+use crate::marking::HighestMarking;
+use crate::problem::Problem;
+use crate::visit::Visit;
+
+/// How many evidence references, and how many opinions, a case shows.
+const RECORDS_MAX: usize = 100;
+
+/// INVARIANT: only the record in `opened` is opened here, and the page shows it. Of the others, only titles are read.
+#[derive(Default)]
+pub(super) struct CaseFile {
+    pub(super) opened: Option<(Record, ProposalStatus)>,
+    /// It has its text if no proposal is opened.
+    pub(super) entry: Option<Entry>,
+    /// The oldest first.
+    pub(super) ballots: Vec<Ballot>,
+    /// The proposal that the evidence and the opinions are about.
+    pub(super) proposal: Option<RecordId>,
+    /// Those of the case's proposals.
+    pub(super) titles: Titles,
+    pub(super) evidence: Vec<Record>,
+    /// The oldest first.
+    pub(super) opinions: Vec<Record>,
+    pub(super) requests: Vec<DelistingRequest>,
+}
+
+impl CaseFile {
+    pub(super) async fn read(visit: &Visit, id: CaseId) -> Result<Box<Self>, Problem> {
+        let node = visit.node();
+        if !matches!(visit.person.role, Role::Operator | Role::Approver) {
+            let CaseId::Entry(id) = id else { return Err(Problem::OtherRole) };
+            return Ok(Box::new(Self { entry: Some(Entry::get(node, &id).await?), ..Self::default() }));
+        }
+        let mut file = Box::<Self>::default();
+        let mut record = None;
+        match &id {
+            CaseId::Entry(id) => file.entry = Some(Entry::get(node, id).await?),
+            CaseId::Proposal(id) => record = if_found(Record::get(node, *id).await)?,
+            CaseId::Ballot(_) => {}
+        }
+        let mut outline = Box::pin(outline(visit, &id, record.as_ref())).await?;
+        // A draft amendment belongs to its entry before it is tabled.
+        if let Some(entry) = record.as_ref().and_then(|record| record.amends.clone())
+            && outline.ballots.is_empty()
+        {
+            outline = Box::pin(CaseOutline::get(node, &CaseId::Entry(entry))).await?.unwrap_or_default();
+        }
+        file.ballots = outline.ballots;
+        let entry = outline.entry;
+        let latest = file.ballots.iter().rev().find_map(|ballot| ballot.proposal);
+        let of_entry = file.entry.as_ref().or(entry.as_ref()).map(|entry| entry.proposal);
+        file.proposal = record.as_ref().map(|record| record.id).or(of_entry).or(latest);
+        let mut named = file.proposals();
+        named.retain(|id| record.as_ref().is_none_or(|record| record.id != *id));
+        file.titles = Titles::get(node, named).await?;
+        let held = file.proposal.filter(|id| record.is_some() || file.titles.of(*id).is_some());
+        match (&record, entry, held) {
+            _ if file.entry.is_some() => {}
+            (Some(_), entry, _) => file.entry = entry,
+            (None, Some(entry), _) => file.entry = Some(Entry::get(node, &entry.id).await?),
+            (None, None, Some(id)) => record = if_found(Record::get(node, id).await)?,
+            (None, None, None) if file.ballots.is_empty() => return Err(Problem::Missing),
+            (None, None, None) => {}
+        }
+        file.opened = record.map(|record| {
+            let status = ProposalStatus::among(&record, &file.ballots);
+            (record, status)
+        });
+        (file.evidence, file.opinions, file.requests) = try_join!(
+            Box::pin(about(visit, held, RecordKind::Evidence)),
+            Box::pin(about(visit, held, RecordKind::Opinion)),
+            Box::pin(requests(visit, file.entry.as_ref()))
+        )?;
+        file.opinions.sort_by_key(Record::write_time);
+        Ok(file)
+    }
+
+    pub(super) fn open_ballot(&self) -> Option<&Ballot> {
+        self.ballots.iter().rev().find(|ballot| ballot.is_open())
+    }
+
+    /// Every proposal of the case, once.
+    pub(super) fn proposals(&self) -> Vec<RecordId> {
+        let mut proposals = Vec::new();
+        for id in self.ballots.iter().filter_map(|ballot| ballot.proposal).chain(self.proposal) {
+            if !proposals.contains(&id) {
+                proposals.push(id);
+            }
+        }
+        proposals
+    }
+
+    /// Of the records that are only named.
+    pub(super) fn marking(&self) -> HighestMarking {
+        let records = self.evidence.iter().chain(&self.opinions).map(|record| record.banner.as_str());
+        let requests = self.requests.iter().map(|request| request.banner.as_str());
+        HighestMarking::of(records.chain(requests).chain(self.titles.banners()))
+    }
+}
+
+fn if_found<T>(answer: Result<T, CallError>) -> Result<Option<T>, Problem> {
+    match answer {
+        Err(error) if error.reason() == Some(Reason::NotFound) => Ok(None),
+        answer => Ok(Some(answer?)),
+    }
+}
+
+/// Of a released node's case, only the one ballot and entry that the id leads to.
+async fn outline(visit: &Visit, id: &CaseId, record: Option<&Record>) -> Result<CaseOutline, Problem> {
+    let node = visit.node();
+    if let Some(outline) = CaseOutline::get(node, id).await? {
+        return Ok(outline);
+    }
+    let ballot = match (id, record) {
+        (CaseId::Ballot(id), _) => Some(*id),
+        (CaseId::Proposal(_), Some(record)) => ProposalStatus::of(node, record).await?.ballot(),
+        (CaseId::Proposal(_), None) | (CaseId::Entry(_), _) => None,
+    };
+    let Some(ballot) = ballot else { return Ok(CaseOutline::default()) };
+    let ballot = Ballot::get(node, ballot).await?;
+    let entry = match &ballot.entry {
+        Some(entry) => Some(Entry::get(node, entry).await?),
+        None => None,
+    };
+    Ok(CaseOutline { entry, ballots: vec![ballot] })
+}
+
+async fn about(visit: &Visit, proposal: Option<RecordId>, kind: RecordKind) -> Result<Vec<Record>, Problem> {
+    if proposal.is_none() {
+        return Ok(Vec::new());
+    }
+    let filter = RecordFilter { about: proposal, ..RecordFilter::of_kind(kind) };
+    let (mut records, _) = Record::list(visit.node(), &filter, RECORDS_MAX).await?;
+    // The recall of evidence is followed from its own page.
+    records.retain(|record| kind == RecordKind::Evidence || !record.is_withdrawn_or_recalled());
+    Ok(records)
+}
+
+async fn requests(visit: &Visit, entry: Option<&Entry>) -> Result<Vec<DelistingRequest>, Problem> {
+    let Some(entry) = entry else { return Ok(Vec::new()) };
+    let mut requests = DelistingRequest::all(visit.node()).await?;
+    requests.retain(|request| request.entry == entry.id);
+    Ok(requests)
+}

@@ -1,0 +1,111 @@
+//! The proposals, evidence, ballots and delisting requests of a case. Each is named, and leads to its own page.
+
+use comity_client::answer::{Record, RecordState};
+
+use super::file::CaseFile;
+use crate::motion::kind_name;
+use crate::pages::ballots::{next, position};
+use crate::pages::requests;
+use crate::parts::{Cell, Table, Tone};
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { struct Words {
+    proposals: "Proposals in this case", "Propositions du dossier";
+    other_proposals: "Other proposals in this case", "Autres propositions du dossier";
+    proposal: "Proposal", "Proposition";
+    originator: "Originator", "État d’origine";
+    marking: "Marking", "Marquage";
+    evidence: "Evidence", "Preuves";
+    item: "Item", "Pièce";
+    shared: "Shared with", "Destinataires";
+    nobody: "Not shared", "Aucun";
+    ours: "Your ministry", "Votre ministère";
+    taken_back: "Withdrawn or recalled", "Retirée ou rappelée";
+    ballots: "Ballots", "Scrutins";
+    motion: "Motion", "Motion";
+    result: "Result", "Résultat";
+    open: "Voting is open", "Scrutin en cours";
+    requests: "Delisting requests", "Demandes de radiation";
+    received: "Received on", "Date de réception";
+    registered_by: "Registered by", "Enregistrée par";
+    status: "Status", "Statut";
+    due: "Reply due by", "Échéance de la réponse";
+} }
+
+/// Empty tables are left out.
+pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Table> {
+    let tables = [proposals(visit, file), evidence(visit, file), ballots(visit, file), delisting_requests(visit, file)];
+    tables.into_iter().filter(|table| !table.rows.is_empty()).collect()
+}
+
+/// Those that the reader holds, except the one that the page shows.
+fn proposals(visit: &Visit, file: &CaseFile) -> Table {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let opened = file.opened.as_ref().map(|(record, _)| record.id);
+    let rows = file.proposals().into_iter().filter(|id| Some(*id) != opened).filter_map(|id| {
+        let held = file.titles.of(id)?;
+        let title = Some(language.title(&held.title)).filter(|title| !title.is_empty());
+        Some(vec![
+            Cell::link(title.unwrap_or_else(|| id.to_string()), format!("/proposals/{id}")),
+            Cell::from(language.member(id.originator().as_str())),
+            Cell::marking(&held.banner),
+        ])
+    });
+    let caption = if opened.is_some() { words.other_proposals } else { words.proposals };
+    Table::new(language, caption, &[words.proposal, words.originator, words.marking], rows.collect())
+}
+
+fn evidence(visit: &Visit, file: &CaseFile) -> Table {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let row = |record: &Record| {
+        let is_gone = record.is_withdrawn_or_recalled();
+        let title = Some(language.record_title(record)).filter(|title| !title.is_empty() && !is_gone);
+        let parties: Vec<&str> = record.shared_with.iter().map(|party| language.member(party.as_str())).collect();
+        let shared = match parties.as_slice() {
+            _ if is_gone => Cell::tag(words.taken_back, Tone::Removed),
+            _ if record.state == RecordState::Received => Cell::from(words.ours),
+            [] => Cell::from(words.nobody),
+            parties => Cell::from(parties.join(", ")),
+        };
+        vec![
+            Cell::link(title.unwrap_or_else(|| record.id.to_string()), format!("/evidence/{}", record.id)),
+            Cell::from(language.member(record.originator.as_str())),
+            Cell::marking(&record.banner),
+            shared,
+        ]
+    };
+    let columns = [words.item, words.originator, words.marking, words.shared];
+    Table::new(language, words.evidence, &columns, file.evidence.iter().map(row).collect())
+}
+
+fn ballots(visit: &Visit, file: &CaseFile) -> Table {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let rows = file.ballots.iter().rev().map(|ballot| {
+        let link = Cell::link(kind_name(language, ballot.kind), format!("/ballots/{}", ballot.id));
+        let result = match ballot.is_open() {
+            true => Cell::tag(words.open, Tone::Active),
+            false => Cell::from(next::sentences(language, ballot).join(" ")),
+        };
+        vec![link.note(language.time(ballot.table_time)), result, position::own(visit, ballot)]
+    });
+    Table::new(language, words.ballots, &[words.motion, words.result, words.ours], rows.collect())
+}
+
+fn delisting_requests(visit: &Visit, file: &CaseFile) -> Table {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let rows = file.requests.iter().map(|request| {
+        vec![
+            Cell::link(language.day(request.received), format!("/requests/{}", request.id)),
+            Cell::from(language.member(request.member.as_str())),
+            requests::status_cell(language, request),
+            Cell::from(language.day(request.due)),
+        ]
+    });
+    Table::new(
+        language,
+        words.requests,
+        &[words.received, words.registered_by, words.status, words.due],
+        rows.collect(),
+    )
+}

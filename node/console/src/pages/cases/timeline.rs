@@ -1,0 +1,170 @@
+//! What has happened in a case, the oldest first.
+
+use comity_client::answer::{Ballot, BallotKind, BallotState, Entry, EntryStatus, Record, RecordState};
+use comity_core::document::{Stance, Title};
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use super::file::CaseFile;
+use crate::ballot_outcome;
+use crate::language::Language;
+use crate::parts::{Cell, Event, Tone};
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    drafted: "Proposal drafted", "Rédaction de la proposition";
+    received: "Proposal received from {}", "Réception de la proposition {}";
+    withdrawn: "Proposal withdrawn", "Retrait de la proposition";
+    recalled: "Proposal recalled", "Rappel de la proposition";
+    evidence: "Evidence added (total items: {})", "Versement de preuves (total des pièces : {})";
+    question: "Question from {}", "Question {}";
+    opinion: "Opinion from {}", "Avis {}";
+    answer: "Reply from {}", "Réponse {}";
+    unsent: "not sent", "envoi non effectué";
+    earlier: "earlier questions, opinions and replies: {}", "questions, avis et réponses antérieurs : {}";
+    tabled: "Designation tabled by {}", "Dépôt de la désignation par {}";
+    amendment: "Amendment tabled by {}", "Dépôt d’une modification par {}";
+    delisting: "Delisting tabled by {}", "Dépôt de la radiation par {}";
+    motion: "Motion tabled by {}", "Dépôt d’une motion par {}";
+    listed: "Listed as {}", "Inscription sous le numéro {}";
+    delisted: "Removed from the agreed list", "Radiation de la liste commune";
+    merged: "Merged into {}", "Fusion avec {}";
+    request: "Delisting request received by {}", "Demande de radiation reçue par {}";
+} }
+
+/// How many of the latest opinions, ballots and requests have a line each.
+const LINES_MAX: usize = 4;
+
+type Dated = (Option<Timestamp>, Event);
+
+pub(super) fn of(visit: &Visit, file: &CaseFile) -> Vec<Event> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let mut events: Vec<Dated> = file.opened.iter().flat_map(|(record, _)| of_proposal(visit, record)).collect();
+    if let Some(at) = file.evidence.iter().map(Record::write_time).max() {
+        let text = fill(words.evidence, &[&file.evidence.len().to_string()]);
+        events.push(dated(language, at, Cell::from(text), Tone::Neutral));
+    }
+    events.extend(of_opinions(language, &file.opinions));
+    // List time lags behind the clock, and a proposal is written before it is tabled.
+    let written = |ballot: &Ballot| {
+        let own = file.opened.iter().map(|(record, _)| record).find(|record| record.state != RecordState::Received);
+        own.filter(|record| ballot.proposal == Some(record.id)).and_then(|record| record.create_time)
+    };
+    let (mut order, mut listed) = (None, None);
+    let older = file.ballots.len().saturating_sub(LINES_MAX);
+    for ballot in file.ballots.iter().skip(older) {
+        order = order.max(ballot.table_time).max(written(ballot));
+        events.push((order, of_ballot(language, ballot)));
+        if let Some(entry) = file.entry.as_ref().filter(|entry| entry.ballot == ballot.id) {
+            order = order.max(entry.list_time);
+            events.push((order, listing(language, entry)));
+            listed = Some(order);
+        }
+    }
+    for request in file.requests.iter().rev().take(LINES_MAX) {
+        let text = fill(words.request, &[&language.the(request.member.as_str())]);
+        let at = request.received.to_zoned_datetime(TimeZone::UTC).ok().map(|day| day.timestamp());
+        let event = Event::new(language.day(request.received), Cell::link(text, format!("/requests/{}", request.id)));
+        events.push((at.max(listed.flatten()), event));
+    }
+    if let Some(entry) = &file.entry {
+        events.extend(listed.is_none().then(|| (entry.list_time, listing(language, entry))));
+        events.extend(end(language, entry).map(|event| (order.max(entry.end_time), event)));
+    }
+    events.sort_by_key(|(at, _)| *at);
+    events.into_iter().map(|(_, event)| event).collect()
+}
+
+fn dated(language: Language, at: Option<Timestamp>, what: Cell, tone: Tone) -> Dated {
+    (at, Event::new(language.time(at), what).tone(tone))
+}
+
+/// `France` after the English `from`, and `de la France`.
+fn from_state(language: Language, record: &Record) -> String {
+    match language {
+        Language::English => language.the(record.originator.as_str()),
+        Language::French => language.of_state(record.originator.as_str()),
+    }
+}
+
+fn of_proposal(visit: &Visit, record: &Record) -> Vec<Dated> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let begin = match record.state == RecordState::Received {
+        true => Cell::from(fill(words.received, &[&from_state(language, record)])),
+        false => Cell::from(words.drafted).note(visit.colleague(&record.author)),
+    };
+    let end = match record.state {
+        RecordState::Withdrawn => Some((words.withdrawn, Tone::Neutral)),
+        RecordState::Recalled => Some((words.recalled, Tone::Removed)),
+        RecordState::Draft
+        | RecordState::Shared
+        | RecordState::Tabled
+        | RecordState::Received
+        | RecordState::Unknown => None,
+    };
+    let end = end.map(|(text, tone)| dated(language, record.update_time, Cell::from(text), tone));
+    std::iter::once(dated(language, record.write_time(), begin, Tone::Neutral)).chain(end).collect()
+}
+
+/// Delisting requests and their refusals are left out.
+fn of_opinions(language: Language, opinions: &[Record]) -> Vec<Dated> {
+    let words = Words::of(language);
+    let text_of = |record: &Record| {
+        let Some(Title::Opinion { stance, proposal }) = &record.title.code else { return None };
+        let text = match stance {
+            _ if proposal.originator() == record.originator => words.answer,
+            Stance::Question => words.question,
+            Stance::Support | Stance::CoSponsor | Stance::Concern => words.opinion,
+        };
+        let cell = Cell::link(fill(text, &[&from_state(language, record)]), format!("/proposals/{proposal}#questions"));
+        let is_unsent = record.state != RecordState::Received && record.shared_with.is_empty();
+        Some((record.write_time(), cell.note(if is_unsent { words.unsent } else { "" })))
+    };
+    let mut lines: Vec<_> = opinions.iter().filter_map(text_of).collect();
+    let earlier = lines.len().saturating_sub(LINES_MAX);
+    lines.drain(..earlier);
+    if let Some((_, first)) = lines.first_mut().filter(|_| earlier > 0) {
+        let count = fill(words.earlier, &[&earlier.to_string()]);
+        first.note = if first.note.is_empty() { count } else { format!("{}, {count}", first.note) };
+    }
+    lines.into_iter().map(|(at, cell)| dated(language, at, cell, Tone::Active)).collect()
+}
+
+/// The list does not keep when a ballot closed, so the result is on the line of its tabling.
+fn of_ballot(language: Language, ballot: &Ballot) -> Event {
+    let words = Words::of(language);
+    let kinds =
+        [(BallotKind::List, words.tabled), (BallotKind::Amend, words.amendment), (BallotKind::Delist, words.delisting)];
+    let text = kinds.into_iter().find(|(kind, _)| *kind == ballot.kind).map_or(words.motion, |(_, text)| text);
+    let tone = match ballot.state {
+        BallotState::Open => Tone::Active,
+        BallotState::Adopted => Tone::Calm,
+        BallotState::Rejected => Tone::Alarm,
+        BallotState::Withdrawn | BallotState::Unknown => Tone::Neutral,
+    };
+    let result = ballot.outcome.as_ref().map(|outcome| ballot_outcome::of_coded(language, outcome));
+    let link = Cell::link(fill(text, &[&language.the(ballot.proposer.as_str())]), format!("/ballots/{}", ballot.id));
+    Event::new(language.time(ballot.table_time), link.note(result.unwrap_or_default())).tone(tone)
+}
+
+fn listing(language: Language, entry: &Entry) -> Event {
+    let text = fill(Words::of(language).listed, &[&entry.id.to_string()]);
+    Event::new(language.time(entry.list_time), text).tone(Tone::Calm)
+}
+
+fn end(language: Language, entry: &Entry) -> Option<Event> {
+    let words = Words::of(language);
+    let what = match entry.status {
+        EntryStatus::Listed | EntryStatus::Unknown => return None,
+        EntryStatus::Delisted => {
+            let ground = entry.ground.map(|ground| language.term("ground", ground.as_str()));
+            Cell::from(words.delisted).note(ground.unwrap_or_default())
+        }
+        EntryStatus::Merged => {
+            let into = entry.merged_into.as_ref()?;
+            Cell::link(fill(words.merged, &[&into.to_string()]), format!("/cases/{into}"))
+        }
+    };
+    Some(Event::new(language.time(entry.end_time), what).tone(Tone::Removed))
+}

@@ -1,0 +1,112 @@
+//! The fields of a page with their values, before they are shown or read.
+
+use crate::parts::{Choice, Item, Section};
+use crate::visit::Visit;
+
+/// Fields below one heading.
+pub(crate) struct Group {
+    /// Empty if the page's title is enough.
+    pub(crate) title: String,
+    pub(crate) hint: &'static str,
+    pub(crate) inputs: Vec<Input>,
+    /// Whether it is one item of a list, such as a source. The fields of two people's items are never mixed.
+    pub(crate) is_item: bool,
+}
+
+pub(crate) struct Input {
+    pub(crate) name: String,
+    pub(crate) label: String,
+    /// Its text, or the values of what is chosen.
+    pub(crate) values: Vec<String>,
+    hint: &'static str,
+    control: Control,
+    choices: Vec<Choice>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Control {
+    Text { rows: u8 },
+    One,
+    Many,
+    Select,
+}
+
+impl Group {
+    pub(crate) fn plain(inputs: Vec<Input>) -> Self {
+        Self { title: String::new(), hint: "", inputs, is_item: false }
+    }
+
+    pub(crate) fn titled(title: &str, hint: &'static str, inputs: Vec<Input>) -> Self {
+        Self { title: title.to_owned(), hint, inputs, is_item: false }
+    }
+
+    pub(crate) fn into_section(self, visit: &Visit) -> Section {
+        Section::new(self.title, self.hint, self.inputs.into_iter().map(|input| input.into_item(visit)).collect())
+    }
+}
+
+impl Input {
+    fn new(name: &str, label: &str, control: Control, choices: Vec<Choice>, values: Vec<String>) -> Self {
+        Self { name: name.to_owned(), label: label.to_owned(), values, hint: "", control, choices }
+    }
+
+    pub(crate) fn line(name: &str, label: &str, text: impl Into<String>) -> Self {
+        Self::text(name, label, 0, text)
+    }
+
+    pub(crate) fn text(name: &str, label: &str, rows: u8, text: impl Into<String>) -> Self {
+        Self::new(name, label, Control::Text { rows }, Vec::new(), vec![text.into()])
+    }
+
+    pub(crate) fn one(name: &str, label: &str, choices: Vec<Choice>, chosen: &str) -> Self {
+        Self::new(name, label, Control::One, choices, vec![chosen.to_owned()])
+    }
+
+    pub(crate) fn select(name: &str, label: &str, choices: Vec<Choice>, chosen: &str) -> Self {
+        Self::new(name, label, Control::Select, choices, vec![chosen.to_owned()])
+    }
+
+    pub(crate) fn many<'a>(
+        name: &str,
+        label: &str,
+        choices: Vec<Choice>,
+        chosen: impl IntoIterator<Item = &'a str>,
+    ) -> Self {
+        Self::new(name, label, Control::Many, choices, chosen.into_iter().map(str::to_owned).collect())
+    }
+
+    #[must_use]
+    pub(crate) fn hint(self, hint: &'static str) -> Self {
+        Self { hint, ..self }
+    }
+
+    /// A browser sends nothing for tick boxes of which none is ticked.
+    pub(crate) fn has_tick_boxes(&self) -> bool {
+        self.control == Control::Many
+    }
+
+    /// Its values as a person reads them.
+    pub(crate) fn in_words(&self) -> Vec<String> {
+        let label =
+            |value: &String| self.choices.iter().find(|it| it.value == *value).map_or(value, |it| &it.label).clone();
+        self.values.iter().filter(|value| !value.is_empty()).map(label).collect()
+    }
+
+    /// The field with these values, whatever was typed, and with its error.
+    pub(crate) fn into_item(self, visit: &Visit) -> Item {
+        if let Control::Text { rows } = self.control {
+            let mut field = visit.field(&self.name, &self.label).hint(self.hint).rows(rows);
+            field.value = self.values.concat();
+            return Item::Field(field);
+        }
+        let mut choices = visit.choices(&self.name, &self.label, self.choices).hint(self.hint);
+        for choice in &mut choices.choices {
+            choice.is_chosen = self.values.contains(&choice.value);
+        }
+        match self.control {
+            Control::Select => Item::Select(choices),
+            Control::Many => Item::Choices(choices.many()),
+            Control::One | Control::Text { .. } => Item::Choices(choices),
+        }
+    }
+}

@@ -1,0 +1,303 @@
+//! Fields with one item on each line: names, numbers and addresses. An unchanged line keeps the details that it does not show.
+
+use comity_core::edtf::DateRange;
+use comity_core::subject::{
+    Address, Contact, CountryCode, Identifier, Link, Name, NameKind, NameQuality, Slug, Subject,
+};
+use unicode_script::{Script, UnicodeScript as _};
+
+use crate::language::Language;
+use crate::texts::{fill, texts};
+
+texts! { struct Words {
+    line: "“{}”: {}", "« {} » : {}";
+    country: "this country is not recognised. Enter its usual name, such as Syria.", "ce pays n’est pas reconnu. Saisissez son nom usuel, par exemple Syrie.";
+    which_country: "specify which state you mean: {}.", "précisez de quel État il s’agit : {}.";
+    too_many: "There are {} lines. Enter no more than {}.", "Ce champ compte {} lignes. Saisissez-en {} au plus.";
+    or: " or ", " ou ";
+    number: "enter the number after the colon.", "saisissez le numéro après le deux-points.";
+    address: "enter a street, a city or a country.", "saisissez une rue, une ville ou un pays.";
+    kind: "start with the type and a colon, as in the example.", "commencez par le type, suivi d’un deux-points, comme dans l’exemple.";
+    identifier: "start with the type of document, as in “Passport: 000478882, Syria”.", "commencez par le type de document, par exemple « Passeport : 000478882, Syrie ».";
+} }
+
+/// An item that is written on one line.
+pub(crate) trait Line: Clone + PartialEq {
+    fn write(&self, language: Language) -> String;
+
+    /// Reads it from a line. The error says what is wrong.
+    fn read(language: Language, line: &str) -> Result<Self, String>;
+}
+
+/// Writes each item on a line.
+pub(crate) fn write<T: Line>(language: Language, items: &[T]) -> String {
+    items.iter().map(|item| item.write(language)).collect::<Vec<_>>().join("\n")
+}
+
+/// Reads the typed lines. `before` are the previous items. The error names every line that is wrong.
+pub(crate) fn read<T: Line>(language: Language, typed: &str, before: &[T]) -> Result<Vec<T>, String> {
+    let lines = typed.lines().map(str::trim).filter(|line| !line.is_empty());
+    // Counted first, because each line is compared with all others.
+    let count = lines.clone().count();
+    if count > Subject::MAX_ITEMS {
+        return Err(fill(Words::of(language).too_many, &[&count.to_string(), &Subject::MAX_ITEMS.to_string()]));
+    }
+    let before: Vec<(String, &T)> = before.iter().map(|item| (item.write(language), item)).collect();
+    let (mut items, mut wrong) = (Vec::new(), Vec::new());
+    for line in lines {
+        // Two items may differ only in fields that their lines do not show.
+        let same = before.iter().filter(|(written, _)| written == line).map(|(_, item)| *item);
+        let same = same.min_by_key(|item| items.contains(*item));
+        match same.map_or_else(|| T::read(language, &line.replace('\t', " ")), |item| Ok(item.clone())) {
+            Ok(item) if items.contains(&item) => {}
+            Ok(item) => items.push(item),
+            Err(why) => wrong.push(fill(Words::of(language).line, &[line, &why])),
+        }
+    }
+    if wrong.is_empty() { Ok(items) } else { Err(wrong.join(" ")) }
+}
+
+impl Line for String {
+    fn write(&self, _: Language) -> String {
+        self.clone()
+    }
+
+    fn read(_: Language, line: &str) -> Result<Self, String> {
+        Ok(line.to_owned())
+    }
+}
+
+impl Line for DateRange {
+    fn write(&self, language: Language) -> String {
+        language.dates(*self)
+    }
+
+    fn read(language: Language, line: &str) -> Result<Self, String> {
+        Ok(language.read_dates(line)?)
+    }
+}
+
+impl Line for CountryCode {
+    fn write(&self, language: Language) -> String {
+        language.member(self.as_str()).to_owned()
+    }
+
+    fn read(language: Language, line: &str) -> Result<Self, String> {
+        country(line).ok_or_else(|| no_country(language, line))
+    }
+}
+
+/// The country with a name, a code or a nationality.
+fn country(text: &str) -> Option<CountryCode> {
+    Language::region_code(text).and_then(|code| code.parse().ok()).or_else(|| CountryCode::of_nationality(text))
+}
+
+/// Says why a text names no country, with those that may be meant.
+fn no_country(language: Language, text: &str) -> String {
+    let words = Words::of(language);
+    let mut meant = language.regions_with(text);
+    meant.extend(CountryCode::with_nationality(text).map(|country| language.member(country.as_str())));
+    meant.sort_unstable();
+    meant.dedup();
+    match meant.as_slice() {
+        names @ ([_] | [_, _] | [_, _, _]) => fill(words.which_country, &[&names.join(words.or)]),
+        _ => words.country.to_owned(),
+    }
+}
+
+/// Reads `kind: text`, where the kind is a term of a group.
+fn with_kind(language: Language, group: &str, line: &str) -> Result<(Slug, String), String> {
+    let read = line.split_once(':').filter(|(_, text)| !text.trim().is_empty()).and_then(|(kind, text)| {
+        Some((Language::term_code(group, kind.trim())?.parse().ok()?, text.trim().to_owned()))
+    });
+    read.ok_or_else(|| Words::of(language).kind.to_owned())
+}
+
+impl Line for Contact {
+    fn write(&self, language: Language) -> String {
+        format!("{}: {}", language.term("contact", self.kind.as_str()), self.value)
+    }
+
+    fn read(language: Language, line: &str) -> Result<Self, String> {
+        with_kind(language, "contact", line).map(|(kind, value)| Self { kind, value })
+    }
+}
+
+impl Line for Link {
+    fn write(&self, language: Language) -> String {
+        format!("{}: {}", language.term("relation", self.relation.as_str()), self.name)
+    }
+
+    fn read(language: Language, line: &str) -> Result<Self, String> {
+        with_kind(language, "relation", line).map(|(relation, name)| Self { relation, name, record: None })
+    }
+}
+
+impl Line for Name {
+    fn write(&self, _: Language) -> String {
+        self.full.clone()
+    }
+
+    fn read(_: Language, line: &str) -> Result<Self, String> {
+        Ok(name(line, NameKind::Alias))
+    }
+}
+
+/// A typed name, with its script unless that is Latin.
+pub(crate) fn name(full: &str, kind: NameKind) -> Name {
+    let script = other_script(full).and_then(|script| script.short_name().parse().ok());
+    Name { full: full.to_owned(), kind, quality: NameQuality::Strong, script, language: None }
+}
+
+/// The script of the first letter that is not Latin.
+pub(crate) fn other_script(text: &str) -> Option<Script> {
+    let is_other =
+        |script: &Script| !matches!(script, Script::Latin | Script::Common | Script::Inherited | Script::Unknown);
+    text.chars().map(|c| c.script()).find(is_other)
+}
+
+/// Other spellings for a kind of number, besides its full name.
+fn short_kind(text: &str) -> Option<&'static str> {
+    match text.to_lowercase().replace('’', "'").as_str() {
+        "imo" | "omi" => Some("imo_number"),
+        "id" | "id card" | "identity card" | "carte d'identité" => Some("national_id"),
+        "passport no" | "passport no." | "passport number" | "n° de passeport" | "numéro de passeport" => {
+            Some("passport")
+        }
+        "bic" | "swift" => Some("swift_bic"),
+        "vat" | "tva" => Some("vat_number"),
+        _ => None,
+    }
+}
+
+impl Line for Identifier {
+    fn write(&self, language: Language) -> String {
+        let kind = language.term("identifier", self.kind.as_str());
+        let scheme = self.scheme.as_ref().map(|scheme| format!(" ({scheme})")).unwrap_or_default();
+        let country = self.country.map(|country| format!(", {}", language.member(country.as_str())));
+        format!("{kind}{scheme}: {}{}", self.value, country.unwrap_or_default())
+    }
+
+    fn read(language: Language, line: &str) -> Result<Self, String> {
+        let wrong = Words::of(language).identifier;
+        let (label, rest) = line.split_once(':').ok_or(wrong)?;
+        let (kind, scheme) = match label.trim().strip_suffix(')').and_then(|kind| kind.split_once('(')) {
+            Some((kind, scheme)) => (kind.trim(), Some(scheme.trim().to_owned())),
+            None => (label.trim(), None),
+        };
+        let code = Language::term_code("identifier", kind).or_else(|| short_kind(kind)).map(str::to_owned);
+        let code = code.unwrap_or_else(|| kind.to_lowercase().replace(' ', "_"));
+        let (kind, scheme) = match code.parse() {
+            Ok(kind) => (kind, scheme),
+            Err(_) if kind.is_empty() => return Err(wrong.to_owned()),
+            // Words that make no code, such as "Permis de séjour", are kept as they were written.
+            Err(_) => ("other_id".parse().map_err(|_| wrong)?, Some(label.trim().to_owned())),
+        };
+        let (value, country) = match rest.rsplit_once(',') {
+            Some((value, last)) if country(last.trim()).is_some() => (value, country(last.trim())),
+            // INVARIANT: a country that is not understood never becomes a part of the number, which would then match nobody.
+            Some((_, last)) if !last.contains(|c: char| c.is_numeric()) => {
+                return Err(no_country(language, last.trim()));
+            }
+            _ => (rest, None),
+        };
+        if value.trim().is_empty() {
+            return Err(Words::of(language).number.to_owned());
+        }
+        Ok(Self { kind, value: value.trim().to_owned(), country, scheme })
+    }
+}
+
+impl Line for Address {
+    fn write(&self, language: Language) -> String {
+        let line = language.address(self);
+        if line.is_empty() { self.remark.clone().unwrap_or_default() } else { line }
+    }
+
+    fn read(language: Language, line: &str) -> Result<Self, String> {
+        let mut parts: Vec<&str> = line.split(',').map(str::trim).filter(|part| !part.is_empty()).collect();
+        let last = *parts.last().ok_or(Words::of(language).address)?;
+        let country = country(last);
+        if country.is_some() {
+            parts.pop();
+        } else if language.regions_with(last).len() > 1 {
+            // Otherwise "Congo" would become the city.
+            return Err(no_country(language, last));
+        }
+        let city = parts.pop().map(str::to_owned);
+        let street = Some(parts.join(", ")).filter(|street| !street.is_empty());
+        Ok(Self { street, city, country, ..Self::default() })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn again<T: Line + std::fmt::Debug>(line: &str) -> T {
+        let item = T::read(Language::English, line).unwrap();
+        let written = item.write(Language::French);
+        assert_eq!(T::read(Language::English, &written).unwrap(), item, "{written}");
+        item
+    }
+
+    #[test]
+    fn lines_are_read_as_people_write_them_in_either_language() {
+        let number: Identifier = again("Passport: 000478882, Syria");
+        assert_eq!((number.kind.as_str(), number.value.as_str()), ("passport", "000478882"));
+        assert_eq!(number.country.unwrap().as_str(), "SY");
+        assert_eq!(again::<Identifier>("IMO: 9074729").kind.as_str(), "imo_number");
+        assert_eq!(again::<Identifier>("Permis de séjour : 12").scheme.unwrap(), "Permis de séjour");
+        assert_eq!(again::<Contact>("Site web : https://example.org").value, "https://example.org");
+        assert_eq!(again::<Link>("appartient a : X").relation.as_str(), "owned_by");
+        let coin: Identifier = again("Digital currency address (XBT): 1abc,2");
+        assert_eq!((coin.scheme.as_deref(), coin.value.as_str()), (Some("XBT"), "1abc,2"));
+        let address: Address = again("P.O. Box 1200, Damascus, Syria");
+        assert_eq!((address.street.as_deref(), address.city.as_deref()), (Some("P.O. Box 1200"), Some("Damascus")));
+        assert!(Identifier::read(Language::English, "000478882").is_err());
+        assert!(CountryCode::read(Language::English, "Atlantis").is_err());
+        assert!(Identifier::read(Language::English, "Passport: 000478882, Atlantis").is_err());
+        let number: Identifier = again("Passport: 000478882, Syrian Arab Republic");
+        assert_eq!((number.value.as_str(), number.country.unwrap().as_str()), ("000478882", "SY"));
+        let address: Address = again("1 Example Street, London, UK");
+        assert_eq!((address.city.as_deref(), address.country.unwrap().as_str()), (Some("London"), "GB"));
+        assert_eq!(Language::French.address(&address), "1 Example Street, London, Royaume-Uni");
+    }
+
+    #[test]
+    fn an_ambiguous_country_name_is_refused_in_every_field() {
+        let french = Language::French;
+        for wrong in [
+            CountryCode::read(french, "Congo").err(),
+            CountryCode::read(french, "congolaise").err(),
+            Identifier::read(french, "Passeport : 12, congo").err(),
+            Address::read(french, "1 rue Haute, Goma, Congo").err(),
+        ] {
+            assert!(wrong.unwrap().ends_with("République du Congo ou République démocratique du Congo."));
+        }
+        let typed = read::<CountryCode>(french, "Egypte\négyptienne\netats unis\nRDC\nÉgypte", &[]).unwrap();
+        assert_eq!(typed.into_iter().map(CountryCode::as_str).collect::<Vec<_>>(), ["EG", "US", "CD"]);
+    }
+
+    #[test]
+    fn more_lines_than_a_subject_can_have_are_refused_before_they_are_read() {
+        let typed = |count: usize| (0..count).map(|n| format!("Name {n}\n\n")).collect::<String>();
+        assert_eq!(read::<Name>(Language::English, &typed(500), &[]).unwrap().len(), 500);
+        assert_eq!(
+            read::<Name>(Language::English, &typed(501), &[]).unwrap_err(),
+            "There are 501 lines. Enter no more than 500."
+        );
+        let countries = read::<CountryCode>(Language::French, &typed(60_000), &[]);
+        assert_eq!(countries.unwrap_err(), "Ce champ compte 60000 lignes. Saisissez-en 500 au plus.");
+    }
+
+    #[test]
+    fn an_unchanged_line_keeps_its_hidden_fields() {
+        let before = vec![Name { quality: NameQuality::Weak, ..name("ABU SAHN", NameKind::Former) }];
+        let names = read(Language::English, "ABU SAHN\n\n بحور قصرلي ", &before).unwrap();
+        assert_eq!(names[0], before[0]);
+        assert_eq!(names[1].script.as_ref().unwrap().to_string(), "Arab");
+        let wrong = read::<CountryCode>(Language::English, "Atlantis\nSyria\nLemuria", &[]).unwrap_err();
+        assert!(wrong.starts_with("“Atlantis”: ") && wrong.contains(" “Lemuria”: "), "{wrong}");
+    }
+}

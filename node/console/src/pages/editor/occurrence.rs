@@ -1,0 +1,64 @@
+//! The date, place and agent of an attack, which an incident and a proposal's mention of one have in common.
+
+use comity_core::document::Incident;
+use comity_core::proposal::IncidentMention;
+
+use super::input::Input;
+use super::reader::Reader;
+use crate::language::Language;
+use crate::texts::texts;
+
+texts! { pub(crate) struct Words {
+    date: "Date", "Date";
+    date_hint: "For example, 4 April 2017 or April 2017.", "Par exemple : 4 avril 2017 ou avril 2017.";
+    place: "Location", "Lieu";
+    country: "Country", "Pays";
+    agent: "Chemical agent", "Agent chimique";
+    agent_hint: "For example, sarin or chlorine.", "Par exemple : sarin ou chlore.";
+    finding: "Finding", "Constatation";
+    finding_hint: "The report and its paragraph.", "Le rapport et son paragraphe.";
+    no_date: "Enter the date of the incident.", "Saisissez la date de l’incident.";
+    no_place: "Enter the location of the incident.", "Saisissez le lieu de l’incident.";
+} }
+
+/// An incident without its description, attributions and sources.
+pub(crate) fn of(incident: &Incident) -> IncidentMention {
+    IncidentMention {
+        date: incident.date,
+        place: incident.place.clone(),
+        country: incident.country,
+        agent: incident.agent.clone(),
+        finding: None,
+    }
+}
+
+/// The names of the fields begin with `prefix`.
+pub(crate) fn inputs(language: Language, prefix: &str, mention: Option<&IncidentMention>) -> Vec<Input> {
+    let words = Words::of(language);
+    let line = |name: &str, label: &str, text: Option<String>| {
+        Input::line(&format!("{prefix}{name}"), label, text.unwrap_or_default())
+    };
+    let country = mention.and_then(|it| it.country).map(|country| language.member(country.as_str()).to_owned());
+    vec![
+        line("date", words.date, mention.map(|it| language.dates(it.date))).hint(words.date_hint),
+        line("place", words.place, mention.map(|it| it.place.clone())),
+        line("country", words.country, country),
+        line("agent", words.agent, mention.and_then(|it| it.agent.clone())).hint(words.agent_hint),
+    ]
+}
+
+/// `None` after an error in the date.
+pub(crate) fn read(reader: &mut Reader, prefix: &str) -> Option<IncidentMention> {
+    let (words, name) = (Words::of(reader.language), |field: &str| format!("{prefix}{field}"));
+    reader.required(&name("date"), words.no_date);
+    let date = reader.value(&name("date"));
+    let place = reader.required(&name("place"), words.no_place);
+    let country = reader.value(&name("country"));
+    Some(IncidentMention {
+        date: date?,
+        place,
+        country,
+        agent: reader.optional(&name("agent")),
+        finding: reader.optional(&name("finding")),
+    })
+}

@@ -1,0 +1,102 @@
+//! The description of the pages of a draft.
+
+use comity_client::answer::Record;
+use comity_core::MemberId;
+use comity_core::document::Document;
+use comity_core::subject::Subject;
+
+use super::input::{Group, Input};
+use super::merge::SEEN;
+use super::reader::Reader;
+use crate::language::Language;
+use crate::parts::{Cell, Tone};
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    completed: "Completed", "Terminé";
+    incomplete: "Incomplete", "À compléter";
+    optional: "Optional: not started", "Facultatif : non commencé";
+    remove: "To remove it, clear all its fields.", "Pour supprimer cet élément, videz tous ses champs.";
+} }
+
+/// A document that is written on several pages.
+pub(crate) trait Draft: Clone + PartialEq + Send + Sync + 'static {
+    /// The address of the list of such records.
+    const PATH: &'static str;
+    const STEPS: &'static [Step<Self>];
+
+    fn name(&self) -> &str;
+    fn list_title(language: Language) -> &'static str;
+    fn into_document(self) -> Document;
+}
+
+/// One page of a draft.
+pub(crate) struct Step<T> {
+    /// Its name in the address.
+    pub(crate) name: &'static str,
+    pub(crate) title: fn(Language) -> &'static str,
+    /// Who will read what is written there.
+    pub(crate) readers: fn(Language) -> &'static str,
+    pub(crate) state: fn(&T) -> State,
+    pub(crate) groups: fn(&Context<'_>, &T) -> Vec<Group>,
+    /// Changes only what the page shows.
+    pub(crate) read: fn(&mut Reader, &mut T),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum State {
+    Completed,
+    /// It must be completed before the record can be tabled.
+    Incomplete,
+    /// Empty, and it may stay so.
+    Optional,
+}
+
+impl State {
+    pub(crate) const fn optional(is_empty: bool) -> Self {
+        if is_empty { Self::Optional } else { Self::Completed }
+    }
+
+    pub(crate) fn tag(self, language: Language) -> Cell {
+        let words = Words::of(language);
+        match self {
+            Self::Completed => Cell::tag(words.completed, Tone::Calm),
+            Self::Incomplete => Cell::tag(words.incomplete, Tone::Waiting),
+            Self::Optional => Cell::tag(words.optional, Tone::Neutral),
+        }
+    }
+}
+
+/// What fields offer besides the draft's own values. Each list is filled only for the page that needs it.
+pub(crate) struct Context<'a> {
+    pub(crate) visit: &'a Visit,
+    pub(crate) parties: Vec<MemberId>,
+    pub(crate) incidents: Vec<Record>,
+}
+
+impl Context<'_> {
+    /// A group for each item of a list, and an empty one for a new item. `titles` are those of an item, with its number, and of the new one.
+    pub(crate) fn items<T>(
+        &self,
+        list: &str,
+        [numbered, new]: [&str; 2],
+        items: &[T],
+        inputs: impl Fn(&str, Option<&T>) -> Vec<Input>,
+    ) -> Vec<Group> {
+        // The person may have changed an item that a colleague has removed since.
+        let number = |seen: &str| seen.strip_prefix(list)?.strip_prefix('[')?.split(']').next()?.parse::<usize>().ok();
+        let seen = self.visit.typed.all(SEEN).filter_map(number).filter(|at| *at < Subject::MAX_ITEMS).max();
+        let hint = Words::of(self.visit.language).remove;
+        let stored = (0..items.len().max(seen.map_or(0, |at| at + 1))).map(|at| Group {
+            title: fill(numbered, &[&(at + 1).to_string()]),
+            hint,
+            inputs: inputs(&format!("{list}[{at}]"), items.get(at)),
+            is_item: true,
+        });
+        // It has no number, so that two people who each add an item do not write into the same one.
+        let new =
+            Group { title: new.to_owned(), hint: "", inputs: inputs(&format!("{list}[new]"), None), is_item: true };
+        stored.chain([new]).collect()
+    }
+}

@@ -1,0 +1,178 @@
+//! Shows and saves one page of a draft, and the page that creates a draft.
+
+use askama::Template;
+use comity_client::answer::Record;
+
+use super::input::Group;
+use super::marking;
+use super::merge::{Conflict, Merged, SEEN};
+use super::reader::Reader;
+use super::step::{Context, Draft, Step};
+use super::task_list::is_editable;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::parts::{Confirm, Form, Item, Section};
+use crate::problem::{Problem, invalid_field};
+use crate::roster;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    sentence: "the draft is saved in your ministry. No other state can see it.", "le projet est enregistré dans votre ministère. Aucun autre État n’y a accès.";
+    sentence_shared: "a change is saved as a new version, and partners lose access immediately. You can then share the new version with them.", "toute modification crée une nouvelle version, et les partenaires perdent aussitôt l’accès au document. Vous pourrez ensuite partager la nouvelle version avec eux.";
+    save: "Save and continue", "Enregistrer et continuer";
+    another: "Save and add another", "Enregistrer et ajouter un élément";
+    sections: "Edit the draft", "Modifier le projet";
+    created: "Saved: {}. No other state can see this draft.", "Enregistré : {}. Aucun autre État n’a accès à ce projet.";
+    saved: "Saved: {}.", "Enregistré : {}.";
+    unchanged: "There were no changes to save.", "Il n’y avait aucune modification à enregistrer.";
+    already: "Your changes are already saved.", "Vos modifications sont déjà enregistrées.";
+    combined: "A colleague changed this section while you were editing it. Their changes have been kept too.", "Un collègue a modifié cette rubrique pendant votre saisie. Ses modifications ont également été conservées.";
+    withdrawn: "It is no longer shared with {}. Share the new version to restore access.", "Le partage avec {} a pris fin. Partagez la nouvelle version pour rétablir l’accès.";
+    conflict: "A colleague changed this while you were editing it. Compare your text with theirs, shown at the top of the page, then save again.", "Un collègue a modifié ce champ pendant votre saisie. Comparez votre texte au sien, affiché en haut de la page, puis enregistrez de nouveau.";
+    theirs: "Your colleague’s version", "La version de votre collègue";
+    theirs_hint: "This is what is saved now. Your own text is still in the form below. Copy into it whatever should be kept: saving again replaces this version.", "Voici ce qui est enregistré actuellement. Votre texte figure toujours dans le formulaire ci-dessous. Reportez-y ce qui doit être conservé : un nouvel enregistrement remplacera cette version.";
+    empty: "(empty)", "(vide)";
+} }
+
+/// The name of the step, in the address and in the form.
+const PAGE: &str = "page";
+const ETAG: &str = "etag";
+
+#[derive(Template)]
+#[template(path = "editor/step.html")]
+pub(crate) struct StepForm {
+    words: &'static Words,
+    intro: String,
+    /// The labels and stored texts of the fields in conflict.
+    theirs: Vec<(String, String)>,
+    form: Form,
+    pub(crate) hidden: Vec<(&'static str, String)>,
+    sections: Vec<Section>,
+    has_items: bool,
+    confirm: Confirm,
+}
+
+impl StepForm {
+    /// The form that creates a draft.
+    pub(crate) fn first(visit: &Visit, intro: String, groups: Vec<Group>) -> Self {
+        Self::new(visit, intro, Merged::of(groups, &visit.typed, false), Words::of(visit.language).sentence)
+    }
+
+    fn new(visit: &Visit, intro: String, merged: Merged, sentence: &str) -> Self {
+        let words = Words::of(visit.language);
+        let theirs = |Conflict { group, label, stored, .. }| {
+            let label = if group.is_empty() { label } else { format!("{group} – {label}") };
+            (label, if stored.is_empty() { words.empty.to_owned() } else { stored.join("\n") })
+        };
+        Self {
+            words,
+            intro,
+            theirs: merged.conflicts.into_iter().map(theirs).collect(),
+            form: visit.form(),
+            hidden: merged.seen.into_iter().map(|seen| (SEEN, seen)).collect(),
+            has_items: merged.groups.iter().any(|group| group.is_item),
+            sections: merged.groups.into_iter().map(|group| group.into_section(visit)).collect(),
+            confirm: Confirm::new(visit.language, sentence, words.save),
+        }
+    }
+}
+
+/// Opens the task list of a record that was just created.
+pub(crate) fn created<T: Draft>(visit: &Visit, record: &Record) -> Done {
+    let message = fill(Words::of(visit.language).created, &[&visit.language.record_title(record)]);
+    Done::new(format!("{}/{}/edit", T::PATH, record.id), message).marked(&record.banner)
+}
+
+/// One page of a stored draft.
+pub(crate) struct StepPage<'a, T: Draft> {
+    pub(crate) context: Context<'a>,
+    pub(crate) step: &'static Step<T>,
+    record: &'a Record,
+    stored: &'a T,
+}
+
+/// A draft with the changes of a page.
+pub(crate) struct Edited<T> {
+    pub(crate) draft: T,
+    pub(crate) reader: Reader,
+    is_edited: bool,
+    has_other_changes: bool,
+}
+
+impl<'a, T: Draft> StepPage<'a, T> {
+    /// `None` if the task list is to be shown instead. A form that was sent is shown again even if it can no longer be saved.
+    pub(crate) async fn open(visit: &'a Visit, record: &'a Record, stored: &'a T) -> Result<Option<Self>, Problem> {
+        let name = if visit.typed.is_empty() { visit.asked(PAGE) } else { visit.typed(PAGE) };
+        if name.is_empty() || (visit.typed.is_empty() && !is_editable(record)) {
+            return Ok(None);
+        }
+        let step = T::STEPS.iter().find(|step| step.name == name).ok_or(Problem::Missing)?;
+        let parties = if name == marking::PAGE { roster::others(visit).await? } else { Vec::new() };
+        Ok(Some(Self { context: Context { visit, parties, incidents: Vec::new() }, step, record, stored }))
+    }
+
+    fn merged(&self) -> Merged {
+        let visit = self.context.visit;
+        let is_newer = !visit.typed.is_empty() && visit.typed(ETAG) != self.record.etag.to_string();
+        Merged::of((self.step.groups)(&self.context, self.stored), &visit.typed, is_newer)
+    }
+
+    pub(crate) fn show(&self) -> Result<PageContent, Problem> {
+        let (visit, record) = (self.context.visit, self.record);
+        let (language, words) = (visit.language, Words::of(visit.language));
+        let sentence = if record.all_shares.is_empty() { words.sentence } else { words.sentence_shared };
+        let mut form = StepForm::new(visit, (self.step.readers)(language).to_owned(), self.merged(), sentence);
+        form.hidden.extend([(PAGE, self.step.name.to_owned()), (ETAG, record.etag.to_string())]);
+        let banners = self.context.incidents.iter().chain([record]).map(|record| record.banner.as_str());
+        let marking = HighestMarking::of(banners).and(&marking::chosen(visit));
+        let address = format!("{}/{}", T::PATH, record.id);
+        let above = vec![
+            (T::list_title(language).to_owned(), T::PATH.to_owned()),
+            (self.stored.name().to_owned(), address.clone()),
+            (words.sections.to_owned(), format!("{address}/edit")),
+        ];
+        Ok(PageContent::new((self.step.title)(language), marking, &form)?
+            .caption(self.stored.name())
+            .breadcrumbs(above))
+    }
+
+    /// # Errors
+    /// Fields that cannot be read, or that a colleague has changed too.
+    pub(crate) fn read(&self) -> Result<Edited<T>, Problem> {
+        let (language, merged) = (self.context.visit.language, self.merged());
+        let (mut draft, mut reader) = (self.stored.clone(), Reader::new(language, merged.fields()));
+        if merged.has_own_changes {
+            (self.step.read)(&mut reader, &mut draft);
+        }
+        reader.check()?;
+        // A form that is sent twice conflicts only with itself, and changes nothing the second time.
+        if !merged.conflicts.is_empty() && draft != *self.stored {
+            let conflict = |it: Conflict| invalid_field(it.name, Words::of(language).conflict);
+            return Err(Problem::Fields(merged.conflicts.into_iter().map(conflict).collect()));
+        }
+        Ok(Edited { draft, reader, is_edited: merged.is_edited, has_other_changes: merged.has_other_changes })
+    }
+
+    pub(crate) async fn save(&self, edited: Edited<T>) -> Result<Done, Problem> {
+        let (visit, record) = (self.context.visit, self.record);
+        let (language, words) = (visit.language, Words::of(visit.language));
+        let page = if visit.typed("then").is_empty() { String::new() } else { format!("?{PAGE}={}", self.step.name) };
+        let to = format!("{}/{}/edit{page}", T::PATH, record.id);
+        // INVARIANT: a page without a change makes no new version, so partners keep the one they have.
+        if edited.draft == *self.stored {
+            // After a double click, the browser shows only the second answer.
+            let is_repeated = edited.is_edited && edited.has_other_changes;
+            return Ok(Done::new(to, if is_repeated { words.already } else { words.unchanged }));
+        }
+        let saved = Record::update(visit.node(), record.id, record.etag, &edited.draft.into_document()).await;
+        let saved = saved.map_err(|error| edited.reader.on_page(error.into()))?;
+        let parties = language.the_states(record.shared_with.iter().map(|party| party.as_str()));
+        let sentences = [
+            Some(fill(words.saved, &[(self.step.title)(language)])),
+            edited.has_other_changes.then(|| words.combined.to_owned()),
+            (!record.shared_with.is_empty()).then(|| fill(words.withdrawn, &[&parties])),
+        ];
+        Ok(Done::new(to, sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")).marked(&saved.banner))
+    }
+}

@@ -1,0 +1,74 @@
+//! The list of the pages of a draft, each with its state.
+
+use askama::Template;
+use comity_client::answer::{Record, RecordState};
+
+use super::step::Draft;
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::parts::{Cell, TaskRow};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    caption: "Edit the draft", "Modifier le projet";
+    intro: "Complete the sections in any order. Each is saved on your ministry’s node, so you or a colleague can return to it later.", "Remplissez les rubriques dans l’ordre de votre choix. Chacune est enregistrée sur le nœud de votre ministère : vous pouvez y revenir plus tard, tout comme vos collègues.";
+    shared: "This version is shared with {}. Saving a change ends their access until you share the new version.", "Cette version est partagée avec {}. L’enregistrement d’une modification met fin à cet accès jusqu’au partage de la nouvelle version.";
+    closed: "This record was withdrawn or recalled, so it can no longer be edited.", "Ce document a été retiré ou rappelé : il ne peut plus être modifié.";
+    tabled: "This proposal cannot be edited, because a ballot on it is open or has adopted it. To change an adopted text, propose an amendment to the entry.", "Cette proposition ne peut pas être modifiée, car un scrutin est en cours ou l’a adoptée. Pour changer un texte adopté, proposez une modification de l’inscription.";
+    common: "These passages for publication also appear in your assessment or your sources. Reword them if they disclose anything sensitive:", "Ces passages destinés à la publication figurent aussi dans votre évaluation ou vos sources. Reformulez-les s’ils révèlent un élément sensible :";
+    review: "Review the full text", "Relire le texte complet";
+    view: "View the record", "Consulter le document";
+} }
+
+#[derive(Template)]
+#[template(path = "editor/task_list.html")]
+struct TaskList {
+    words: &'static Words,
+    /// Why it cannot be edited.
+    locked: Option<&'static str>,
+    shared: String,
+    common: Vec<String>,
+    rows: Vec<TaskRow>,
+    record: String,
+    next: Vec<Cell>,
+}
+
+pub(super) fn is_editable(record: &Record) -> bool {
+    match record.state {
+        RecordState::Draft | RecordState::Shared => true,
+        state => state == RecordState::Tabled && record.ballot.is_none(),
+    }
+}
+
+/// `common`: the passages for publication that the secret parts have too. `next`: links to what follows the writing.
+pub(crate) fn show<T: Draft>(
+    visit: &Visit,
+    record: &Record,
+    draft: &T,
+    common: Vec<String>,
+    next: Vec<Cell>,
+) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let address = format!("{}/{}", T::PATH, record.id);
+    let rows = T::STEPS.iter().map(|step| {
+        let link = Cell::link((step.title)(language), format!("{address}/edit?page={}", step.name));
+        TaskRow::new(link.note((step.readers)(language)), (step.state)(draft).tag(language))
+    });
+    let parties = language.the_states(record.shared_with.iter().map(|party| party.as_str()));
+    let page = TaskList {
+        words,
+        locked: (!is_editable(record))
+            .then(|| if record.is_withdrawn_or_recalled() { words.closed } else { words.tabled }),
+        shared: if record.shared_with.is_empty() { String::new() } else { fill(words.shared, &[&parties]) },
+        common,
+        rows: rows.collect(),
+        record: address.clone(),
+        next,
+    };
+    let above = vec![(T::list_title(language).to_owned(), T::PATH.to_owned()), (draft.name().to_owned(), address)];
+    Ok(PageContent::new(draft.name(), HighestMarking::of([record.banner.as_str()]), &page)?
+        .caption(words.caption)
+        .breadcrumbs(above))
+}

@@ -1,0 +1,62 @@
+//! Creates an incident, and edits it by its task list.
+
+use comity_client::answer::Record;
+use comity_core::document::{Document, Incident};
+use comity_core::{Marking, Role, Tier};
+
+use super::form;
+use crate::page::{Done, PageContent};
+use crate::pages::editor::input::Group;
+use crate::pages::editor::reader::Reader;
+use crate::pages::editor::step_page::{StepForm, StepPage, created};
+use crate::pages::editor::{marking, task_list};
+use crate::problem::Problem;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Report an incident", "Signaler un incident";
+    intro: "A title, a date and a location are required. You can add attributions and sources afterwards.", "Le titre, la date et le lieu sont obligatoires. Vous pourrez ensuite ajouter les attributions et les sources.";
+} }
+
+pub(super) fn show_new(visit: &Visit) -> Result<PageContent, Problem> {
+    let words = Words::of(visit.language);
+    let mut inputs = form::facts(visit.language, None);
+    inputs.push(marking::tier_input(visit.language, Tier::Restricted));
+    let form = StepForm::first(visit, words.intro.to_owned(), vec![Group::plain(inputs)]);
+    PageContent::new(words.title, marking::chosen(visit), &form)
+}
+
+pub(super) async fn create(visit: &Visit) -> Result<Done, Problem> {
+    let mut reader = Reader::new(visit.language, visit.typed.clone());
+    let mut marking = Marking::originator_only(Tier::Restricted);
+    marking::read_tier(&mut reader, &mut marking);
+    let incident = form::read_facts(&mut reader, marking);
+    reader.check()?;
+    let document = Document::Incident(incident.ok_or(Problem::NotMade)?);
+    Ok(created::<Incident>(visit, &Record::create(visit.node(), &document, None).await?))
+}
+
+async fn own_incident(visit: &Visit) -> Result<(Record, Incident), Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    let record = Record::get(visit.node(), visit.parsed_id("id")?).await?;
+    let Ok(Document::Incident(incident)) = record.own_document() else { return Err(Problem::Missing) };
+    Ok((record, incident))
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (record, incident) = own_incident(visit).await?;
+    let content = match StepPage::open(visit, &record, &incident).await? {
+        Some(page) => page.show()?,
+        None => task_list::show(visit, &record, &incident, Vec::new(), Vec::new())?,
+    };
+    content.with_undecided(visit, &record.id).await
+}
+
+pub(super) async fn replace(visit: &Visit) -> Result<Done, Problem> {
+    let (record, incident) = own_incident(visit).await?;
+    let page = StepPage::open(visit, &record, &incident).await?.ok_or(Problem::Missing)?;
+    Box::pin(page.save(page.read()?)).await
+}

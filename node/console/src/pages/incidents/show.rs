@@ -1,0 +1,151 @@
+//! One incident: what the reader may see of it, the partners that have it, and the form for sharing it.
+
+use askama::Template;
+use comity_client::answer::{Record, RecordState};
+use comity_core::document::{Attribution, IncidentRead, ReadBody, SourcesBody};
+use comity_core::{RecordKind, Role};
+
+use super::form;
+use crate::case::source_cell;
+use crate::language::{Language, capitalised};
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::editor::{occurrence, sources};
+use crate::pages::proposals::record::{shares, terms};
+use crate::pages::proposals::share;
+use crate::pages::record_actions;
+use crate::parts::{Cell, CompleteForm, Fact, Item, Tone};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    caption: "Incident", "Incident";
+    no_title: "Incident whose details were not released", "Incident dont le contenu n’a pas été communiqué";
+    existence: "{} released only the existence and the marking of this record.", "Seuls l’existence et le marquage de ce document vous ont été communiqués. Émetteur : {}.";
+    edit: "Edit the incident", "Modifier l’incident";
+    attributed: "attributed by {}", "attribution : {}";
+    about: "About this record", "À propos de ce document";
+    number: "Reference", "Référence";
+    originator: "Originator", "Émetteur";
+    marking: "Marking", "Marquage";
+    shared_with: "Shared with", "Partagé avec";
+    share: "Share this incident with partners", "Partager cet incident avec des partenaires";
+    for_nobody: "Its marking does not allow release to any partner.", "Son marquage n’autorise la communication à aucun partenaire.";
+    change_marking: "Change the marking", "Modifier le marquage";
+    draft: "draft", "projet";
+    shared: "shared", "partagé";
+    received: "received", "reçu";
+    withdrawn: "withdrawn", "retiré";
+    recalled: "recalled", "rappelé";
+    unknown: "unknown", "inconnu";
+} }
+
+#[derive(Template)]
+#[template(path = "incidents/show.html")]
+struct One {
+    words: &'static Words,
+    note: String,
+    actions: Vec<Cell>,
+    details: Vec<Fact>,
+    about: Vec<Fact>,
+    /// The address of its task list, if this person may edit and share it.
+    edit: Option<String>,
+    /// `None` if the marking names no partner.
+    offer: Option<CompleteForm>,
+}
+
+pub(super) fn title(language: Language, record: &Record) -> String {
+    Some(language.record_title(record))
+        .filter(|title| !title.is_empty())
+        .unwrap_or_else(|| Words::of(language).no_title.to_owned())
+}
+
+pub(super) fn status(language: Language, record: &Record) -> Cell {
+    let words = Words::of(language);
+    match record.state {
+        RecordState::Draft => Cell::tag(words.draft, Tone::Neutral),
+        RecordState::Shared => Cell::tag(words.shared, Tone::Active),
+        RecordState::Received => Cell::tag(words.received, Tone::Active),
+        RecordState::Withdrawn => Cell::tag(words.withdrawn, Tone::Neutral),
+        RecordState::Recalled => Cell::tag(words.recalled, Tone::Removed),
+        RecordState::Tabled | RecordState::Unknown => Cell::tag(words.unknown, Tone::Neutral),
+    }
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let record = Record::get(visit.node(), visit.parsed_id("id")?).await?;
+    if record.kind != RecordKind::Incident {
+        return Err(Problem::Missing);
+    }
+    let own = record.own_document().ok();
+    let editable = own.as_ref().filter(|_| visit.person.role == Role::Operator && !record.is_withdrawn_or_recalled());
+    let offer = match editable {
+        Some(own) => share::offer(visit, &record, own.marking()).await?,
+        None => None,
+    };
+    let mut details = match record.body() {
+        Some(ReadBody::Incident(incident)) => details(language, &incident),
+        _ => Vec::new(),
+    };
+    if let Some(SourcesBody::Sources(all)) =
+        own.as_ref().map(|own| own.sources_body()).or_else(|| record.sources_body())
+    {
+        details.extend(Fact::several(
+            sources::Words::of(language).title,
+            all.iter().map(|source| source_cell(language, source)),
+        ));
+    }
+    let originator = record.originator.as_str();
+    let about = [
+        Fact::new(words.number, record.id.to_string()),
+        Fact::new(words.originator, language.member(originator)),
+        Fact::new(words.marking, Cell::marking(&record.banner)),
+    ];
+    let about = about
+        .into_iter()
+        .chain(Fact::several(words.shared_with, shares(language, &record)))
+        .chain(terms(language, &record));
+    let is_withheld = details.is_empty() && record.state == RecordState::Received;
+    let page = One {
+        words,
+        note: if is_withheld {
+            capitalised(&fill(words.existence, &[&language.the(originator)]))
+        } else {
+            String::new()
+        },
+        actions: record_actions::links(visit, &record),
+        details,
+        about: about.collect(),
+        edit: editable.map(|_| format!("/incidents/{}/edit", record.id)),
+        offer,
+    };
+    let content = PageContent::new(title(language, &record), HighestMarking::of([record.banner.as_str()]), &page)?;
+    content.caption(words.caption).status(status(language, &record)).with_undecided(visit, &record.id).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    share::ask(visit, format!("/incidents/{}", visit.id("id"))).await
+}
+
+fn details(language: Language, incident: &IncidentRead) -> Vec<Fact> {
+    let (labels, form) = (occurrence::Words::of(language), form::Words::of(language));
+    let attribution = |it: &Attribution| {
+        let note = [
+            Some(fill(Words::of(language).attributed, &[&it.by])),
+            it.date.map(|date| language.dates(date)),
+            it.finding.clone(),
+        ];
+        Cell::from(&it.to).note(note.into_iter().flatten().collect::<Vec<_>>().join(", "))
+    };
+    let facts = [
+        Fact::several(labels.date, [language.dates(incident.date)]),
+        Fact::several(labels.place, [&incident.place]),
+        Fact::several(labels.country, incident.country.map(|country| language.member(country.as_str()))),
+        Fact::several(labels.agent, &incident.agent),
+        Fact::several(form.description, &incident.description),
+        Fact::several(form.to, incident.attributions.iter().map(attribution)),
+    ];
+    facts.into_iter().flatten().collect()
+}

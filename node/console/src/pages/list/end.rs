@@ -1,0 +1,87 @@
+//! Records that a measure of this state has ended, whether or not its entry is still listed.
+
+use askama::Template;
+use comity_client::answer::{Entry, Measure};
+use comity_core::Role;
+use comity_core::list::{Command, EntryId, MeasureId};
+
+use super::entry::{breadcrumbs, entry_of, name};
+use super::measures::imposes;
+use super::to_end::measures_to_end;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "End a measure on {}", "Lever une mesure visant {}";
+    intro: "This records the end of a measure on the agreed list. It does not lift the measure in your national law.", "Vous consignez ici la levée d’une mesure sur la liste commune. Cela ne la lève pas dans votre droit national.";
+    nothing: "Your state has no measure to end on this entry.", "Votre État n’a aucune mesure à lever au titre de cette inscription.";
+    back: "Return to the case", "Revenir au dossier";
+    which: "Which measure has ended?", "Quelle mesure a été levée ?";
+    one_by_one: "Each measure needs its own request.", "Chaque mesure fait l’objet d’une demande distincte.";
+    choose: "Select the measure that has ended.", "Sélectionnez la mesure qui a été levée.";
+    from: "from {}", "à compter du {}";
+    ended: "On what date did it end, or will it end?", "À quelle date prend-elle fin ?";
+    ended_hint: "For example, 3 February 2026.", "Par exemple, 3 février 2026.";
+    sentence: "once a second person in your ministry has approved it, the end date is published and cannot be changed.", "après approbation par une seconde personne de votre ministère, la date de levée est publiée et ne peut plus être modifiée.";
+    send: "Request approval", "Demander l’approbation";
+} }
+
+#[derive(Template)]
+#[template(path = "list/end.html")]
+struct End {
+    words: &'static Words,
+    /// Empty while the entry is listed.
+    warning: String,
+    /// `None` if there is nothing to end.
+    ask: Option<CompleteForm>,
+    entry: EntryId,
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    let entry = entry_of(visit).await?;
+    let warning = measures_to_end(visit, &entry).map(|link| link.note).unwrap_or_default();
+    let page = End { words, warning, ask: form(visit, &entry), entry: entry.id.clone() };
+    let page = PageContent::new(fill(words.title, &[&name(&entry)]), HighestMarking::default(), &page)?;
+    page.breadcrumbs(breadcrumbs(language, &entry)).with_undecided(visit, &entry.id).await
+}
+
+fn form(visit: &Visit, entry: &Entry) -> Option<CompleteForm> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let own: Vec<&Measure> = entry.measures_of(visit.person.member).collect();
+    let is_only = own.len() == 1;
+    let choices = own.iter().map(|measure| {
+        let from = fill(words.from, &[&language.date(measure.from)]);
+        let note = [Some(measure.legal_act.as_str()), measure.reference.as_deref(), Some(from.as_str())];
+        let note = note.into_iter().flatten().collect::<Vec<_>>().join(", ");
+        let choice = Choice::new(measure.id.to_string(), imposes(language, measure)).note(note);
+        if is_only { choice.chosen() } else { choice }
+    });
+    let items = vec![
+        visit
+            .choices("measure", words.which, choices.collect())
+            .hint(if is_only { "" } else { words.one_by_one })
+            .into(),
+        visit.field("ended", words.ended).hint(words.ended_hint).into(),
+    ];
+    (!own.is_empty())
+        .then(|| CompleteForm::new(visit.form(), items, Confirm::new(language, words.sentence, words.send)))
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let id: EntryId = visit.parsed_id("id")?;
+    let measure: MeasureId = visit.typed("measure").parse().map_err(|_| Problem::field("measure", words.choose))?;
+    let ended = language.read_date(visit.typed("ended")).map_err(|why| Problem::field("ended", why))?;
+    let approval = Measure::end(visit.node(), &id, &measure, ended).await?;
+    let is_asked = |command: &Command| matches!(command, Command::EndMeasure(end) if end.entry == id && end.measure == measure && end.ended == ended);
+    signatures::deferred(visit, format!("/list/{id}"), approval, is_asked).await
+}

@@ -1,0 +1,108 @@
+//! News: what partners have sent and what the states have decided in the last 30 days.
+
+mod sentence;
+
+use askama::Template;
+use comity_client::answer::{News, NewsLine, Titles};
+use comity_core::code::{Code as _, RawCode};
+use comity_core::news::NewsKind;
+use comity_core::rpc::Rpc;
+use comity_core::{RecordKind, Role};
+
+use super::subject::{Subject, nothing_waits};
+use crate::marking::HighestMarking;
+use crate::page::{Page, PageContent};
+use crate::parts::{Cell, Listing, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
+
+const PAGES: &[Page] = &[Page {
+    path: "/news",
+    call: Rpc::named("CaseService/GetNews"),
+    in_navigation: Some(|language| Words::of(language).title),
+    show: |visit| Box::pin(show(visit)),
+    send: None,
+}];
+
+texts! { pub(super) struct Words {
+    title: "News", "Actualités";
+    caption: "News from the last 30 days", "Actualités des 30 derniers jours";
+    what: "Event", "Événement";
+    when: "Date", "Date";
+    tabled: "tabled on {}", "dépôt le {}";
+    nothing: "There has been no news in the last 30 days.", "Aucune actualité au cours des 30 derniers jours.";
+    all: "View all news", "Voir toutes les actualités";
+    incomplete: "There is more news than can be shown. Older items are left out, and some totals may be too low.", "Les actualités sont trop nombreuses pour être toutes affichées. Les plus anciennes sont omises et certains totaux peuvent être sous-estimés.";
+    old_node: "Your ministry’s node does not provide news. Ask your administrator to upgrade it.", "Le nœud de votre ministère ne fournit pas d’actualités. Demandez à votre administrateur de le mettre à niveau.";
+} }
+
+/// How many lines the start page shows.
+const LATEST_MAX: u16 = 8;
+const LINES_MAX: u16 = 1_000;
+
+/// News in words.
+pub(super) struct Headlines {
+    pub(super) words: &'static Words,
+    /// Each with its date.
+    pub(super) lines: Vec<(Cell, String)>,
+    pub(super) is_incomplete: bool,
+    pub(super) marking: HighestMarking,
+}
+
+impl Headlines {
+    /// `None` for a role that has no news, and on a released node.
+    pub(super) async fn latest(visit: &Visit) -> Result<Option<Self>, Problem> {
+        if !matches!(visit.person.role, Role::Operator | Role::Approver) {
+            return Ok(None);
+        }
+        match News::get(visit.node(), None, None, LATEST_MAX).await? {
+            Some(news) => Ok(Some(Self::of(visit, news).await?)),
+            None => Ok(None),
+        }
+    }
+
+    async fn of(visit: &Visit, news: News) -> Result<Self, Problem> {
+        let (language, words) = (visit.language, Words::of(visit.language));
+        let named = news.lines.iter().filter(|line| line.count == 1 && line.subject.is_empty());
+        let has_title = |kind| matches!(kind, RecordKind::Proposal | RecordKind::Incident | RecordKind::Evidence);
+        let ids: Vec<_> = named.filter_map(|line| line.record).filter(|id| has_title(id.kind())).collect();
+        let titles = Titles::get(visit.node(), ids).await?;
+        let line = |line: &NewsLine| {
+            let time = language.time(line.time);
+            let when = if line.ballot.is_some() { fill(words.tabled, &[&time]) } else { time };
+            (sentence::link(language, line, &titles), when)
+        };
+        Ok(Self {
+            words,
+            lines: news.lines.iter().map(line).collect(),
+            is_incomplete: news.is_incomplete,
+            marking: HighestMarking::of(titles.banners()),
+        })
+    }
+}
+
+#[derive(Template)]
+#[template(path = "news.html")]
+struct List {
+    notice: &'static str,
+    listing: Listing,
+}
+
+/// With `kind` and `state`: the events that one line stands for.
+async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let kind = NewsKind::from_raw(&RawCode::new(visit.asked("kind")));
+    let news = News::get(visit.node(), kind, visit.asked("state").parse().ok(), LINES_MAX).await?;
+    let notice = match &news {
+        None => words.old_node,
+        Some(news) if news.is_incomplete || news.lines.len() >= usize::from(LINES_MAX) => words.incomplete,
+        Some(_) => "",
+    };
+    let headlines = Headlines::of(visit, news.unwrap_or_default()).await?;
+    let rows = headlines.lines.into_iter().map(|(what, when)| vec![what, Cell::from(when)]);
+    let listing = visit.listing(Table::new(language, words.caption, &[words.what, words.when], rows.collect()));
+    PageContent::new(words.title, headlines.marking, &List { notice, listing })
+}

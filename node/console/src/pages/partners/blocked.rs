@@ -1,0 +1,58 @@
+//! The approved replies and requests that the policy keeps from one partner.
+
+use comity_client::answer::{AccessLevel, BlockedAnswer, SimulatedChange};
+use comity_core::{MemberId, Tier};
+
+use super::describe::record;
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::parts::{Cell, Listing, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    caption: "Blocked messages", "Messages bloqués";
+    message: "Message", "Message";
+    marking: "Marking", "Marquage";
+    advice: "To deliver the messages that are blocked, select “Replies and requests” and a tier of at least “{}”. That tier applies to everything that you select.", "Pour que les messages bloqués soient transmis, cochez « Réponses et demandes » et choisissez au moins le niveau « {} ». Ce niveau s’applique à tout ce que vous cochez.";
+    remaining: "Approved messages that would remain blocked: {}.", "Messages approuvés qui resteraient bloqués : {}.";
+} }
+
+pub(super) struct Blocked(Vec<BlockedAnswer>);
+
+impl Blocked {
+    pub(super) async fn to(visit: &Visit, party: MemberId) -> Result<Self, Problem> {
+        let mut all = BlockedAnswer::all(visit.node()).await?;
+        all.retain(|answer| answer.party == party);
+        Ok(Self(all))
+    }
+
+    pub(super) fn marking(&self) -> HighestMarking {
+        HighestMarking::of(self.0.iter().map(|answer| answer.banner.as_str()))
+    }
+
+    /// `None` if nothing is blocked.
+    pub(super) fn listing(&self, visit: &Visit) -> Option<Listing> {
+        let (language, words) = (visit.language, Words::of(visit.language));
+        let rows = self.0.iter().map(|answer| vec![record(language, answer.record), Cell::marking(&answer.banner)]);
+        let table = Table::new(language, words.caption, &[words.message, words.marking], rows.collect());
+        (!self.0.is_empty()).then(|| visit.named_listing("blocked", table))
+    }
+
+    /// What to choose in the form. Empty if nothing is blocked.
+    pub(super) fn advice(&self, language: Language) -> String {
+        let advice = |tier: Tier| fill(Words::of(language).advice, &[&language.term("tier", tier.as_str())]);
+        self.marking().tier().map(advice).unwrap_or_default()
+    }
+
+    /// How many would still be blocked after these changes, and what to choose. Empty if none would.
+    pub(super) fn remaining(mut self, language: Language, changes: &[SimulatedChange]) -> String {
+        self.0
+            .retain(|answer| !changes.iter().any(|it| it.record == answer.record && it.after != AccessLevel::Nothing));
+        if self.0.is_empty() {
+            return String::new();
+        }
+        format!("{} {}", fill(Words::of(language).remaining, &[&self.0.len().to_string()]), self.advice(language))
+    }
+}

@@ -1,0 +1,39 @@
+//! The form for deleting a group.
+
+use comity_client::answer::PartyGroups;
+use comity_core::party_group::GroupName;
+
+use super::group;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::partners::policy::ensure_officer;
+use crate::parts::{CompleteForm, Confirm, FormPage};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Delete the group {}", "Supprimer le groupe {}";
+    sentence: "the group is deleted immediately. Its members keep their policies and everything that has been shared with them. To remove their access, change the group’s policy first.", "le groupe est supprimé immédiatement. Ses membres conservent leur politique et tout ce qui a été partagé avec eux. Pour leur retirer l’accès, modifiez d’abord la politique du groupe.";
+    send: "Delete the group", "Supprimer le groupe";
+    deleted: "The group {} has been deleted. Its members keep their policies.", "Le groupe {} a été supprimé. Ses membres conservent leur politique.";
+} }
+
+pub(in crate::pages::partners) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    ensure_officer(visit)?;
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let name = group::of(visit).await?.name;
+    if name.is_all() {
+        return Err(Problem::Missing);
+    }
+    let ask = CompleteForm::new(visit.form(), Vec::new(), Confirm::new(language, words.sentence, words.send).warning());
+    let page = FormPage { intro: String::new(), ask };
+    let page = PageContent::new(fill(words.title, &[&name.to_string()]), HighestMarking::default(), &page)?;
+    Ok(page.breadcrumbs(group::breadcrumbs(language, Some(&name))))
+}
+
+pub(in crate::pages::partners) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let name: GroupName = visit.parsed_id("group")?;
+    PartyGroups::delete(visit.node(), &name).await?;
+    Ok(Done::new("/groups", fill(Words::of(visit.language).deleted, &[&name.to_string()])))
+}

@@ -1,0 +1,66 @@
+//! Whether a question, opinion or reply of this ministry has left it, and what to do if it has not.
+
+use comity_client::answer::{Record, Share, ShareRequest};
+use comity_core::{MemberId, Role};
+
+use crate::language::capitalised;
+use crate::pages::asked::Asked;
+use crate::parts::{Cell, Tone};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    pending: "Awaiting approval", "En attente d’approbation";
+    request: "View the request", "Voir la demande";
+    not_sent: "Not sent", "Non envoyé";
+    not_approved: "It was not approved. If it is still needed, submit it again.", "Ce message n’a pas été approuvé. S’il est toujours utile, soumettez-le de nouveau.";
+    shared: "Shared", "Partagé";
+    with: "with {}", "avec {}";
+    blocked: "Blocked", "Bloqué";
+    held_back: "Held back", "Différé";
+    unseen: "{} cannot see it, although it was approved. {}", "Bien qu’il ait été approuvé, ce message n’est pas accessible pour {}. {}";
+    withdraw: "Withdraw this message", "Retirer ce message";
+} }
+
+/// The tags and links for an own message that is meant for a partner.
+pub(super) async fn status(visit: &Visit, message: &Record) -> Result<Vec<Cell>, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let mut cells = Vec::new();
+    if message.all_shares.is_empty() {
+        if let Some(request) = Asked::pending(visit, Some(message.id.to_string())).await?.address() {
+            return Ok(vec![Cell::tag(words.pending, Tone::Waiting), Cell::link(words.request, request)]);
+        }
+        cells.push(Cell::tag(words.not_sent, Tone::Neutral).note(words.not_approved));
+    }
+    if !message.shared_with.is_empty() {
+        let with = fill(words.with, &[&language.the_states(message.shared_with.iter().map(MemberId::as_str))]);
+        cells.push(Cell::tag(words.shared, Tone::Active).note(with));
+    }
+    cells.extend(blocked(visit, message).await);
+    if message.shared_with.is_empty() && visit.person.role == Role::Operator {
+        cells.push(Cell::link(words.withdraw, format!("/records/{}/withdraw", message.id)));
+    }
+    Ok(cells)
+}
+
+/// One tag for each partner that sees nothing of it.
+async fn blocked(visit: &Visit, message: &Record) -> Vec<Cell> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let unseen: Vec<&Share> = message.all_shares.iter().filter(|share| share.sees_nothing).collect();
+    let mut reached = Vec::new();
+    // Only operators may ask for the reason. The status is shown without it, too.
+    if !unseen.is_empty() && visit.person.role == Role::Operator {
+        let request = ShareRequest::one(message.id, None, unseen.iter().map(|share| share.party).collect());
+        reached = request.preview(visit.node()).await.unwrap_or_default();
+    }
+    let cell = |share: &Share| {
+        let obstacle = reached.iter().find(|it| it.party == share.party).and_then(|it| it.obstacle.as_ref());
+        let why = obstacle.map(|obstacle| language.obstacle(obstacle)).unwrap_or_default();
+        let note = capitalised(fill(words.unseen, &[&language.the(share.party.as_str()), &why]).trim_end());
+        let (text, tone) =
+            if share.is_held_back { (words.held_back, Tone::Waiting) } else { (words.blocked, Tone::Alarm) };
+        Cell::tag(text, tone).note(note)
+    };
+    unseen.into_iter().map(cell).collect()
+}

@@ -1,0 +1,143 @@
+//! The pages with what identifies a subject, and with the less usual details that official lists bring.
+
+use comity_core::proposal::Proposal;
+use comity_core::subject::{Craft, Programme, SubjectKind};
+
+use crate::case::{self, source_record};
+use crate::pages::editor::input::{Group, Input};
+use crate::pages::editor::lines::write;
+use crate::pages::editor::reader::Reader;
+use crate::pages::editor::step::{Context, State};
+use crate::parts::Choice;
+use crate::texts::{fill, texts};
+
+texts! { struct Words {
+    per_line: "One per line.", "Un élément par ligne.";
+    born_hint: "One per line, as precisely as it is known. For example, 7 February 1961, about 1961, or between 1960 and 1962.", "Une date par ligne, aussi précise que possible. Par exemple : 7 février 1961, vers 1961, entre 1960 et 1962.";
+    nationalities_hint: "One per line. For example, Syrian or Syria.", "Une nationalité par ligne. Par exemple : syrienne ou Syrie.";
+    identifiers_hint: "One per line: type, number and issuing country. For example, Passport: 000478882, Syria.", "Un document par ligne : type, numéro et pays de délivrance. Par exemple : Passeport : 000478882, Syrie.";
+    addresses_hint: "One per line: street, city, country.", "Une adresse par ligne : rue, ville, pays.";
+    contacts_hint: "One per line, starting with Telephone, E-mail or Website. For example, Website: example.org.", "Un élément par ligne, précédé de Téléphone, Courriel ou Site web. Par exemple : Site web : example.org.";
+    links_hint: "One per line, starting with Linked to, Owned by or Acts for. For example, Acts for: Meridan Center.", "Un lien par ligne, précédé de Lié à, Appartient à ou Agit pour. Par exemple : Agit pour : Meridan Center.";
+    note: "Remark {}", "Remarque {}";
+    new_note: "Add a remark", "Ajouter une remarque";
+    note_text: "Text", "Texte";
+    leave_out: "Remove these references from the proposal", "Retirer ces références de la proposition";
+} }
+
+const LEAVE_OUT: &str = "leave_out";
+
+pub(super) fn identifiers_state(proposal: &Proposal) -> State {
+    let it = &proposal.subject;
+    let counts = [
+        it.birth_dates.len(),
+        it.birth_places.len(),
+        it.nationalities.len(),
+        it.positions.len(),
+        it.identifiers.len(),
+        it.addresses.len(),
+    ];
+    State::optional(counts == [0; 6] && it.gender.is_none() && it.craft.is_none())
+}
+
+pub(super) fn identifiers(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, subject) = (context.visit.language, &proposal.subject);
+    let (words, labels) = (Words::of(language), case::Words::of(language));
+    let lines = |name: &str, label: &str, hint, text: String| {
+        Input::text(&format!("subject.{name}"), label, 2, text).hint(hint)
+    };
+    let is_person = subject.kind == SubjectKind::Person;
+    let born = if is_person { labels.born } else { labels.founded };
+    let mut inputs = vec![lines("birth_dates", born, words.born_hint, write(language, &subject.birth_dates))];
+    let personal = [
+        lines("birth_places", labels.birth_place, words.per_line, write(language, &subject.birth_places)),
+        Input::line("subject.gender", labels.gender, subject.gender.as_deref().unwrap_or_default()),
+        lines("positions", labels.position, words.per_line, write(language, &subject.positions)),
+    ];
+    // A field that has a value is always there, because reading the page would otherwise clear it.
+    inputs.extend(personal.into_iter().filter(|input| is_person || !input.in_words().is_empty()));
+    inputs.extend([
+        lines("nationalities", labels.nationality, words.nationalities_hint, write(language, &subject.nationalities)),
+        lines("identifiers", labels.identifiers, words.identifiers_hint, write(language, &subject.identifiers)),
+        lines("addresses", labels.address, words.addresses_hint, write(language, &subject.addresses)),
+    ]);
+    if subject.craft.is_some() || matches!(subject.kind, SubjectKind::Vessel | SubjectKind::Aircraft) {
+        for (name, value) in craft_fields(&mut subject.craft.clone().unwrap_or_default()) {
+            let label = language.term("craft", name.trim_start_matches("craft_"));
+            inputs.push(Input::line(&format!("subject.craft.{name}"), &label, value.take().unwrap_or_default()));
+        }
+    }
+    vec![Group::plain(inputs)]
+}
+
+pub(super) fn read_identifiers(reader: &mut Reader, proposal: &mut Proposal) {
+    let subject = &mut proposal.subject;
+    reader.lines("subject.birth_dates", &mut subject.birth_dates);
+    reader.lines("subject.birth_places", &mut subject.birth_places);
+    subject.gender = reader.optional("subject.gender");
+    reader.lines("subject.positions", &mut subject.positions);
+    reader.lines("subject.nationalities", &mut subject.nationalities);
+    reader.lines("subject.identifiers", &mut subject.identifiers);
+    reader.lines("subject.addresses", &mut subject.addresses);
+    let mut craft = Craft::default();
+    for (name, value) in craft_fields(&mut craft) {
+        *value = reader.optional(&format!("subject.craft.{name}"));
+    }
+    subject.craft = Some(craft).filter(|craft| *craft != Craft::default());
+}
+
+pub(super) fn further_state(proposal: &Proposal) -> State {
+    let it = &proposal.subject;
+    State::optional(
+        [it.contacts.len(), it.links.len(), it.notes.len(), it.programmes.len(), it.source_records.len()] == [0; 5],
+    )
+}
+
+pub(super) fn further(context: &Context<'_>, proposal: &Proposal) -> Vec<Group> {
+    let (language, subject) = (context.visit.language, &proposal.subject);
+    let (words, labels) = (Words::of(language), case::Words::of(language));
+    let mut inputs = vec![
+        Input::text("subject.contacts", labels.contact, 2, write(language, &subject.contacts))
+            .hint(words.contacts_hint),
+        Input::text("subject.links", labels.link, 2, write(language, &subject.links)).hint(words.links_hint),
+    ];
+    let programmes = subject.programmes.iter().map(|it| (programme(it), labels.programme, programme(it)));
+    let records =
+        subject.source_records.iter().map(|it| (it.to_string(), labels.other_lists, source_record(language, it)));
+    let choice =
+        |(value, label, text): (String, &str, String)| Choice::new(value, fill(labels.labelled, &[label, &text]));
+    let choices: Vec<Choice> = programmes.chain(records).map(choice).collect();
+    if !choices.is_empty() {
+        inputs.push(Input::many(LEAVE_OUT, words.leave_out, choices, []));
+    }
+    let notes = context.items("subject.notes", [words.note, words.new_note], &subject.notes, |at, note| {
+        vec![Input::text(at, words.note_text, 3, note.cloned().unwrap_or_default())]
+    });
+    [Group::plain(inputs)].into_iter().chain(notes).collect()
+}
+
+pub(super) fn read_further(reader: &mut Reader, proposal: &mut Proposal) {
+    let subject = &mut proposal.subject;
+    reader.lines("subject.contacts", &mut subject.contacts);
+    reader.lines("subject.links", &mut subject.links);
+    subject.notes = reader.items("subject.notes", |reader, at| reader.optional(at));
+    let stays = |value: &str| reader.typed.all(LEAVE_OUT).all(|chosen| chosen != value);
+    subject.programmes.retain(|it| stays(&programme(it)));
+    subject.source_records.retain(|it| stays(&it.to_string()));
+}
+
+fn programme(programme: &Programme) -> String {
+    format!("{} {}", programme.authority, programme.code)
+}
+
+fn craft_fields(craft: &mut Craft) -> [(&'static str, &mut Option<String>); 6] {
+    let Craft { call_sign, craft_type, tonnage, gross_tonnage, flag, owner } = craft;
+    [
+        ("call_sign", call_sign),
+        ("craft_type", craft_type),
+        ("tonnage", tonnage),
+        ("gross_tonnage", gross_tonnage),
+        ("flag", flag),
+        ("owner", owner),
+    ]
+}

@@ -1,0 +1,88 @@
+//! The list of proposals: this ministry's, and those of partners.
+
+use askama::Template;
+use comity_client::answer::{ProposalStatus, Record, RecordFilter};
+use comity_core::{RecordKind, Role};
+
+use super::record::names;
+use super::status::status_cell;
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::parts::{Cell, Listing, Search, Table};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Proposals", "Propositions";
+    new: "Write a new proposal", "Rédiger une nouvelle proposition";
+    gaps: "Review gaps in the agreed list", "Examiner les lacunes de la liste commune";
+    official: "Start from an official list", "Partir d’une liste officielle";
+    several: "Table several proposals", "Déposer plusieurs propositions";
+    search: "Search all proposals", "Rechercher dans toutes les propositions";
+    search_hint: "Enter all or part of the title.", "Saisissez tout ou partie du titre.";
+    more: "Only {} proposals are shown. Search by title to find the others.", "Seules {} propositions sont affichées. Recherchez les autres par leur titre.";
+    all: "Your ministry’s proposals and those shared by partners", "Propositions de votre ministère et propositions partagées par des partenaires";
+    what: "Proposal", "Proposition";
+    status: "Status", "Statut";
+    marking: "Marking", "Marquage";
+    shared: "Shared with", "Partagée avec";
+    nobody: "No one", "Personne";
+    ours: "Your ministry", "Votre ministère";
+    changed: "Last updated", "Dernière mise à jour";
+} }
+
+/// How many proposals are read: those of two full sets.
+const PROPOSALS_MAX: usize = 2_000;
+
+pub(super) fn title(language: Language) -> &'static str {
+    Words::of(language).title
+}
+
+#[derive(Template)]
+#[template(path = "proposals/list.html")]
+struct List {
+    new: Option<&'static str>,
+    others: Vec<Cell>,
+    more: String,
+    /// Only if the list does not have all proposals.
+    search: Option<Search>,
+    listing: Listing,
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let title = visit.asked(Search::NAME).to_owned();
+    let filter = RecordFilter { title, ..RecordFilter::of_kind(RecordKind::Proposal) };
+    let (records, has_more) = Record::list(visit.node(), &filter, PROPOSALS_MAX).await?;
+    let statuses = ProposalStatus::of_all(visit.node(), &records).await?;
+    let rows = records.iter().zip(&statuses).map(|(record, status)| {
+        let title = Some(language.record_title(record)).filter(|title| !title.is_empty());
+        let shared = match names(language, &record.shared_with) {
+            _ if record.originator != visit.person.member => words.ours.to_owned(),
+            names if names.is_empty() => words.nobody.to_owned(),
+            names => names,
+        };
+        vec![
+            Cell::link(title.unwrap_or_else(|| record.id.to_string()), format!("/proposals/{}", record.id)),
+            status_cell(language, record, status),
+            Cell::marking(&record.banner),
+            shared.into(),
+            language.time(record.update_time).into(),
+        ]
+    });
+    let columns = [words.what, words.status, words.marking, words.shared, words.changed];
+    let is_operator = visit.person.role == Role::Operator;
+    let others = [(words.gaps, "/proposals/gaps"), (words.official, "/proposals/official")];
+    let others = others.into_iter().chain(is_operator.then_some((words.several, "/sets/table")));
+    let page = List {
+        new: is_operator.then_some(words.new),
+        // Recipients have no list.
+        others: others.filter(|_| visit.node().row().voting).map(|(text, to)| Cell::link(text, to)).collect(),
+        more: if has_more { fill(words.more, &[&records.len().to_string()]) } else { String::new() },
+        search: (has_more || !filter.title.is_empty()).then(|| visit.search(words.search, words.search_hint)),
+        listing: visit.listing(Table::new(language, words.all, &columns, rows.collect())),
+    };
+    PageContent::new(words.title, HighestMarking::of(records.iter().map(|record| record.banner.as_str())), &page)
+}

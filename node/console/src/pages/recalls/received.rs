@@ -1,0 +1,162 @@
+//! A record that a partner recalled. The node has deleted its copy, and people must destroy others, such as printed ones.
+
+use comity_client::answer::{RecallAnswer, ReceivedRecall};
+use comity_core::{RecordId, Role};
+use jiff::{SignedDuration, Timestamp};
+
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::record_page::{self, RecordPage};
+use crate::pages::subject::Task;
+use crate::parts::{Cell, CompleteForm, Confirm, Fact, Tone};
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+/// How long the start page shows a recall.
+const SHOWN_FOR: SignedDuration = SignedDuration::from_hours(14 * 24);
+/// How many recalls the start page searches.
+const RECENT_MAX: usize = 1000;
+/// More recalls by one partner are one task.
+const TASKS_MAX: usize = 3;
+
+texts! { struct Words {
+    task: "Destroy your printouts and copies of a record recalled by {}", "Détruire vos impressions et copies d’un document rappelé par {}";
+    task_many: "Destroy your printouts and copies of {} records recalled by {}", "Détruire vos impressions et copies de {} documents rappelés par {}";
+    title: "Record recalled by {}", "Document rappelé par {}";
+    deleted_lead: "Your ministry’s node has deleted its copy. Destroy any printouts, saved files or notes that you have made of it.", "Le nœud de votre ministère a supprimé sa copie. Détruisez les impressions, fichiers et notes que vous en auriez tirés.";
+    retained_lead: "Your ministry had decided to retain its copy, and has replied to that effect. The copy stays on the node, but nobody can open it. Stop retaining it as soon as you are free to do so.", "Votre ministère avait décidé de conserver sa copie et a répondu en ce sens. La copie demeure sur le nœud, mais personne ne peut l’ouvrir. Mettez fin à sa conservation dès que possible.";
+    cannot_comply_lead: "Your ministry has replied that it cannot fully comply. Destroy any printouts, saved files or notes that are still under your control.", "Votre ministère a répondu qu’il ne peut pas exécuter entièrement ce rappel. Détruisez les impressions, fichiers et notes qui restent sous votre contrôle.";
+    since: "Recall received", "Rappel reçu le";
+    answer: "Your ministry’s reply", "Réponse de votre ministère";
+    delivered: "Reply delivered", "Réponse remise le";
+    undelivered: "Not yet", "Pas encore remise";
+    deleted: "No reply yet", "Pas encore de réponse";
+    deleted_note: "The node replies once the deleted copy has been erased from its files.", "Le nœud répondra une fois la copie supprimée effacée de ses fichiers.";
+    destroyed: "Copy destroyed", "Copie détruite";
+    retained: "Copy retained", "Copie conservée";
+    cannot_comply: "Cannot comply", "Exécution impossible";
+    stop: "Stop retaining the copy", "Cesser de conserver la copie";
+    only_if: "You need not reply. Use this form only if a copy is beyond your control, for example because it has been filed with a court.", "Vous n’avez pas à répondre. N’utilisez ce formulaire que si une copie échappe à votre contrôle, par exemple parce qu’elle a été versée à une procédure.";
+    why: "What is beyond your control, and why?", "Qu’est-ce qui échappe à votre contrôle, et pourquoi ?";
+    write: "Enter what is beyond your control, and why.", "Indiquez ce qui échappe à votre contrôle, et pourquoi.";
+    sentence: "once a second person in your ministry has approved it, this is sent {} as your reply. It cannot be undone.", "après l’approbation d’une seconde personne de votre ministère, cette réponse est transmise {}. Elle est irrévocable.";
+} }
+
+pub(super) async fn waiting(visit: &Visit) -> Result<Vec<Task>, Problem> {
+    if visit.person.role != Role::Operator {
+        return Ok(Vec::new());
+    }
+    let (words, now) = (Words::of(visit.language), Timestamp::now());
+    let mut recalls = ReceivedRecall::list(visit.node(), RECENT_MAX).await?;
+    recalls
+        .retain(|it| is_automatic(it.answer) && it.receive_time.is_some_and(|at| now.duration_since(at) <= SHOWN_FOR));
+    recalls.sort_by_key(|recall| recall.originator);
+    let task = |text, to, note| Task { text, to, note, due: None, banner: String::new() };
+    let mut tasks = Vec::new();
+    for of_partner in recalls.chunk_by(|one, other| one.originator == other.originator) {
+        let Some(partner) = of_partner.first().map(|it| visit.language.the(it.originator.as_str())) else { continue };
+        if of_partner.len() > TASKS_MAX {
+            let text = fill(words.task_many, &[&of_partner.len().to_string(), &partner]);
+            tasks.push(task(text, "/recalls#received-listing".to_owned(), String::new()));
+        } else {
+            let one = |it: &ReceivedRecall| {
+                task(fill(words.task, &[&partner]), format!("/recalls/{}", it.id), it.record.to_string())
+            };
+            tasks.extend(of_partner.iter().map(one));
+        }
+    }
+    Ok(tasks)
+}
+
+/// By its own id, or by that of the record.
+pub(in crate::pages) async fn find(visit: &Visit, id: RecordId) -> Result<Option<ReceivedRecall>, Problem> {
+    let recalls = ReceivedRecall::list(visit.node(), usize::MAX).await?;
+    Ok(recalls.into_iter().find(|recall| recall.id == id || recall.record == id))
+}
+
+pub(super) async fn show(visit: &Visit, id: RecordId) -> Result<PageContent, Problem> {
+    let (language, words, common) = (visit.language, Words::of(visit.language), record_page::Words::of(visit.language));
+    let recall = find(visit, id).await?.ok_or(Problem::Missing)?;
+    let (originator, is_operator) = (recall.originator.as_str(), visit.person.role == Role::Operator);
+    let delivered = recall.deliver_time.map_or_else(|| words.undelivered.to_owned(), |at| language.time(Some(at)));
+    let mut page = RecordPage {
+        lead: match recall.answer {
+            RecallAnswer::Deleted | RecallAnswer::Destroyed => words.deleted_lead.to_owned(),
+            RecallAnswer::Retained => words.retained_lead.to_owned(),
+            RecallAnswer::CannotComply => words.cannot_comply_lead.to_owned(),
+            RecallAnswer::Unknown => String::new(),
+        },
+        about: vec![
+            Fact::new(common.record, recall.record.to_string()),
+            Fact::new(words.since, language.time(recall.receive_time)),
+            Fact::new(words.answer, status(language, recall.answer)),
+            Fact::new(words.delivered, delivered),
+        ],
+        ..RecordPage::default()
+    };
+    if is_operator && recall.answer == RecallAnswer::Retained {
+        page.links.push(Cell::link(words.stop, format!("/records/{}/retain", recall.record)));
+    }
+    if is_operator && is_automatic(recall.answer) {
+        let reason = visit.field("because", words.why).rows(4).into();
+        let sentence = fill(words.sentence, &[&language.to_state(originator)]);
+        let confirm = Confirm::new(language, sentence, common.request_approval);
+        page.note = words.only_if.into();
+        page.form = Some(CompleteForm::new(visit.form(), vec![reason], confirm));
+    }
+    let content = PageContent::new(fill(words.title, &[&language.the(originator)]), HighestMarking::default(), &page)?;
+    let about = if recall.answer == RecallAnswer::Retained { recall.record } else { recall.id };
+    Box::pin(content.with_undecided(visit, about)).await
+}
+
+/// Whether people have given no answer of their own.
+fn is_automatic(answer: RecallAnswer) -> bool {
+    match answer {
+        RecallAnswer::Deleted | RecallAnswer::Destroyed => true,
+        RecallAnswer::Retained | RecallAnswer::CannotComply | RecallAnswer::Unknown => false,
+    }
+}
+
+pub(super) fn status(language: Language, answer: RecallAnswer) -> Cell {
+    let words = Words::of(language);
+    match answer {
+        RecallAnswer::Deleted => Cell::tag(words.deleted, Tone::Active).note(words.deleted_note),
+        RecallAnswer::Destroyed => Cell::tag(words.destroyed, Tone::Calm),
+        RecallAnswer::Retained => Cell::tag(words.retained, Tone::Alarm),
+        RecallAnswer::CannotComply => Cell::tag(words.cannot_comply, Tone::Alarm),
+        RecallAnswer::Unknown => Cell::tag(record_page::Words::of(language).unknown, Tone::Neutral),
+    }
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let reason = visit.typed("because").to_owned();
+    if reason.is_empty() {
+        return Err(Problem::field("because", Words::of(visit.language).write));
+    }
+    let recall = find(visit, visit.parsed_id("id")?).await?.ok_or(Problem::Missing)?.id;
+    let approval = ReceivedRecall::cannot_comply(visit.node(), recall, reason).await?;
+    // There is no signed command for this.
+    Box::pin(signatures::deferred(visit, format!("/recalls/{recall}"), approval, |_| false)).await
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_recall_without_an_answer_says_so_and_people_can_answer_it() {
+        let answer = RecallAnswer::from_word("deleted");
+        assert_eq!(status(Language::English, answer).text, "No reply yet");
+        assert!(is_automatic(answer));
+    }
+
+    #[test]
+    fn an_answer_of_a_newer_node_is_not_shown_as_a_known_one() {
+        let answer = RecallAnswer::from_word("archived");
+        assert!(status(Language::French, answer).text.starts_with("Inconnu"));
+        assert!(!is_automatic(answer));
+    }
+}

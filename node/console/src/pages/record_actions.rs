@@ -1,0 +1,79 @@
+//! What can be done with a record of any kind: withdraw or recall an own one; retain a partner's, or request its onward release.
+
+mod recall;
+mod release;
+mod retain;
+mod withdraw;
+
+use comity_client::answer::{Record, RecordState};
+use comity_core::Role;
+use comity_core::rpc::Rpc;
+
+use super::subject::{Subject, nothing_waits};
+use crate::page::Page;
+use crate::parts::Cell;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
+
+const PAGES: &[Page] = &[
+    Page {
+        path: "/records/{id}/withdraw",
+        call: Rpc::named("RecordService/WithdrawRecord"),
+        in_navigation: None,
+        show: |visit| Box::pin(withdraw::show(visit)),
+        send: Some(|visit| Box::pin(withdraw::send(visit))),
+    },
+    Page {
+        path: "/records/{id}/recall",
+        call: Rpc::named("RecallService/StartRecall"),
+        in_navigation: None,
+        show: |visit| Box::pin(recall::show(visit)),
+        send: Some(|visit| Box::pin(recall::send(visit))),
+    },
+    Page {
+        path: "/records/{id}/release",
+        call: Rpc::named("ReleaseService/RequestRelease"),
+        in_navigation: None,
+        show: |visit| Box::pin(release::show(visit)),
+        send: Some(|visit| Box::pin(release::send(visit))),
+    },
+    Page {
+        path: "/records/{id}/retain",
+        call: Rpc::named("RecallService/HoldCopy"),
+        in_navigation: None,
+        show: |visit| Box::pin(retain::show(visit)),
+        send: Some(|visit| Box::pin(retain::send(visit))),
+    },
+];
+
+texts! { struct Words {
+    withdraw: "Withdraw", "Retirer";
+    recall: "Recall from partners", "Rappeler auprès des partenaires";
+    recall_status: "See the status of the recall", "Voir le suivi du rappel";
+    release: "Request onward release", "Demander la transmission à un tiers";
+    retain: "Manage retention of your copy", "Gérer la conservation de votre copie";
+} }
+
+/// The links to what this person can do with the record now.
+pub(super) fn links(visit: &Visit, record: &Record) -> Vec<Cell> {
+    let words = Words::of(visit.language);
+    let actions = match record.state {
+        RecordState::Recalled => return vec![Cell::link(words.recall_status, format!("/recalls/{}", record.id))],
+        _ if visit.person.role != Role::Operator => return Vec::new(),
+        RecordState::Unknown => return Vec::new(),
+        RecordState::Received => [Some((words.release, "release")), Some((words.retain, "retain"))],
+        RecordState::Withdrawn => [None, Some((words.recall, "recall"))],
+        // An open ballot is withdrawn on its own page, and an adopted one not at all.
+        RecordState::Draft | RecordState::Shared | RecordState::Tabled => [
+            record.ballot.is_none().then_some((words.withdraw, "withdraw")),
+            (record.state != RecordState::Draft || !record.all_shares.is_empty()).then_some((words.recall, "recall")),
+        ],
+    };
+    actions
+        .into_iter()
+        .flatten()
+        .map(|(text, page)| Cell::link(text, format!("/records/{}/{page}", record.id)))
+        .collect()
+}

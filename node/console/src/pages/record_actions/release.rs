@@ -1,0 +1,117 @@
+//! The request that a partner release its record to a third party.
+
+use comity_client::answer::{NewReleaseRequest, OnwardRelease, Record};
+use comity_core::document::IntendedUse;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+
+use crate::language::{Language, capitalised};
+use crate::page::{Done, PageContent};
+use crate::pages::record_page::{self, RecordPage, for_operator};
+use crate::parts::{Choice, CompleteForm, Confirm, Item};
+use crate::problem::{Problem, invalid_field};
+use crate::texts::{fill, texts};
+use crate::time_zone;
+use crate::visit::Visit;
+use crate::{roster, signatures};
+
+texts! { struct Words {
+    title: "Request onward release", "Demander la transmission à un tiers";
+    lead: "You cannot forward this record yourself. The decision rests with {}, whose node sends the record to the third party if the request is granted.", "Vous ne pouvez pas transmettre ce document vous-même. La décision appartient {}, dont le nœud envoie le document au tiers en cas d’accord.";
+    nobody: "The coalition has no other active member to which it could be released.", "La coalition ne compte aucun autre membre actif auquel le transmettre.";
+    to: "Recipient", "Destinataire";
+    select: "Select a recipient", "Sélectionnez un destinataire";
+    no_to: "Select who should receive the record.", "Sélectionnez le destinataire du document.";
+    purpose: "Purpose", "Finalité";
+    purpose_hint: "The originator reads this. If the request is granted, so does the recipient.", "L’émetteur du document en prend connaissance, de même que le destinataire en cas d’accord.";
+    no_purpose: "Enter why the recipient needs the record.", "Indiquez pourquoi le destinataire a besoin du document.";
+    used: "Intended use", "Usage prévu";
+    never: "The record’s marking prohibits its use in court.", "Le marquage du document interdit son utilisation en justice.";
+    no_use: "Select the intended use.", "Sélectionnez l’usage prévu.";
+    until: "Last day of access (optional)", "Dernier jour d’accès (facultatif)";
+    until_hint: "For example, 31 March 2030. Leave it blank if access should not expire.", "Par exemple : 31 mars 2030. Laissez ce champ vide si l’accès ne doit pas expirer.";
+    past: "Enter today’s date or a later one.", "Saisissez la date du jour ou une date ultérieure.";
+    sentence: "the request is sent {} once a second person in your ministry has approved it.", "la demande est transmise {} après l’approbation d’une seconde personne de votre ministère.";
+} }
+
+async fn received(visit: &Visit) -> Result<Record, Problem> {
+    Some(for_operator(visit).await?).filter(|record| record.originator != visit.person.member).ok_or(Problem::Missing)
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let record = received(visit).await?;
+    let mut parties = roster::others(visit).await?;
+    parties.retain(|party| *party != record.originator);
+    if parties.is_empty() {
+        let page = RecordPage { lead: words.nobody.to_owned(), ..RecordPage::default() };
+        return page.below(visit, words.title, &record).await;
+    }
+    let parties = parties.iter().map(|party| Choice::new(party.as_str(), language.member(party.as_str())));
+    let parties = [Choice::new("", words.select)].into_iter().chain(parties).collect();
+    let handling = record.marking().map(|marking| marking.handling);
+    let uses = IntendedUse::ALL.into_iter().filter(|it| handling.is_none_or(|handling| it.is_allowed_by(handling)));
+    let uses: Vec<_> =
+        uses.map(|it| Choice::new(it.as_str(), capitalised(&language.term("use", it.as_str())))).collect();
+    let use_hint = if uses.len() < IntendedUse::ALL.len() { words.never } else { "" };
+    let items = vec![
+        Item::Select(visit.choices("to", words.to, parties)),
+        visit.field("purpose", words.purpose).hint(words.purpose_hint).rows(3).into(),
+        visit.choices("intended_use", words.used, uses).hint(use_hint).into(),
+        visit.field("until", words.until).hint(words.until_hint).into(),
+    ];
+    let originator = record.originator.as_str();
+    let to_originator = language.to_state(originator);
+    let decider = if language == Language::French { to_originator.clone() } else { language.the(originator) };
+    let button = record_page::Words::of(language).request_approval;
+    let confirm = Confirm::new(language, fill(words.sentence, &[&to_originator]), button);
+    let form = Some(CompleteForm::new(visit.form(), items, confirm));
+    RecordPage { lead: fill(words.lead, &[&decider]), form, ..RecordPage::default() }
+        .below(visit, words.title, &record)
+        .await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let words = Words::of(visit.language);
+    let record = received(visit).await?.id;
+    let to = visit.typed("to").parse().map_err(|_| words.no_to);
+    let purpose = Some(visit.typed("purpose")).filter(|text| !text.is_empty()).ok_or(words.no_purpose);
+    let intended_use = visit.typed("intended_use").parse().map_err(|_| words.no_use);
+    let until = end_of(visit.language, visit.typed("until"), Timestamp::now(), time_zone::local());
+    let (Ok(to), Ok(purpose), Ok(intended_use), Ok(until)) = (to, purpose, intended_use, until) else {
+        let errors = [
+            ("to", to.err()),
+            ("purpose", purpose.err()),
+            ("intended_use", intended_use.err()),
+            ("until", until.err()),
+        ];
+        let errors = errors.into_iter().filter_map(|(field, error)| Some(invalid_field(field, error?)));
+        return Err(Problem::Fields(errors.collect()));
+    };
+    let new = NewReleaseRequest { record, to, purpose: purpose.to_owned(), intended_use: Some(intended_use), until };
+    let approval = OnwardRelease::request(visit.node(), new).await?;
+    // There is no signed command for sharing.
+    Box::pin(signatures::deferred(visit, format!("/releases/{}", approval.resource), approval, |_| false)).await
+}
+
+/// The end of a typed last day. `None` if none was typed.
+fn end_of(language: Language, text: &str, now: Timestamp, zone: TimeZone) -> Result<Option<Timestamp>, &'static str> {
+    if text.is_empty() {
+        return Ok(None);
+    }
+    let next_day = language.read_day(text)?.tomorrow().and_then(|day| day.to_zoned_datetime(zone));
+    next_day.ok().map(|day| day.timestamp()).filter(|end| *end > now).map(Some).ok_or(Words::of(language).past)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_last_day_is_included_and_is_not_in_the_past() {
+        let end = |text| end_of(Language::English, text, "2027-03-04T23:00:00Z".parse().unwrap(), TimeZone::UTC);
+        assert_eq!(end("4 March 2027"), Ok(Some("2027-03-05T00:00:00Z".parse().unwrap())));
+        assert_eq!(end(""), Ok(None));
+        assert!(end("3 March 2027").is_err() && end("soon").is_err());
+    }
+}

@@ -1,0 +1,86 @@
+//! The retention of the copy of a partner's record in spite of a recall, and its end.
+
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState, RecallAnswer, ReceivedRecall, Titles};
+use comity_core::action::ActKind;
+use comity_core::{RecordId, Role};
+
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::recalls::received;
+use crate::pages::record_page::{self, RecordPage, address_of, name_of};
+use crate::parts::{CompleteForm, Confirm};
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+/// How many approvals about one record are searched.
+const APPROVALS_MAX: usize = 200;
+
+texts! { struct Words {
+    title: "Retain your copy", "Conserver votre copie";
+    lead: "Your node destroys its copy as soon as the originator withdraws or recalls the record. If you are obliged to keep it, for example under a court order, arrange that beforehand.", "Votre nœud détruit sa copie dès que l’émetteur retire ou rappelle le document. Si vous êtes tenu de la conserver, par exemple sur décision de justice, prenez cette mesure au préalable.";
+    note: "After a withdrawal or a recall, a retained copy stays on the node, but nobody can open it.", "Après un retrait ou un rappel, la copie conservée demeure sur le nœud, mais personne ne peut plus l’ouvrir.";
+    reason: "Reason for retaining it", "Motif de la conservation";
+    reason_hint: "It is sent {} if the record is recalled.", "Il est communiqué {} en cas de rappel.";
+    no_reason: "Enter why you must retain the copy.", "Indiquez pourquoi vous devez conserver la copie.";
+    sentence: "the copy is protected only once a second person in your ministry has approved this.", "la copie n’est protégée qu’après l’approbation d’une seconde personne de votre ministère.";
+    stop_title: "Stop retaining your copy", "Cesser de conserver votre copie";
+    stop_lead: "Your ministry has decided to retain its copy of this record, even if it is withdrawn or recalled.", "Votre ministère a décidé de conserver sa copie de ce document, même en cas de retrait ou de rappel.";
+    stop_sentence: "once a second person in your ministry has approved this, the copy is no longer protected. If the record has been recalled, the copy is then destroyed permanently.", "après l’approbation d’une seconde personne de votre ministère, la copie n’est plus protégée. Si le document a été rappelé, elle est alors détruite définitivement.";
+} }
+
+/// The node does not list retained copies, so this follows from the answer to a recall, or from the last approved decision.
+async fn is_retained(visit: &Visit, record: RecordId, recall: Option<&ReceivedRecall>) -> Result<bool, Problem> {
+    if recall.is_some_and(|recall| recall.answer == RecallAnswer::Retained) {
+        return Ok(true);
+    }
+    let filter = ApprovalFilter { decided: true, about: Some(record.to_string()) };
+    let (approvals, _) = Approval::list(visit.node(), &filter, APPROVALS_MAX).await?;
+    let done = approvals.iter().filter(|approval| approval.state == ApprovalState::Done);
+    let decisions = done.filter_map(|approval| match approval.act.as_ref()?.kind {
+        ActKind::RetainCopy => Some((approval.decide_time, true)),
+        ActKind::StopRetainingCopy => Some((approval.decide_time, false)),
+        _ => None,
+    });
+    // The newest come first, and of equal times the first counts.
+    Ok(decisions.rev().max_by_key(|(at, _)| *at).is_some_and(|(_, is_retained)| is_retained))
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let id: RecordId = visit.parsed_id("id")?;
+    let (titles, recall) = (Titles::get(visit.node(), [id]).await?, received::find(visit, id).await?);
+    let is_held = id.originator() != visit.person.member && (titles.of(id).is_some() || titles.is_unsupported);
+    let confirm = |sentence| Confirm::new(language, sentence, record_page::Words::of(language).request_approval);
+    let (title, lead, form) = if is_retained(visit, id, recall.as_ref()).await? {
+        let form = CompleteForm::new(visit.form(), Vec::new(), confirm(words.stop_sentence));
+        (words.stop_title, words.stop_lead, form.hidden("stop", "yes"))
+    } else if is_held {
+        let hint = fill(words.reason_hint, &[&language.to_state(id.originator().as_str())]);
+        let reason = visit.field("because", words.reason).hint(hint).rows(3);
+        (words.title, words.lead, CompleteForm::new(visit.form(), vec![reason.into()], confirm(words.sentence)))
+    } else {
+        return Err(Problem::Missing);
+    };
+    let page = RecordPage { lead: lead.into(), note: words.note.into(), form: Some(form), ..RecordPage::default() };
+    let name = name_of(language, &titles, id);
+    let above = recall.map(|recall| recall.id).or(is_held.then_some(id)).and_then(address_of);
+    let content = PageContent::new(title, HighestMarking::of(titles.banners()), &page)?.caption(&name);
+    Box::pin(content.breadcrumbs(above.map(|to| (name, to)).into_iter().collect()).with_undecided(visit, id)).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let id = visit.parsed_id("id")?;
+    let approval = match (visit.typed("stop"), visit.typed("because")) {
+        ("yes", _) => ReceivedRecall::stop_retaining_copy(visit.node(), id).await?,
+        // The node takes an empty reason as the end of the retention.
+        (_, "") => return Err(Problem::field("because", Words::of(visit.language).no_reason)),
+        (_, reason) => ReceivedRecall::retain_copy(visit.node(), id, reason.to_owned()).await?,
+    };
+    // There is no signed command for this.
+    Box::pin(signatures::deferred(visit, visit.path.clone(), approval, |_| false)).await
+}

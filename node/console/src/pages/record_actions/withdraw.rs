@@ -1,0 +1,79 @@
+//! The withdrawal of an own record. It needs no second person, because it discloses nothing.
+
+use comity_client::answer::{Record, RecordChange, RecordState};
+use comity_core::{MemberId, RecordKind};
+
+use crate::page::{Done, PageContent};
+use crate::pages::record_page::{RecordPage, for_operator, page_of};
+use crate::parts::{Cell, CompleteForm, Confirm};
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Withdraw this record", "Retirer ce document";
+    unshared: "No partner has access to this record at present. Once withdrawn, it can no longer be edited, shared or tabled.", "Aucun partenaire n’a actuellement accès à ce document. Une fois retiré, il ne pourra plus être modifié, partagé ni déposé.";
+    shared: "This record is shared with {}. If you withdraw it, that access ends, and it can no longer be edited, shared or tabled.", "Ce document est partagé avec {}. Si vous le retirez, cet accès prend fin et il ne pourra plus être modifié, partagé ni déposé.";
+    or_recall: "A withdrawal is not acknowledged. If you need every partner that received any version to destroy it and confirm this, recall it, before or after withdrawing it.", "Un retrait ne donne lieu à aucun accusé de réception. Pour que chaque partenaire en ayant reçu une version la détruise et le confirme, rappelez le document, avant ou après son retrait.";
+    recall: "Recall from partners", "Rappeler auprès des partenaires";
+    recall_status: "See the status of the recall", "Voir le suivi du rappel";
+    withdrawn: "This record has already been withdrawn.", "Ce document a déjà été retiré.";
+    recalled: "This record has been recalled, so there is nothing to withdraw.", "Ce document a été rappelé : il n’y a pas lieu de le retirer.";
+    tabled: "This proposal has been tabled. While its ballot is open, you can withdraw it on the ballot’s page. Once adopted, it cannot be withdrawn: table a delisting instead.", "Cette proposition a été déposée. Tant que le scrutin est ouvert, vous pouvez la retirer depuis la page du scrutin. Une fois adoptée, elle ne peut plus être retirée : déposez alors une radiation.";
+    ballot: "Go to the ballot", "Accéder au scrutin";
+    sentence: "the record is withdrawn immediately, without a second person’s approval. This cannot be undone.", "le document est retiré immédiatement, sans l’approbation d’une seconde personne. Cette décision est irrévocable.";
+    send: "Withdraw the record", "Retirer le document";
+    done: "The record has been withdrawn.", "Le document a été retiré.";
+} }
+
+async fn own(visit: &Visit) -> Result<Record, Problem> {
+    let record = for_operator(visit).await?;
+    let is_decision = matches!(record.kind, RecordKind::Grant | RecordKind::Recall);
+    if record.originator == visit.person.member && !is_decision { Ok(record) } else { Err(Problem::Missing) }
+}
+
+pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let record = own(visit).await?;
+    let recall = Cell::link(words.recall, format!("/records/{}/recall", record.id));
+    let not_possible =
+        |why: &str, link| RecordPage { lead: why.to_owned(), links: vec![link], ..RecordPage::default() };
+    let page = match (record.state, &record.ballot) {
+        (RecordState::Recalled, _) => {
+            not_possible(words.recalled, Cell::link(words.recall_status, format!("/recalls/{}", record.id)))
+        }
+        (RecordState::Withdrawn, _) => not_possible(words.withdrawn, recall),
+        (_, Some(ballot)) => not_possible(words.tabled, Cell::link(words.ballot, format!("/ballots/{ballot}"))),
+        (_, None) => {
+            let confirm = Confirm::new(language, words.sentence, words.send).warning();
+            RecordPage {
+                lead: match record.shared_with.as_slice() {
+                    [] => words.unshared.to_owned(),
+                    parties => fill(words.shared, &[&language.the_states(parties.iter().map(MemberId::as_str))]),
+                },
+                note: words.or_recall.to_owned(),
+                links: vec![recall],
+                form: Some(
+                    CompleteForm::new(visit.form(), Vec::new(), confirm).hidden("etag", record.etag.to_string()),
+                ),
+                ..RecordPage::default()
+            }
+        }
+    };
+    page.below(visit, words.title, &record).await
+}
+
+pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
+    let record = own(visit).await?;
+    let (id, to) = (record.id, page_of(&record));
+    let etag = visit.typed("etag").parse().map_err(|_| Problem::Missing)?;
+    match Record::withdraw(visit.node(), id, etag).await? {
+        RecordChange::Done(_) => Ok(Done::new(to, Words::of(visit.language).done)),
+        // It was tabled after the form was opened.
+        RecordChange::Pending(approval) => {
+            let is_asked = |command: &_| approval.withdraws(visit.node(), command, id);
+            Box::pin(signatures::deferred(visit, to, (*approval).clone(), is_asked)).await
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! What the pages for withdrawals, recalls and onward releases have in common: `records/action.html`.
+
+use askama::Template;
+use comity_client::answer::{Record, Titles};
+use comity_core::{RecordId, RecordKind, Role};
+
+use crate::language::{Language, capitalised};
+use crate::marking::HighestMarking;
+use crate::page::PageContent;
+use crate::parts::{Cell, CompleteForm, Fact, Item, Listing};
+use crate::problem::Problem;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { pub(super) struct Words {
+    record: "Record", "Document";
+    status: "Status", "Statut";
+    reason: "Reason", "Motif";
+    date: "Date", "Date";
+    unknown: "Unknown to this version of the console", "Inconnu de cette version de la console";
+    request_approval: "Request approval", "Demander l’approbation";
+} }
+
+/// A page about one record, in the order of its fields. Empty parts are left out.
+#[derive(Default, Template)]
+#[template(path = "records/action.html")]
+pub(super) struct RecordPage {
+    pub(super) lead: String,
+    pub(super) warning: String,
+    pub(super) about: Vec<Fact>,
+    pub(super) listings: Vec<Listing>,
+    pub(super) note: String,
+    pub(super) links: Vec<Cell>,
+    pub(super) form: Option<CompleteForm>,
+}
+
+impl RecordPage {
+    /// The page of an action on a record, below the record's own page.
+    pub(super) async fn below(self, visit: &Visit, title: &str, record: &Record) -> Result<PageContent, Problem> {
+        let title_of_record = capitalised(&visit.language.record_title(record));
+        let has_name = !title_of_record.is_empty() && !record.is_withdrawn_or_recalled();
+        let name = if has_name { title_of_record } else { record.id.to_string() };
+        let content = PageContent::new(title, HighestMarking::of([record.banner.as_str()]), &self)?;
+        let content = content.caption(&name).breadcrumbs(vec![(name, page_of(record))]);
+        Box::pin(content.with_undecided(visit, record.id)).await
+    }
+}
+
+/// The record in the address. Other roles are refused first, so that they are not logged as having opened it.
+pub(super) async fn for_operator(visit: &Visit) -> Result<Record, Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    Ok(Record::get(visit.node(), visit.parsed_id("id")?).await?)
+}
+
+/// The address of the page that shows a record.
+pub(super) fn page_of(record: &Record) -> String {
+    match (record.kind, record.about) {
+        (RecordKind::Opinion, Some(about)) => format!("/cases/{about}"),
+        (RecordKind::DelistingRequest | RecordKind::DelistingRefusal, _) => "/requests".to_owned(),
+        _ => address_of(record.id).unwrap_or_else(|| "/".to_owned()),
+    }
+}
+
+/// `None` if the id does not tell which page shows the record.
+pub(super) fn address_of(id: RecordId) -> Option<String> {
+    match id.kind() {
+        RecordKind::Proposal => Some(format!("/cases/{id}")),
+        RecordKind::Incident => Some(format!("/incidents/{id}")),
+        RecordKind::Evidence => Some(format!("/evidence/{id}")),
+        RecordKind::Request | RecordKind::Grant => Some(format!("/releases/{id}")),
+        RecordKind::Recall => Some(format!("/recalls/{id}")),
+        RecordKind::Opinion | RecordKind::DelistingRequest | RecordKind::DelistingRefusal => None,
+    }
+}
+
+/// The title of a record, or its id if the reader does not hold it.
+pub(super) fn name_of(language: Language, titles: &Titles, id: RecordId) -> String {
+    let title = titles.of(id).map(|found| language.title(&found.title));
+    title.filter(|title| !title.is_empty()).unwrap_or_else(|| id.to_string())
+}

@@ -1,0 +1,134 @@
+//! Sets: many tablings, votes or measures under one approval. Each kind has two steps at one address: choose, then check and request.
+
+mod measures;
+mod report;
+mod selection;
+mod table;
+mod votes;
+
+use askama::Template;
+use comity_core::Role;
+use comity_core::rpc::Rpc;
+
+use self::selection::Selection;
+use super::subject::{Subject, nothing_waits};
+use crate::marking::HighestMarking;
+use crate::page::{Done, Page, PageContent};
+use crate::parts::Cell;
+use crate::problem::Problem;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Sets", "Lots";
+    intro: "Put up to 1,000 items to a colleague in a single request. Your colleague can strike out any of them before approving the rest.", "Soumettez jusqu’à 1 000 éléments à un collègue en une seule demande. Il pourra en écarter certains avant d’approuver les autres.";
+    recipient: "Your organisation receives records but has no part in the agreed list, so it cannot table proposals, vote or add measures.", "Votre organisation reçoit des documents mais ne participe pas à la liste commune : elle ne peut ni déposer de propositions, ni voter, ni ajouter de mesures.";
+    table: "Submit your ministry’s drafts to all states for decision.", "Soumettez les projets de votre ministère à la décision de tous les États.";
+    votes: "Cast the same vote on several designations and amendments, or acknowledge them.", "Émettez le même vote sur plusieurs désignations et modifications, ou accusez-en réception.";
+    measures: "Record one legal act of your state against several listed persons or entities.", "Enregistrez un même acte juridique de votre État à l’encontre de plusieurs personnes ou entités inscrites.";
+} }
+
+pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
+
+const PAGES: &[Page] = &[
+    Page {
+        path: "/sets",
+        call: Rpc::named("SetService/TableProposals"),
+        in_navigation: Some(|language| Words::of(language).title),
+        show: |visit| Box::pin(async { index(visit) }),
+        send: None,
+    },
+    Page {
+        path: table::PATH,
+        call: Rpc::named("SetService/TableProposals"),
+        in_navigation: None,
+        show: |visit| Box::pin(show(visit, Kind::Table)),
+        send: Some(|visit| Box::pin(send(visit, Kind::Table))),
+    },
+    Page {
+        path: votes::PATH,
+        call: Rpc::named("SetService/CastVotes"),
+        in_navigation: None,
+        show: |visit| Box::pin(show(visit, Kind::Votes)),
+        send: Some(|visit| Box::pin(send(visit, Kind::Votes))),
+    },
+    Page {
+        path: measures::PATH,
+        call: Rpc::named("SetService/AttachMeasures"),
+        in_navigation: None,
+        show: |visit| Box::pin(show(visit, Kind::Measures)),
+        send: Some(|visit| Box::pin(send(visit, Kind::Measures))),
+    },
+];
+
+#[derive(Debug, Clone, Copy)]
+enum Kind {
+    Table,
+    Votes,
+    Measures,
+}
+
+#[derive(Template)]
+#[template(path = "sets/index.html")]
+struct Index {
+    intro: &'static str,
+    kinds: Vec<Cell>,
+}
+
+fn index(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let page = if visit.node().row().voting {
+        let kinds = vec![
+            Cell::link(table::title(language), table::PATH).note(words.table),
+            Cell::link(votes::title(language), votes::PATH).note(words.votes),
+            Cell::link(measures::title(language), measures::PATH).note(words.measures),
+        ];
+        Index { intro: words.intro, kinds }
+    } else {
+        Index { intro: words.recipient, kinds: Vec::new() }
+    };
+    PageContent::new(words.title, HighestMarking::default(), &page)
+}
+
+async fn show(visit: &Visit, kind: Kind) -> Result<PageContent, Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    if !visit.node().row().voting {
+        return index(visit);
+    }
+    let selection = Selection::of(visit);
+    if selection.is_confirmed {
+        return check(visit, kind, &selection).await;
+    }
+    match kind {
+        Kind::Table => Box::pin(table::choose(visit)).await,
+        Kind::Votes => Box::pin(votes::choose(visit)).await,
+        Kind::Measures => Box::pin(measures::choose(visit)).await,
+    }
+}
+
+async fn check(visit: &Visit, kind: Kind, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+    match kind {
+        Kind::Table => Box::pin(table::check(visit, selection)).await,
+        Kind::Votes => Box::pin(votes::check(visit, selection)).await,
+        Kind::Measures => Box::pin(measures::check(visit, selection)).await,
+    }
+}
+
+async fn send(visit: &Visit, kind: Kind) -> Result<Done, Problem> {
+    if visit.person.role != Role::Operator {
+        return Err(Problem::OtherRole);
+    }
+    let selection = Selection::of(visit);
+    selection.ensure_fits(visit.language)?;
+    if !selection.is_confirmed {
+        return check(visit, kind, &selection).await.map(Done::show);
+    }
+    let sent = match kind {
+        Kind::Table => Box::pin(table::request(visit, &selection)).await,
+        Kind::Votes => Box::pin(votes::request(visit, &selection)).await,
+        Kind::Measures => Box::pin(measures::request(visit, &selection)).await,
+    };
+    sent.map_err(|problem| report::explain_old_node(visit.language, problem))
+}

@@ -1,0 +1,144 @@
+//! What follows the request for a set: the author's signatures, and the list of what the node left out.
+
+use std::collections::BTreeSet;
+
+use askama::Template;
+use comity_client::Coded;
+use comity_client::StatusCode;
+use comity_client::answer::{Acknowledged, Approval, ApprovalState, LeftOut, RequestedSet, SetItem, Titles};
+use comity_core::RecordId;
+use comity_core::list::Command;
+
+use super::selection::IDS;
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::approvals::attention::address_of;
+use crate::parts::{Cell, Table};
+use crate::problem::Problem;
+use crate::set_signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    requested: "Requested: {}. It now awaits a colleague’s approval.", "Demande enregistrée : {}. Elle attend maintenant l’approbation d’un collègue.";
+    signed: "Each item has been signed with your key.", "Chaque élément a été signé avec votre clé.";
+    no_key: "Your ministry also requires your personal signature, which cannot be made here. Sign on the computer that holds your key, with: comity approve sign {}", "Votre ministère exige aussi votre signature personnelle, qui ne peut pas être apposée ici. Signez sur l’ordinateur qui détient votre clé, avec : comity approve sign {}";
+    other: "it asks you to sign something other than what you requested: {}", "il vous demande de signer autre chose que ce que vous avez demandé : {}";
+    acknowledged: "Ballots acknowledged: {}. All states can see this.", "Scrutins dont il a été accusé réception : {}. Tous les États en sont informés.";
+    nothing: "Every item was left out, so nothing was done.", "Tous les éléments ont été exclus : rien n’a été fait.";
+    title: "Items left out: {}", "Éléments exclus : {}";
+    caption: "Nothing was done with these items", "Ces éléments n’ont pas été traités";
+    item: "Item", "Élément";
+    why: "Reason", "Motif";
+    approval: "View the request", "Consulter la demande";
+    again: "Start a new selection", "Recommencer la sélection";
+    old_node: "Your ministry’s node runs an older version that does not accept sets. Deal with each item on its own page, or ask your administrator to upgrade the node.", "Le nœud de votre ministère utilise une version antérieure, qui n’accepte pas les lots. Traitez chaque élément sur sa propre page, ou demandez à votre administrateur de mettre le nœud à niveau.";
+} }
+
+#[derive(Template)]
+#[template(path = "sets/report.html")]
+struct Report {
+    message: String,
+    links: Vec<Cell>,
+    table: Table,
+}
+
+/// If the author must sign too, this signs each command, after `is_asked` has confirmed that it is a requested one.
+pub(super) async fn requested(
+    visit: &Visit,
+    set: RequestedSet,
+    is_asked: impl Fn(&Command) -> bool + Send,
+) -> Result<Done, Problem> {
+    let words = Words::of(visit.language);
+    let Some(approval) = &set.approval else {
+        return left_out(visit, words.nothing.to_owned(), None, &set.left_out).await;
+    };
+    let mut message = fill(words.requested, &[&visit.approval(approval).await]);
+    if approval.needs_signature() && approval.state == ApprovalState::Pending {
+        message = format!("{message} {}", Box::pin(sign(visit, approval, is_asked)).await?);
+    }
+    if set.left_out.is_empty() {
+        return Ok(Done::new(format!("/approvals/{}", approval.id), message).marked(&approval.banner));
+    }
+    left_out(visit, message, Some(approval), &set.left_out).await
+}
+
+/// Returns the sentence that says whether it is signed.
+async fn sign(
+    visit: &Visit,
+    approval: &Approval,
+    is_asked: impl Fn(&Command) -> bool + Send,
+) -> Result<String, Problem> {
+    let words = Words::of(visit.language);
+    if visit.is_served_by_node() || visit.node().signing_key().is_none() {
+        return Ok(fill(words.no_key, &[approval.id.as_str()]));
+    }
+    let items = SetItem::all(visit.node(), &approval.id).await?;
+    let to_sign = set_signatures::check(visit, approval, items, BTreeSet::new()).await?;
+    if let Some((_, other)) = to_sign.commands().iter().find(|(_, it)| !is_asked(&it.command)) {
+        return Err(Problem::NotProved(fill(words.other, &[&visit.language.signed(other)])));
+    }
+    if to_sign.commands().is_empty() {
+        return Ok(String::new());
+    }
+    let signatures = set_signatures::sign(visit, to_sign).await?;
+    Approval::sign_set(visit.node(), &approval.id, &signatures).await?;
+    Ok(words.signed.to_owned())
+}
+
+pub(super) async fn acknowledged(visit: &Visit, answer: &Acknowledged) -> Result<Done, Problem> {
+    let words = Words::of(visit.language);
+    let message = match answer.acknowledged.len() {
+        0 => words.nothing.to_owned(),
+        count => fill(words.acknowledged, &[&count.to_string()]),
+    };
+    if answer.left_out.is_empty() {
+        return Ok(Done::new("/ballots", message));
+    }
+    left_out(visit, message, None, &answer.left_out).await
+}
+
+/// The node does not keep what it left out, so the answer to the form is the only page that can list it.
+async fn left_out(
+    visit: &Visit,
+    message: String,
+    approval: Option<&Approval>,
+    items: &[LeftOut],
+) -> Result<Done, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let proposals: Vec<RecordId> = items.iter().filter_map(|item| item.id.parse().ok()).collect();
+    let titles = Titles::get(visit.node(), proposals).await?;
+    let rows = items.iter().map(|item| {
+        let name = if item.name.is_empty() { &item.id } else { &item.name };
+        vec![Cell::link(name, address_of(&item.id)), why(language, item).into()]
+    });
+    let request = approval.map(|approval| Cell::link(words.approval, format!("/approvals/{}", approval.id)));
+    let page = Report {
+        message,
+        links: request.into_iter().chain([Cell::link(words.again, &visit.path)]).collect(),
+        table: Table::new(language, words.caption, &[words.item, words.why], rows.collect()),
+    };
+    let title = fill(words.title, &[&items.len().to_string()]);
+    Ok(Done::show(PageContent::new(title, HighestMarking::of(titles.banners()), &page)?))
+}
+
+fn why(language: Language, item: &LeftOut) -> String {
+    match (&item.problem, item.reason) {
+        (Some(problem), _) => {
+            language.field_problem(&Coded { code: Some(problem.clone()), english: item.message.clone() })
+        }
+        (None, Some(reason)) => language.reason(reason).to_owned(),
+        (None, None) => language.in_english(&item.message),
+    }
+}
+
+/// A released node has no sets.
+pub(super) fn explain_old_node(language: Language, problem: Problem) -> Problem {
+    match &problem {
+        Problem::Call(error) if error.code() == Some(StatusCode::Unimplemented) => {
+            Problem::field(IDS, Words::of(language).old_node)
+        }
+        _ => problem,
+    }
+}

@@ -1,0 +1,159 @@
+//! Which items a person has chosen, and the two pages on which they choose and check them.
+
+use std::collections::{BTreeSet, HashSet};
+
+use askama::Template;
+use comity_client::answer::{Approval, ApprovalFilter, ApprovalState};
+use comity_core::action::SetAction;
+use comity_core::approval::ApprovalKind;
+
+use crate::fields::address;
+use crate::language::Language;
+use crate::parts::{Cell, Confirm, Field, Form, Item, Listing, Table, Tone};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    label: "Your selection", "Votre sélection";
+    none: "Tick at least one item.", "Cochez au moins un élément.";
+    too_many: "A set can have at most {} items. Select fewer.", "Un lot compte au plus {} éléments. Réduisez votre sélection.";
+    hint: "Tick items on this page, or select everything that the filter shows. You can untick items at the next step.", "Cochez des éléments sur cette page, ou sélectionnez tout le résultat du filtre. Vous pourrez en décocher à l’étape suivante.";
+    more: "There are too many to list them all. Deal with these first.", "Les éléments sont trop nombreux pour être tous affichés. Traitez d’abord ceux-ci.";
+    ticked: "Continue with the ticked items", "Continuer avec les éléments cochés";
+    all: "Continue with all that the filter shows ({})", "Continuer avec tout le résultat du filtre ({})";
+    first: "Continue with the first {} that the filter shows", "Continuer avec les {} premiers résultats du filtre";
+    pending: "Awaiting approval", "En attente d’approbation";
+    selected: "Selected items ({}): untick any to leave them out", "Éléments sélectionnés ({}) : décochez ceux à exclure";
+    gone: "Items that are no longer available, and are left out: {}.", "Éléments qui ne sont plus disponibles et sont donc exclus : {}.";
+    back: "Start a new selection", "Recommencer la sélection";
+} }
+
+/// The name of the ticks.
+pub(super) const IDS: &str = "ids";
+/// How many pending approvals are read.
+const PENDING_MAX: usize = 1_000;
+/// A longer list is folded, so that the form below it stays in sight.
+const UNFOLDED_MAX: usize = 20;
+
+/// The values of the ticks in a form.
+pub(super) struct Selection<'a> {
+    /// The rows of the second step.
+    pub(super) offered: BTreeSet<&'a str>,
+    /// Those of them that are ticked.
+    pub(super) ticked: BTreeSet<&'a str>,
+    /// Whether the form is that of the second step.
+    pub(super) is_confirmed: bool,
+}
+
+impl<'a> Selection<'a> {
+    /// INVARIANT: "all" is what the page showed, and never includes an item that has arrived since.
+    pub(super) fn of(visit: &'a Visit) -> Self {
+        let all: BTreeSet<&str> = visit.typed("all").split(',').filter(|value| !value.is_empty()).collect();
+        let ticked: BTreeSet<&str> = visit.typed.all(IDS).collect();
+        match visit.typed("go") {
+            "confirm" => Self { offered: all, ticked, is_confirmed: true },
+            "all" => Self { offered: all.clone(), ticked: all, is_confirmed: false },
+            _ => Self { offered: ticked.clone(), ticked, is_confirmed: false },
+        }
+    }
+
+    pub(super) fn ensure_fits(&self, language: Language) -> Result<(), Problem> {
+        let words = Words::of(language);
+        match self.ticked.len() {
+            0 => Err(Problem::field(IDS, words.none)),
+            1..=SetAction::ITEMS_MAX => Ok(()),
+            _ => Err(Problem::field(IDS, fill(words.too_many, &[&SetAction::ITEMS_MAX.to_string()]))),
+        }
+    }
+
+    pub(super) fn ids<T: std::str::FromStr>(&self) -> Result<Vec<T>, Problem> {
+        self.ticked.iter().map(|value| value.parse().map_err(|_| Problem::Missing)).collect()
+    }
+
+    /// Adds the tick to the first cell of a row of the second step.
+    pub(super) fn tick(&self, cell: Cell, value: &str) -> Cell {
+        cell.tick(IDS, value, self.ticked.contains(value))
+    }
+}
+
+/// The ids of the proposals, ballots or entries for which a request of this kind awaits approval.
+pub(super) async fn pending(visit: &Visit, kind: ApprovalKind) -> Result<HashSet<String>, Problem> {
+    let (approvals, _) =
+        Approval::list(visit.node(), &ApprovalFilter { decided: false, about: None }, PENDING_MAX).await?;
+    let is_open = |it: &Approval| matches!(it.state, ApprovalState::Pending | ApprovalState::Running);
+    let open = approvals.into_iter().filter(|it| it.kind == Some(kind) && is_open(it));
+    Ok(open.flat_map(|it| it.set.map_or_else(|| vec![it.resource], |set| set.resources)).collect())
+}
+
+pub(super) fn pending_tag(language: Language) -> Cell {
+    Cell::tag(Words::of(language).pending, Tone::Waiting)
+}
+
+/// The first step.
+#[derive(Template)]
+#[template(path = "sets/choose.html")]
+pub(super) struct Choose {
+    words: &'static Words,
+    intro: &'static str,
+    has_more: bool,
+    ticks: Field,
+    listing: Listing,
+    form: Form,
+    all: String,
+    all_button: String,
+}
+
+impl Choose {
+    /// Rows without a tick cannot be chosen.
+    pub(super) fn new(visit: &Visit, intro: &'static str, table: Table, has_more: bool) -> Self {
+        let (words, listing) = (Words::of(visit.language), visit.listing(table));
+        let all: Vec<&str> = listing.matching.iter().take(SetAction::ITEMS_MAX).map(String::as_str).collect();
+        let button = if all.len() < listing.matching.len() { words.first } else { words.all };
+        let (all_button, all) = (fill(button, &[&all.len().to_string()]), all.join(","));
+        // After an error, the page has the same filter.
+        let form = Form { action: address(&visit.path, visit.query.iter()), ..visit.form() };
+        Self { words, intro, has_more, ticks: visit.field(IDS, words.label), listing, form, all, all_button }
+    }
+}
+
+/// The second step.
+#[derive(Template)]
+#[template(path = "sets/check.html")]
+pub(super) struct Check {
+    words: &'static Words,
+    gone: String,
+    form: Form,
+    all: String,
+    ticks: Field,
+    summary: String,
+    is_unfolded: bool,
+    table: Table,
+    items: Vec<Item>,
+    confirm: Confirm,
+}
+
+impl Check {
+    pub(super) fn new(
+        visit: &Visit,
+        selection: &Selection<'_>,
+        table: Table,
+        items: Vec<Item>,
+        confirm: Confirm,
+    ) -> Self {
+        let (words, rows) = (Words::of(visit.language), table.rows.len());
+        let (ticks, gone) = (visit.field(IDS, words.label), selection.offered.len().saturating_sub(rows));
+        Self {
+            words,
+            gone: if gone == 0 { String::new() } else { fill(words.gone, &[&gone.to_string()]) },
+            form: visit.form(),
+            all: Vec::from_iter(selection.offered.iter().copied()).join(","),
+            summary: fill(words.selected, &[&rows.to_string()]),
+            is_unfolded: rows <= UNFOLDED_MAX || !ticks.error.is_empty(),
+            ticks,
+            table,
+            items,
+            confirm,
+        }
+    }
+}

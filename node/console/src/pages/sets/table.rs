@@ -1,0 +1,121 @@
+//! Tables several proposals under one approval.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use comity_client::answer::{Record, RecordFilter, RecordState, RequestedSet};
+use comity_core::approval::ApprovalKind;
+use comity_core::list::Command;
+use comity_core::{RecordId, RecordKind, VersionId};
+
+use super::report;
+use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::parts::{Cell, Confirm, Table, Tone};
+use crate::problem::Problem;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Table several proposals", "Déposer plusieurs propositions";
+    intro: "Choose the proposals to submit to all states for decision. Each gets its own ballot.", "Choisissez les propositions à soumettre à la décision de tous les États. Chacune fera l’objet d’un scrutin distinct.";
+    check: "Check the proposals to be tabled", "Vérifier les propositions à déposer";
+    caption: "Your ministry’s proposals that can be tabled", "Propositions de votre ministère pouvant être déposées";
+    proposal: "Proposal", "Proposition";
+    status: "Status", "Statut";
+    marking: "Marking", "Marquage";
+    changed: "Last updated", "Dernière mise à jour";
+    draft: "Draft", "Projet";
+    shared: "Shared", "Partagée";
+    before: "Tabled before, not adopted", "Déjà déposée, non adoptée";
+    amends: "Amends {}", "Modifie {}";
+    sentence: "once a colleague has approved the set, all states receive the public part of each proposal. You can withdraw a ballot afterwards, but they will have read it. A proposal drafted as an amendment is tabled as one. Incomplete proposals are left out, and the next page lists them.", "dès l’approbation du lot par un collègue, tous les États reçoivent la partie publique de chaque proposition. Vous pourrez ensuite retirer un scrutin, mais ils l’auront lue. Une proposition rédigée comme modification est déposée comme telle. Les propositions incomplètes sont exclues, et la page suivante en donne la liste.";
+    send: "Request approval", "Demander l’approbation";
+} }
+
+pub(super) const PATH: &str = "/sets/table";
+/// How many proposals without a ballot are read, partners' included.
+const PROPOSALS_MAX: usize = 20_000;
+
+pub(super) fn title(language: Language) -> &'static str {
+    Words::of(language).title
+}
+
+/// This ministry's proposals without a ballot that is open or has adopted them, and whether there are more.
+async fn proposals(visit: &Visit) -> Result<(Vec<Record>, bool), Problem> {
+    let filter = RecordFilter { has_ballot: Some(false), ..RecordFilter::of_kind(RecordKind::Proposal) };
+    let (mut records, has_more) = Record::list(visit.node(), &filter, PROPOSALS_MAX).await?;
+    records.retain(|it| matches!(it.state, RecordState::Draft | RecordState::Shared | RecordState::Tabled));
+    Ok((records, has_more))
+}
+
+fn name(language: Language, record: &Record) -> Cell {
+    let title = Some(language.record_title(record)).filter(|title| !title.is_empty());
+    let amends = record.amends.as_ref().map(|entry| fill(Words::of(language).amends, &[&entry.to_string()]));
+    Cell::link(title.unwrap_or_else(|| record.id.to_string()), format!("/proposals/{}", record.id))
+        .note(amends.unwrap_or_default())
+}
+
+fn status(language: Language, record: &Record) -> Cell {
+    let words = Words::of(language);
+    match record.state {
+        RecordState::Shared => Cell::tag(words.shared, Tone::Active),
+        RecordState::Tabled => Cell::tag(words.before, Tone::Alarm),
+        _ => Cell::tag(words.draft, Tone::Neutral),
+    }
+}
+
+fn row(language: Language, record: &Record, name: Cell, status: Cell) -> Vec<Cell> {
+    vec![name, status, Cell::marking(&record.banner), language.time(record.update_time).into()]
+}
+
+fn table(language: Language, rows: Vec<Vec<Cell>>) -> Table {
+    let words = Words::of(language);
+    Table::new(language, words.caption, &[words.proposal, words.status, words.marking, words.changed], rows)
+}
+
+pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let ((records, has_more), pending) = futures::try_join!(proposals(visit), pending(visit, ApprovalKind::Table))?;
+    let rows = records.iter().map(|record| {
+        if pending.contains(&record.id.to_string()) {
+            return row(language, record, name(language, record), pending_tag(language));
+        }
+        // With the version, so that the node leaves out a proposal that somebody changes meanwhile.
+        let name = name(language, record).tick(IDS, format!("{}_{}", record.id, record.etag), false);
+        row(language, record, name, status(language, record))
+    });
+    let page = Choose::new(visit, words.intro, table(language, rows.collect()), has_more);
+    PageContent::new(words.title, HighestMarking::of(records.iter().map(|it| it.banner.as_str())), &page)
+}
+
+/// Reads the value of a tick.
+fn version(value: &str) -> Option<(RecordId, VersionId)> {
+    let (id, version) = value.split_once('_')?;
+    Some((id.parse().ok()?, version.parse().ok()?))
+}
+
+pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let values: BTreeMap<RecordId, &str> =
+        selection.offered.iter().filter_map(|value| Some((version(value)?.0, *value))).collect();
+    let (mut records, _) = proposals(visit).await?;
+    records.retain(|record| values.contains_key(&record.id));
+    let rows = records.iter().filter_map(|record| {
+        let name = selection.tick(name(language, record), values.get(&record.id)?);
+        Some(row(language, record, name, status(language, record)))
+    });
+    let confirm = Confirm::new(language, words.sentence, words.send);
+    let page = Check::new(visit, selection, table(language, rows.collect()), Vec::new(), confirm);
+    PageContent::new(words.check, HighestMarking::of(records.iter().map(|it| it.banner.as_str())), &page)
+}
+
+pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
+    let proposals = selection.ticked.iter().map(|value| version(value).map(|(id, version)| (id, Some(version))));
+    let proposals: Vec<_> = proposals.collect::<Option<_>>().ok_or(Problem::Missing)?;
+    let requested = RequestedSet::table(visit.node(), &proposals).await?;
+    let asked: BTreeSet<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
+    let is_asked = |command: &Command| matches!(command, Command::Table(table) if table.motion.proposal().is_some_and(|id| asked.contains(&id)));
+    Box::pin(report::requested(visit, requested, is_asked)).await
+}

@@ -1,0 +1,163 @@
+//! Gives the same answer to several ballots: a vote under one approval, or an acknowledgement, which needs none.
+
+mod effects;
+
+use comity_client::BallotAction;
+use comity_client::answer::{AcknowledgeError, Acknowledged, Ballot, BallotFilter, RequestedSet};
+use comity_core::approval::ApprovalKind;
+use comity_core::list::{self, BallotAnswer, BallotId, Command};
+use comity_core::reason::Reason;
+use comity_core::tabled_together::can_be_in_a_set;
+
+use super::report;
+use super::selection::{Check, Choose, IDS, Selection, pending, pending_tag};
+use crate::language::Language;
+use crate::marking::HighestMarking;
+use crate::page::{Done, PageContent};
+use crate::pages::ballots::open::open_ballots;
+use crate::pages::ballots::{self, position};
+use crate::parts::{Cell, Choice, Confirm, Table};
+use crate::problem::Problem;
+use crate::signatures;
+use crate::texts::{fill, texts};
+use crate::visit::Visit;
+
+texts! { struct Words {
+    title: "Answer several ballots", "Répondre à plusieurs scrutins";
+    intro: "Choose the designations and amendments that are to get the same answer. Other motions, holds and changes of vote are dealt with on each ballot’s own page.", "Choisissez les désignations et les modifications qui recevront la même réponse. Les autres motions, les mises en attente et les changements de vote se traitent sur la page de chaque scrutin.";
+    check: "Choose your ministry’s answer", "Choisir la réponse de votre ministère";
+    open: "Open ballots on which your state has not voted", "Scrutins ouverts sur lesquels votre État n’a pas voté";
+    open_from: "Open ballots {} on which your state has not voted", "Scrutins ouverts {} sur lesquels votre État n’a pas voté";
+    effects: "What each answer would do now", "Effet de chaque réponse à cet instant";
+    ballot: "Ballot", "Scrutin";
+    own: "Your ministry", "Votre ministère";
+    proposer: "Tabled by", "État déposant";
+    due: "Next deadline", "Prochaine échéance";
+    choice: "Your ministry’s answer", "La réponse de votre ministère";
+    as_of_now: "Under each answer is what the rules would do with it now, if you leave every ballot ticked. Your approver will see it again, up to date.", "Sous chaque réponse figure l’effet que les règles lui donneraient à cet instant, si tous les scrutins restent cochés. Il sera recalculé pour l’approbateur.";
+    acknowledge: "Acknowledge", "Accuser réception";
+    yes: "Yes", "Oui";
+    no: "No", "Non";
+    abstain: "Abstain", "S’abstenir";
+    reason: "Reason for the vote", "Motif du vote";
+    reason_hint: "Optional. It goes with every vote. All states can read it, and it may be published.", "Facultatif. Il accompagne chaque vote. Tous les États peuvent le lire, et il peut être publié.";
+    second: "your votes are not sent to other states until a colleague has approved them. A vote that closes a ballot cannot be undone.", "vos votes ne sont transmis aux autres États qu’après l’approbation d’un collègue. Un vote qui clôt un scrutin est irrévocable.";
+    second_or_notice: "acknowledgements are sent to all states immediately, and your state’s silence then counts as consent. Votes are sent only once a colleague has approved them. A vote that closes a ballot cannot be undone.", "les accusés de réception sont transmis immédiatement à tous les États, et le silence de votre État vaut ensuite accord. Les votes ne le sont qu’après l’approbation d’un collègue. Un vote qui clôt un scrutin est irrévocable.";
+    send: "Submit answer", "Soumettre la réponse";
+    choose: "Choose an answer.", "Choisissez une réponse.";
+} }
+
+pub(super) const PATH: &str = "/sets/votes";
+/// How many open ballots are read: as many as the first step offers.
+const OPEN_MAX: usize = 5_000;
+
+pub(super) fn title(language: Language) -> &'static str {
+    Words::of(language).title
+}
+
+/// Each answer with its value in the form and its label.
+fn answers(words: &Words) -> [(BallotAnswer, &'static str, &'static str); 4] {
+    let vote = |choice| BallotAnswer::Vote { choice };
+    [
+        (BallotAnswer::Acknowledge, "notice", words.acknowledge),
+        (vote(list::Choice::Yes), "yes", words.yes),
+        (vote(list::Choice::No), "no", words.no),
+        (vote(list::Choice::Abstain), "abstain", words.abstain),
+    ]
+}
+
+fn can_be_answered(visit: &Visit, ballot: &Ballot) -> bool {
+    let own = visit.person.member;
+    ballot.tabling().is_some_and(|it| can_be_in_a_set(it.kind))
+        && ballot.electorate.contains(&own)
+        && ballot.vote_of(own).is_none()
+}
+
+fn name(language: Language, ballot: &Ballot) -> Cell {
+    Cell::link(ballots::words::title(language, ballot), format!("/ballots/{}", ballot.id))
+}
+
+pub(super) async fn choose(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words, from) = (visit.language, Words::of(visit.language), visit.asked("from"));
+    let ((mut ballots, has_more), pending) =
+        futures::try_join!(open_ballots(visit, ""), pending(visit, ApprovalKind::Vote))?;
+    ballots.retain(|it| can_be_answered(visit, it) && (from.is_empty() || it.proposer.as_str() == from));
+    let rows = ballots.iter().map(|ballot| {
+        let (id, name) = (ballot.id.to_string(), name(language, ballot));
+        let (name, own) = if pending.contains(&id) {
+            (name, pending_tag(language))
+        } else {
+            (name.tick(IDS, id, false), position::own(visit, ballot))
+        };
+        let due = ballot.due_time.map(|due| language.end(Some(due))).unwrap_or_default();
+        vec![name, own, language.member(ballot.proposer.as_str()).into(), due.into()]
+    });
+    let caption =
+        if from.is_empty() { words.open.to_owned() } else { fill(words.open_from, &[&language.of_state(from)]) };
+    let table = Table::new(language, caption, &[words.ballot, words.own, words.proposer, words.due], rows.collect());
+    PageContent::new(words.title, HighestMarking::default(), &Choose::new(visit, words.intro, table, has_more))
+}
+
+pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let filter = BallotFilter { open_only: true, ..BallotFilter::default() };
+    let (mut ballots, _) = Ballot::list_with_consequences(visit.node(), &filter, OPEN_MAX).await?;
+    ballots.retain(|it| can_be_answered(visit, it) && selection.offered.contains(it.id.to_string().as_str()));
+    // A released node computes nothing. It has no sets either, and says so when one is requested.
+    let is_computed = ballots.iter().any(|it| !it.if_unanswered.is_empty());
+    let mut answers = Vec::from(answers(words));
+    answers.retain(|(answer, ..)| !is_computed || ballots.iter().any(|it| it.consequences_of(*answer).is_some()));
+    let shown = if is_computed { answers.as_slice() } else { &[] };
+
+    let rows = ballots.iter().map(|ballot| {
+        let effects = shown.iter().map(|(answer, ..)| effects::tag(language, ballot, *answer));
+        [selection.tick(name(language, ballot), &ballot.id.to_string())].into_iter().chain(effects).collect()
+    });
+    let columns: Vec<&'static str> = [words.ballot].into_iter().chain(shown.iter().map(|(.., label)| *label)).collect();
+    let table = Table::new(language, words.effects, &columns, rows.collect());
+    let choices = answers.iter().map(|(answer, value, label)| {
+        let note = if is_computed { effects::summary(language, &ballots, *answer) } else { String::new() };
+        Choice::new(*value, *label).note(note)
+    });
+    let hint = if is_computed { words.as_of_now } else { "" };
+    let items = vec![
+        visit.choices("choice", words.choice, choices.collect()).hint(hint).into(),
+        visit.field("reason", words.reason).hint(words.reason_hint).rows(3).into(),
+    ];
+    let can_acknowledge = answers.iter().any(|(answer, ..)| *answer == BallotAnswer::Acknowledge);
+    let confirm =
+        Confirm::new(language, if can_acknowledge { words.second_or_notice } else { words.second }, words.send);
+    PageContent::new(words.check, HighestMarking::default(), &Check::new(visit, selection, table, items, confirm))
+}
+
+pub(super) async fn request(visit: &Visit, selection: &Selection<'_>) -> Result<Done, Problem> {
+    let words = Words::of(visit.language);
+    let (ballots, reason): (Vec<BallotId>, _) = (selection.ids()?, visit.typed("reason"));
+    let choice = match answers(words).into_iter().find(|(_, value, _)| *value == visit.typed("choice")) {
+        Some((BallotAnswer::Vote { choice }, ..)) => choice,
+        Some(_) => return Box::pin(acknowledge(visit, &ballots)).await,
+        None => return Err(Problem::field("choice", words.choose)),
+    };
+    let requested = RequestedSet::vote(visit.node(), &ballots, choice, reason, false).await?;
+    let action = BallotAction::Vote { choice, reason: reason.to_owned(), correct: false };
+    let is_asked =
+        |command: &Command| command.ballot().is_some_and(|id| ballots.contains(&id) && action.matches(command, id));
+    Box::pin(report::requested(visit, requested, is_asked)).await
+}
+
+async fn acknowledge(visit: &Visit, ballots: &[BallotId]) -> Result<Done, Problem> {
+    let answer = match Acknowledged::send(visit.node(), ballots).await {
+        // Only the node knows whether the person must sign.
+        Err(error) if error.reason() == Some(Reason::SignatureMissing) => {
+            // The form's request id belongs to the unsigned call. The node accepts ballots that are acknowledged already.
+            let (node, key) = (visit.node().with_request_id(visit.shared.secrets.fresh()), signatures::key(visit)?);
+            Box::pin(Acknowledged::send_signed(&node, ballots, &key)).await.map_err(|error| match error {
+                AcknowledgeError::Call(error) => Problem::from(error),
+                AcknowledgeError::Wrong(error) => Problem::from(error),
+                AcknowledgeError::Random(error) => Problem::Key(error.to_string()),
+            })?
+        }
+        answer => answer?,
+    };
+    report::acknowledged(visit, &answer).await
+}

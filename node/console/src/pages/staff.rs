@@ -1,0 +1,103 @@
+//! The table of the ministry's people: display names, clearances, certificates and the right to titles.
+
+mod clearance;
+mod person;
+mod table;
+
+use askama::Template;
+use comity_core::Role;
+use comity_core::clearance::Person;
+use comity_core::rpc::Rpc;
+
+use self::table::StaffTable;
+use super::subject::{Subject, nothing_waits};
+use crate::fields::address;
+use crate::marking::HighestMarking;
+use crate::page::{Page, PageContent};
+use crate::parts::{Cell, Fact, Listing, Table};
+use crate::problem::Problem;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+pub(super) const SUBJECT: Subject = Subject { pages: PAGES, waiting: nothing_waits };
+
+const APPLY: &Rpc = Rpc::named("PolicyService/ApplyPeople");
+
+const PAGES: &[Page] = &[
+    Page {
+        path: "/staff",
+        call: Rpc::named("PolicyService/GetPeople"),
+        in_navigation: Some(|language| Words::of(language).title),
+        show: |visit| Box::pin(list(visit)),
+        send: None,
+    },
+    Page {
+        path: "/staff/person",
+        call: APPLY,
+        in_navigation: None,
+        show: |visit| Box::pin(person::show(visit)),
+        send: Some(|visit| Box::pin(person::send(visit))),
+    },
+    Page {
+        path: "/staff/default",
+        call: APPLY,
+        in_navigation: None,
+        show: |visit| Box::pin(clearance::show_default(visit)),
+        send: Some(|visit| Box::pin(clearance::send_default(visit))),
+    },
+];
+
+texts! { struct Words {
+    title: "Staff", "Personnel";
+    intro: "A policy officer requests each change to this table, and an approver approves it. Nobody may approve an extension of their own rights.", "Chaque modification de ce tableau est demandée par un responsable des politiques de partage, puis validée par un approbateur. Nul ne peut approuver une extension de ses propres droits.";
+    add: "Add a person", "Ajouter un agent";
+    people: "People with their own entry", "Agents disposant d’une fiche";
+    name: "Name", "Nom";
+    clearance: "Clearance", "Habilitation";
+    titles: "Sees titles as an auditor", "Voit les titres en tant qu’auditeur";
+    yes: "Yes", "Oui";
+    no: "No", "Non";
+    others: "Everyone else", "Tous les autres agents";
+    change_default: "Change the default clearance", "Modifier l’habilitation par défaut";
+    last: "Last change", "Dernière modification";
+    author: "Requested by", "Demandée par";
+    approver: "Approved by", "Approuvée par";
+} }
+
+#[derive(Template)]
+#[template(path = "staff.html")]
+struct List {
+    words: &'static Words,
+    may_change: bool,
+    listing: Listing,
+    default: Vec<Fact>,
+    last_change: Vec<Fact>,
+}
+
+async fn list(visit: &Visit) -> Result<PageContent, Problem> {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let StaffTable { people, applied } = StaffTable::get(visit).await?;
+    let may_change = visit.person.role == Role::Policy;
+    let row = |(name, person): (&String, &Person)| -> Vec<Cell> {
+        let shown = person.display_name.as_ref().unwrap_or(name);
+        let to = if may_change { address("/staff/person", [("name", name.as_str())]) } else { String::new() };
+        vec![
+            Cell::link(shown, to).note(if shown == name { "" } else { name.as_str() }),
+            clearance::cell(language, person.tier, &person.compartments),
+            if person.sees_titles { words.yes.into() } else { words.no.into() },
+        ]
+    };
+    let columns = [words.name, words.clearance, words.titles];
+    let listing = visit.listing(Table::new(language, words.people, &columns, people.people.iter().map(row).collect()));
+    let default =
+        vec![Fact::new(words.clearance, clearance::cell(language, people.default.tier, &people.default.compartments))];
+    let last_change = applied.map_or_else(Vec::new, |applied| {
+        vec![
+            Fact::new(words.last, language.time(applied.apply_time)),
+            Fact::new(words.author, visit.colleague(&applied.author.to_string())),
+            Fact::new(words.approver, visit.colleague(&applied.approver.to_string())),
+        ]
+    });
+    let page = List { words, may_change, listing, default, last_change };
+    PageContent::new(words.title, HighestMarking::default(), &page)?.with_undecided(visit, "people").await
+}

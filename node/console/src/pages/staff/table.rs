@@ -1,0 +1,78 @@
+//! Reads the table of people, and requests a change to it.
+
+use comity_client::StatusCode;
+use comity_client::answer::Policy;
+use comity_core::clearance::People;
+
+use crate::page::Done;
+use crate::parts::{CompleteForm, Confirm, Item};
+use crate::problem::{Problem, invalid_field};
+use crate::signatures;
+use crate::texts::texts;
+use crate::visit::Visit;
+
+/// The hidden field with the version that a form shows.
+const VERSION: &str = "version";
+
+texts! { struct Words {
+    sentence: "Nothing changes until a second person has approved this. If another change to the table is approved first, you will have to request this one again.", "Rien ne change avant l’accord d’un approbateur. Si une autre modification du tableau est approuvée entre-temps, vous devrez renouveler cette demande.";
+    button: "Request approval", "Demander l’approbation";
+    changed: "The staff table has changed since you opened this page. Check the current entry under Staff, then send this form again.", "Le tableau du personnel a changé depuis l’ouverture de cette page. Vérifiez la fiche actuelle dans la rubrique Personnel, puis renvoyez ce formulaire.";
+    same: "You have not changed anything.", "Vous n’avez rien modifié.";
+    display_name: "Enter a name of up to 80 characters that no colleague has, without brackets or invisible characters.", "Saisissez un nom de 80 caractères au plus, qu’aucun collègue ne porte, sans parenthèses, chevrons ni caractères invisibles.";
+} }
+
+pub(super) struct StaffTable {
+    pub(super) people: People,
+    /// `None` before the first version.
+    pub(super) applied: Option<Policy>,
+}
+
+impl StaffTable {
+    pub(super) async fn get(visit: &Visit) -> Result<Self, Problem> {
+        match Policy::get_people(visit.node()).await {
+            Ok(applied) => Ok(Self { people: applied.people()?, applied: Some(applied) }),
+            Err(error) if error.code() == Some(StatusCode::NotFound) => {
+                Ok(Self { people: People::before_any(visit.node().row().ceiling), applied: None })
+            }
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    fn version(&self) -> u64 {
+        self.applied.as_ref().map_or(0, |applied| applied.version.unsigned_abs())
+    }
+
+    pub(super) fn form(&self, visit: &Visit, items: Vec<Item>) -> CompleteForm {
+        let words = Words::of(visit.language);
+        let confirm = Confirm::new(visit.language, words.sentence, words.button);
+        CompleteForm::new(visit.form(), items, confirm).hidden(VERSION, self.version().to_string())
+    }
+
+    /// Requests approval of `changed`, which was made from this table.
+    pub(super) async fn request(&self, visit: &Visit, changed: &People) -> Result<Done, Problem> {
+        let words = Words::of(visit.language);
+        if visit.typed(VERSION) != self.version().to_string() {
+            return Err(Problem::field(VERSION, words.changed));
+        }
+        if *changed == self.people {
+            return Err(Problem::field(VERSION, words.same));
+        }
+        let approval = Policy::apply_people(visit.node(), changed, Some(self.version())).await;
+        let approval = approval.map_err(|error| in_form(visit, error.into()))?;
+        signatures::deferred(visit, "/staff".to_owned(), approval, |_| false).await
+    }
+}
+
+/// The node names a field by its path in the whole table, and a form by the end of that path.
+fn in_form(visit: &Visit, problem: Problem) -> Problem {
+    let words = Words::of(visit.language);
+    let fields = problem.fields(visit.language).into_iter().map(|(path, description)| {
+        match path.rsplit('.').next().unwrap_or_default() {
+            "display_name" => invalid_field("display_name", words.display_name),
+            field => invalid_field(field, description),
+        }
+    });
+    let fields: Vec<_> = fields.collect();
+    if fields.is_empty() { problem } else { Problem::Fields(fields) }
+}

@@ -1,0 +1,18 @@
+//! Has the node log the pages that the console refuses by itself. The node logs its own refusals.
+
+use comity_client::answer::PageRefusal;
+
+use crate::problem::Problem;
+use crate::visit::Visit;
+
+/// `page` is the pattern of the address.
+pub(crate) async fn record(visit: &Visit, page: &str, problem: &Problem) {
+    let refusal = match problem {
+        Problem::OtherRole => PageRefusal::OtherRole,
+        Problem::Missing => PageRefusal::NotFound,
+        Problem::OldForm => PageRefusal::FormNotOwn,
+        _ => return,
+    };
+    // The page is refused in any case, also by a released node, which does not know this call.
+    let _ = Box::pin(refusal.report(visit.node(), page, visit.ids.values().cloned().collect())).await;
+}

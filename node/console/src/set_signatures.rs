@@ -1,0 +1,30 @@
+//! Checks and signs the commands of a set. A thousand take long enough to hold up other pages, so this runs on a thread of its own.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use comity_client::SetToSign;
+use comity_client::answer::{Approval, SetItem};
+use comity_client::signing::ItemSignature;
+use tokio::task::spawn_blocking;
+
+use crate::problem::Problem;
+use crate::signatures;
+use crate::visit::Visit;
+
+/// `items` are all items, with their texts.
+pub(crate) async fn check(
+    visit: &Visit,
+    approval: &Approval,
+    items: Vec<SetItem>,
+    struck: BTreeSet<usize>,
+) -> Result<SetToSign, Problem> {
+    let (node, approval) = (Arc::clone(&visit.node), Box::new(approval.clone()));
+    let checked = spawn_blocking(move || SetToSign::check(&node, &approval, &items, &struck).map_err(Problem::from));
+    checked.await.map_err(|_| Problem::NotMade)?
+}
+
+pub(crate) async fn sign(visit: &Visit, to_sign: SetToSign) -> Result<Vec<ItemSignature>, Problem> {
+    let key = signatures::key(visit)?;
+    spawn_blocking(move || to_sign.sign(&key)).await.map_err(|_| Problem::NotMade)
+}

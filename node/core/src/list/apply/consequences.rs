@@ -1,0 +1,193 @@
+//! Tries an answer or a motion on an excerpt of the state, with the code that applies real commands, and reports what happened.
+
+use std::collections::BTreeSet;
+
+use crate::canonical::Hex32;
+use crate::list::apply::Step;
+use crate::list::ballot::{Ballot, BallotState};
+use crate::list::ballot_outcome::BallotOutcome;
+use crate::list::checked::Checked;
+use crate::list::command::{
+    Acknowledge, BallotId, Choice, Command, CommandId, ExtendHold, Hold, LiftHold, Motion, Object, Table, Vote,
+    Withdraw,
+};
+use crate::list::consequence::{BallotAnswer, Consequence, Hypothesis};
+use crate::list::publication::{Authority, Consent, Decided, Publication};
+use crate::list::refusal::Refusal;
+use crate::list::state::{Event, ListState};
+use crate::list::verdict::Verdict;
+use crate::member::MemberId;
+
+impl ListState {
+    /// What would happen if a member did this now, and then nobody did anything more. Never empty. The state does not change.
+    pub fn consequences(&self, member: MemberId, hypothesis: &Hypothesis) -> Vec<Consequence> {
+        self.try_out(member, hypothesis).unwrap_or_else(|refusal| vec![Consequence::Refused { reason: refusal.code() }])
+    }
+
+    fn try_out(&self, member: MemberId, hypothesis: &Hypothesis) -> Result<Vec<Consequence>, Refusal> {
+        let standing = self.roster.get(member).ok_or(Refusal::NotAMember(member))?;
+        let (motion, command) = match hypothesis {
+            Hypothesis::Table(motion) => (motion, self.tabling_command(member, motion)),
+            Hypothesis::Answer(id, answer) => {
+                let ballot = self.open_ballot(*id)?;
+                (&ballot.motion, self.answer_command(member, ballot, *answer))
+            }
+            // Each step belongs to a command. This one is not executed.
+            Hypothesis::NoAnswer(id) => {
+                let ballot = self.open_ballot(*id)?;
+                (&ballot.motion, self.answer_command(member, ballot, BallotAnswer::Acknowledge))
+            }
+        };
+        let checked = Checked::unsigned(command);
+        let id = checked.command().ballot().unwrap_or_else(|| checked.payload_hash());
+        let mut step = Step { checked: &checked, decision_key: standing.row.decision_key, leaf: 0, events: Vec::new() };
+        let mut state = self.excerpt(motion);
+        if !matches!(hypothesis, Hypothesis::NoAnswer(_)) {
+            self.ensure_known_rules()?;
+            self.ensure_rules_know(checked.command())?;
+            self.sender(checked.command())?;
+            state.execute(checked.command(), &mut step)?;
+        }
+        let ballot = state.ballot(&id).ok_or(Refusal::NoSuchBallot(id))?;
+        if let Some(outcome) = outcome(ballot) {
+            let veto = is_veto(ballot, &outcome, member).then_some(Consequence::Veto);
+            let effects = state.effects(id, member, &step.events);
+            return Ok([Consequence::EndsNow { outcome }].into_iter().chain(veto).chain(effects).collect());
+        }
+        let mut found = vec![Consequence::Open { yes_missing: yes_missing(ballot) }];
+        found.extend(step.events.iter().find_map(|event| hold(ballot, event)));
+        let answered = state.excerpt(motion);
+        state.pass_time(id, &mut step);
+        match state.ballot(&id).and_then(outcome) {
+            Some(outcome) => {
+                let is_adopted = outcome == BallotOutcome::Adopted;
+                found.push(Consequence::EndsLater { outcome, at: state.list_time });
+                found.extend(state.effects(id, member, &step.events));
+                if is_adopted {
+                    return Ok(found);
+                }
+            }
+            None => found.push(Consequence::NoDeadline),
+        }
+        found.extend(answered.if_adopted(id, member, &mut step));
+        Ok(found)
+    }
+
+    fn tabling_command(&self, member: MemberId, motion: &Motion) -> Command {
+        Command::Table(Table {
+            federation: self.genesis.federation(),
+            command_id: CommandId::new([0; 16]),
+            member,
+            motion: motion.clone(),
+            public_part: Hex32([0; 32]),
+            commitments: Vec::new(),
+            text_version: None,
+        })
+    }
+
+    fn answer_command(&self, member: MemberId, ballot: &Ballot, answer: BallotAnswer) -> Command {
+        let (federation, command_id, reason) = (self.genesis.federation(), CommandId::new([0; 16]), String::new());
+        let (replaces, ballot) = (ballot.votes.get(&member).map(|vote| vote.command), ballot.id);
+        match answer {
+            BallotAnswer::Acknowledge => Command::Acknowledge(Acknowledge { federation, command_id, member, ballot }),
+            BallotAnswer::Vote { choice } => {
+                Command::Vote(Vote { federation, command_id, member, ballot, choice, replaces, reason: None })
+            }
+            BallotAnswer::Hold => Command::Hold(Hold { federation, command_id, member, ballot, reason }),
+            BallotAnswer::LiftHold => Command::LiftHold(LiftHold { federation, command_id, member, ballot }),
+            BallotAnswer::ExtendHold { holder } => {
+                Command::ExtendHold(ExtendHold { federation, command_id, member, ballot, holder })
+            }
+            BallotAnswer::Object => Command::Object(Object { federation, command_id, member, ballot, reason }),
+            BallotAnswer::Withdraw => Command::Withdraw(Withdraw { federation, command_id, member, ballot }),
+        }
+    }
+
+    /// Moves list time from deadline to deadline until the ballot is closed. The nodes that are heard now are heard all the time.
+    fn pass_time(&mut self, id: BallotId, step: &mut Step<'_>) {
+        let now = self.list_time;
+        self.attested.values_mut().filter(|it| !it.heard_lately(now)).for_each(|it| it.heard = None);
+        // This ends: holds expire, and each period is extended a limited number of times.
+        while let Some(due) = self.next_deadline().filter(|_| self.ballot(&id).is_some_and(Ballot::is_open)) {
+            self.list_time = due;
+            self.attested.values_mut().filter_map(|it| it.heard.as_mut()).for_each(|heard| heard.last = due);
+            self.advance(step);
+        }
+    }
+
+    /// The effects of an adoption. Empty if the motion cannot be carried out.
+    fn if_adopted(mut self, id: BallotId, member: MemberId, step: &mut Step<'_>) -> Vec<Consequence> {
+        step.events.clear();
+        self.conclude(id, Verdict::Adopted, step);
+        if self.ballot(&id).and_then(outcome) != Some(BallotOutcome::Adopted) {
+            return Vec::new();
+        }
+        // The member can still acknowledge it.
+        let effects = self.effects(id, member, &step.events).into_iter();
+        [Consequence::IfAdopted].into_iter().chain(effects.filter(|it| *it != Consequence::AbsencePublished)).collect()
+    }
+
+    /// What the end of a ballot has erased and published.
+    fn effects(&self, id: BallotId, member: MemberId, events: &[Event]) -> Vec<Consequence> {
+        let Some(ballot) = self.ballot(&id) else { return Vec::new() };
+        let is_erased = |digest: Hex32| events.contains(&Event::TextErased(digest));
+        let mut found = Vec::from_iter(is_erased(ballot.public_part).then_some(Consequence::TextErased));
+        let Some(decided) = events.iter().find_map(|event| self.decision(event).filter(|it| it.ballot == id)) else {
+            return found;
+        };
+        if let Motion::Delist { entry, .. } = &ballot.motion
+            && let Some(entry) = self.entry(entry)
+        {
+            found.push(Consequence::Delisted { entry: entry.id.clone() });
+            found.extend(is_erased(entry.public_part).then(|| Consequence::EntryErased { entry: entry.id.clone() }));
+            let members: BTreeSet<MemberId> = entry.in_force(self.list_time).map(|measure| measure.member).collect();
+            found.extend(
+                (!members.is_empty()).then(|| Consequence::MeasuresRemain { members: Vec::from_iter(members) }),
+            );
+        }
+        found.push(if ballot.motion.has_subject() {
+            Consequence::TextPublished
+        } else {
+            Consequence::StatementPublished
+        });
+        let is_among = |consents: &[Consent]| consents.iter().any(|consent| consent.member == member);
+        if is_among(&decided.consents) {
+            found.push(Consequence::ConsentPublished);
+        } else if is_among(&decided.silent) {
+            found.push(Consequence::SilencePublished);
+        } else if decided.absent.contains(&member) {
+            found.push(Consequence::AbsencePublished);
+        }
+        found
+    }
+
+    fn decision(&self, event: &Event) -> Option<Box<Decided>> {
+        let Event::Published(leaf) = event else { return None };
+        match Publication::from_bytes(self.publication(*leaf)?).ok()?.by {
+            Authority::Ballot(decided) => Some(decided),
+            Authority::Member(_) => None,
+        }
+    }
+}
+
+fn outcome(ballot: &Ballot) -> Option<BallotOutcome> {
+    if matches!(ballot.state, BallotState::Adopted(_)) { Some(BallotOutcome::Adopted) } else { ballot.state.outcome() }
+}
+
+/// Whether the member's answer alone has rejected the ballot.
+fn is_veto(ballot: &Ballot, outcome: &BallotOutcome, member: MemberId) -> bool {
+    let is_alone = ballot.votes.iter().all(|(voter, vote)| *voter == member || vote.choice == Choice::Yes);
+    matches!(outcome, BallotOutcome::Objected { .. }) || (*outcome == BallotOutcome::RejectedByVotes && is_alone)
+}
+
+fn yes_missing(ballot: &Ballot) -> Option<usize> {
+    ballot
+        .needed()
+        .map(|needed| needed.saturating_sub(ballot.count(Choice::Yes)))
+        .or_else(|| ballot.early_yes_missing())
+}
+
+fn hold(ballot: &Ballot, event: &Event) -> Option<Consequence> {
+    let (Event::Held(_, holder) | Event::HoldExtended(_, holder)) = event else { return None };
+    Some(Consequence::Held { holder: *holder, until: ballot.silence()?.holds.get(holder)?.until })
+}

@@ -1,0 +1,89 @@
+//! Finds the entry and the ballots that belong to one subject.
+
+use std::fmt;
+use std::str::FromStr;
+
+use crate::list::ballot::{Ballot, BallotState};
+use crate::list::command::{BallotId, Motion};
+use crate::list::entry_id::EntryId;
+use crate::list::state::ListState;
+use crate::record::{RecordId, RecordKind};
+
+/// An id that leads to a case.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub enum CaseId {
+    Proposal(RecordId),
+    Ballot(BallotId),
+    Entry(EntryId),
+}
+
+/// A text is not the id of a case.
+#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("expected the whole id of a proposal, a ballot or an entry")]
+pub struct InvalidCaseId;
+
+impl FromStr for CaseId {
+    type Err = InvalidCaseId;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let proposal = text.parse::<RecordId>().ok().filter(|id| id.kind() == RecordKind::Proposal);
+        let found = proposal.map(Self::Proposal).or_else(|| text.parse().ok().map(Self::Ballot));
+        found.or_else(|| text.parse().ok().map(Self::Entry)).ok_or(InvalidCaseId)
+    }
+}
+
+impl fmt::Display for CaseId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Proposal(id) => write!(f, "{id}"),
+            Self::Ballot(id) => write!(f, "{id}"),
+            Self::Entry(id) => write!(f, "{id}"),
+        }
+    }
+}
+
+impl CaseId {
+    /// The entry of the case, and its ballots, the oldest first. A proposal belongs to the entry of its latest ballot.
+    pub fn find<'a>(&self, list: &'a ListState) -> (Option<EntryId>, Vec<&'a Ballot>) {
+        let (entry, proposal) = match self {
+            Self::Entry(entry) => (Some(entry.clone()), None),
+            Self::Proposal(proposal) => (entry_of_proposal(list, *proposal), Some(*proposal)),
+            Self::Ballot(id) => {
+                let Some(ballot) = list.ballot(id) else { return (None, Vec::new()) };
+                match (entry_of_ballot(ballot), ballot.proposal()) {
+                    (Some(entry), proposal) => (Some(entry.clone()), proposal),
+                    (None, Some(proposal)) => (entry_of_proposal(list, proposal), Some(proposal)),
+                    (None, None) => return (None, vec![ballot]),
+                }
+            }
+        };
+        let entry = entry.and_then(|id| list.entry(&id));
+        let proposals = [proposal, entry.map(|entry| entry.proposal)];
+        let is_on_entry = |ballot: &Ballot, id: &EntryId| {
+            ballot.motion.entry() == Some(id) || matches!(&ballot.motion, Motion::Merge { into, .. } if into == id)
+        };
+        let belongs = |ballot: &&Ballot| {
+            ballot.proposal().is_some_and(|id| proposals.contains(&Some(id)))
+                || entry.is_some_and(|entry| is_on_entry(ballot, &entry.id))
+        };
+        let mut ballots: Vec<&Ballot> = list.ballots.values().filter(belongs).collect();
+        ballots.sort_unstable_by_key(|ballot| ballot.number);
+        (entry.map(|entry| entry.id.clone()), ballots)
+    }
+}
+
+fn entry_of_ballot(ballot: &Ballot) -> Option<&EntryId> {
+    match &ballot.state {
+        BallotState::Adopted(Some(entry)) => Some(entry),
+        BallotState::Adopted(None) | BallotState::Open | BallotState::Rejected(_) | BallotState::Withdrawn => {
+            ballot.motion.entry()
+        }
+    }
+}
+
+fn entry_of_proposal(list: &ListState, proposal: RecordId) -> Option<EntryId> {
+    let ballots = list.ballots.values().filter(|ballot| ballot.proposal() == Some(proposal));
+    let latest = list.ballot_of(proposal).or_else(|| ballots.max_by_key(|ballot| ballot.number));
+    entry_of_ballot(latest?).cloned()
+}

@@ -1,0 +1,135 @@
+//! What the rules would do with an answer or a motion, as codes for clients. [`super::ListState::consequences`] computes them.
+
+use crate::list::ballot_outcome::BallotOutcome;
+use crate::list::command::{BallotId, Choice, Motion};
+use crate::list::entry_id::EntryId;
+use crate::member::MemberId;
+use crate::reason::Reason;
+use crate::timestamp::Timestamp;
+
+/// What a member might do.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Hypothesis {
+    /// It answers a ballot now. A vote replaces its earlier one.
+    Answer(BallotId, BallotAnswer),
+    /// It tables a motion now.
+    Table(Motion),
+    /// It does nothing more about a ballot.
+    NoAnswer(BallotId),
+}
+
+crate::code::codes! {
+    /// What a member can do about an open ballot.
+    #[derive(Copy)]
+    pub enum BallotAnswer {
+        Acknowledge = "ACKNOWLEDGE",
+        Vote = "VOTE" { choice: Choice },
+        Hold = "HOLD",
+        LiftHold = "LIFT_HOLD",
+        ExtendHold = "EXTEND_HOLD" { holder: MemberId },
+        Object = "OBJECT",
+        Withdraw = "WITHDRAW",
+    }
+}
+
+crate::code::codes! {
+    /// One step of what would happen. They come in order, and an effect belongs to the `EndsNow`, `EndsLater` or `IfAdopted` before it.
+    /// `Display` writes the English text that is sent beside the code.
+    #[derive(thiserror::Error)]
+    pub enum Consequence {
+        #[error("the rules refuse it ({})", .reason.as_str())]
+        Refused = "REFUSED" { reason: Reason },
+        /// An adoption never names the new entry: another ballot may take its number first.
+        #[error("the ballot ends immediately: {outcome}")]
+        EndsNow = "ENDS_NOW" { outcome: BallotOutcome },
+        /// No other member has voted no or abstained.
+        #[error("this is a veto")]
+        Veto = "VETO",
+        /// So many more `yes` votes adopt it immediately. `None` under the silence procedure, and where votes cannot shorten the period.
+        #[error("the ballot is open{}", .yes_missing.map(|n| format!("; yes votes needed to adopt it: {n}")).unwrap_or_default())]
+        Open = "OPEN" { yes_missing: Option<usize> },
+        /// A hold is placed or extended.
+        #[error("the hold of {holder} lasts until {until} at the latest")]
+        Held = "HELD" { holder: MemberId, until: Timestamp },
+        /// If no member does anything more, and the nodes stay reachable or unreachable as they are now. In list time.
+        #[error("if no member acts, it ends at {at}: {outcome}")]
+        EndsLater = "ENDS_LATER" { outcome: BallotOutcome, at: Timestamp },
+        #[error("there is no deadline")]
+        NoDeadline = "NO_DEADLINE",
+        /// Time alone does not adopt it. What follows are the effects if the members do.
+        #[error("if it is adopted")]
+        IfAdopted = "IF_ADOPTED",
+
+        #[error("{entry} is delisted")]
+        Delisted = "DELISTED" { entry: EntryId },
+        #[error("every text about {entry} is permanently erased")]
+        EntryErased = "ENTRY_ERASED" { entry: EntryId },
+        /// A delisting ends no national measure.
+        #[error("national measures stay in force: {}", .members.iter().map(MemberId::as_str).collect::<Vec<_>>().join(", "))]
+        MeasuresRemain = "MEASURES_REMAIN" { members: Vec<MemberId> },
+        #[error("the name and the statement of case are published")]
+        TextPublished = "TEXT_PUBLISHED",
+        #[error("the statement of reasons is published permanently")]
+        StatementPublished = "STATEMENT_PUBLISHED",
+        #[error("this member's yes is published, with its reason")]
+        ConsentPublished = "CONSENT_PUBLISHED",
+        #[error("this member is named in public as not having objected")]
+        SilencePublished = "SILENCE_PUBLISHED",
+        #[error("this member is named in public as absent")]
+        AbsencePublished = "ABSENCE_PUBLISHED",
+        #[error("the tabled text is erased without being published")]
+        TextErased = "TEXT_ERASED",
+
+        /// The votes of a set: how many adopt their ballot immediately, reject it, leave it open, or would be refused.
+        #[error("ballots adopted immediately: {adopted}, rejected: {rejected}, left open: {open}; votes that do not count: {refused}")]
+        Votes = "VOTES" { adopted: usize, rejected: usize, open: usize, refused: usize },
+    }
+}
+
+impl Consequence {
+    /// Whether it belongs to the end of the ballot that was named before it.
+    pub const fn is_effect(&self) -> bool {
+        match self {
+            Self::Delisted { .. }
+            | Self::EntryErased { .. }
+            | Self::MeasuresRemain { .. }
+            | Self::TextPublished
+            | Self::StatementPublished
+            | Self::ConsentPublished
+            | Self::SilencePublished
+            | Self::AbsencePublished
+            | Self::TextErased => true,
+            Self::Refused { .. }
+            | Self::EndsNow { .. }
+            | Self::Veto
+            | Self::Open { .. }
+            | Self::Held { .. }
+            | Self::EndsLater { .. }
+            | Self::NoDeadline
+            | Self::IfAdopted
+            | Self::Votes { .. } => false,
+        }
+    }
+
+    /// `Some(true)` if the ballot is adopted immediately, `Some(false)` if it ends immediately in another way.
+    pub const fn adopts_now(&self) -> Option<bool> {
+        match self {
+            Self::EndsNow { outcome } => Some(matches!(outcome, BallotOutcome::Adopted)),
+            _ => None,
+        }
+    }
+
+    /// Counts the votes of a set by the first consequence of each.
+    pub fn of_votes<'a>(firsts: impl IntoIterator<Item = &'a Self>) -> Self {
+        let (mut adopted, mut rejected, mut open, mut refused) = (0, 0, 0, 0);
+        for first in firsts {
+            match (first.adopts_now(), first) {
+                (Some(true), _) => adopted += 1,
+                (Some(false), _) => rejected += 1,
+                (None, Self::Refused { .. }) => refused += 1,
+                (None, _) => open += 1,
+            }
+        }
+        Self::Votes { adopted, rejected, open, refused }
+    }
+}

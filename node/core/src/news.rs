@@ -1,0 +1,163 @@
+//! News: what partners have sent, and what the states have decided.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use crate::list::{BallotId, BallotState, EntryId, EntryStatus, ListState, Motion};
+use crate::member::MemberId;
+use crate::record::RecordId;
+use crate::rule::BallotKind;
+use crate::timestamp::Timestamp;
+
+/// For how long an event is news.
+pub const NEWS_DAYS: i64 = 30;
+/// How much longer a ballot is news, because it may have closed that long after the last time that is known of it.
+const BALLOT_OPEN_DAYS: i64 = 60;
+pub const DAY_MICROS: i64 = 24 * 3600 * 1_000_000;
+/// The longest time between two events on one line.
+const GAP_MAX_MICROS: i64 = 15 * 60 * 1_000_000;
+/// Up to this many like events keep a line each.
+const SEPARATE_MAX: usize = 3;
+
+crate::code::codes! {
+    #[derive(Copy, PartialOrd, Ord)]
+    pub enum NewsKind {
+        ProposalShared = "PROPOSAL_SHARED",
+        IncidentShared = "INCIDENT_SHARED",
+        EvidenceShared = "EVIDENCE_SHARED",
+        /// A partner's question or opinion on a proposal of this member.
+        Commented = "COMMENTED",
+        /// The originator of a proposal answered.
+        Answered = "ANSWERED",
+        DelistingRefused = "DELISTING_REFUSED",
+        ReleaseGranted = "RELEASE_GRANTED",
+        ReleaseRefused = "RELEASE_REFUSED",
+        Recalled = "RECALLED",
+        Listed = "LISTED",
+        Delisted = "DELISTED",
+        Annulled = "ANNULLED",
+        /// A ballot other than a listing or a delisting.
+        Adopted = "ADOPTED",
+        Rejected = "REJECTED",
+        /// A ballot.
+        Withdrawn = "WITHDRAWN",
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct NewsEvent {
+    pub kind: NewsKind,
+    /// The member that sent it or tabled it.
+    pub member: Option<MemberId>,
+    /// When it happened or, for a ballot, when that was tabled.
+    pub time: Timestamp,
+    /// It did not happen before this. Events are ordered by it.
+    pub earliest: Timestamp,
+    pub record: Option<RecordId>,
+    pub entry: Option<EntryId>,
+    pub ballot: Option<(BallotId, BallotKind)>,
+}
+
+impl NewsEvent {
+    pub const fn new(kind: NewsKind, member: Option<MemberId>, time: Timestamp) -> Self {
+        Self { kind, member, time, earliest: time, record: None, entry: None, ballot: None }
+    }
+}
+
+/// What the states have decided lately, in no order.
+pub fn decisions(list: &ListState, now: Timestamp) -> Vec<NewsEvent> {
+    let is_within = |at: Timestamp, days: i64| now.as_micros().saturating_sub(at.as_micros()) <= days * DAY_MICROS;
+    let mut events = Vec::new();
+    for entry in list.entries.values() {
+        let mut add = |kind, member, at| {
+            if is_within(at, NEWS_DAYS) {
+                events.push(NewsEvent { entry: Some(entry.id.clone()), ..NewsEvent::new(kind, member, at) });
+            }
+        };
+        // Of two events at one list time, the later one comes first.
+        if let EntryStatus::Delisted { ground, at } = entry.status {
+            add(if ground.annuls() { NewsKind::Annulled } else { NewsKind::Delisted }, None, at);
+        }
+        add(NewsKind::Listed, Some(entry.proposer), entry.listed_at);
+    }
+    let mut times = None;
+    for ballot in list.ballots.values() {
+        let kind = match (&ballot.state, &ballot.motion) {
+            (BallotState::Open, _) | (BallotState::Adopted(_), Motion::List { .. } | Motion::Delist { .. }) => continue,
+            (BallotState::Adopted(_), _) => NewsKind::Adopted,
+            (BallotState::Rejected(_), _) => NewsKind::Rejected,
+            (BallotState::Withdrawn, _) => NewsKind::Withdrawn,
+        };
+        let times: &Vec<_> = times.get_or_insert_with(|| known_times(list));
+        let last_leaf = ballot.votes.values().map(|vote| vote.leaf).max().unwrap_or(ballot.leaf);
+        let before = times.partition_point(|(leaf, _)| *leaf <= last_leaf).checked_sub(1);
+        let earliest = before.and_then(|place| times.get(place)).map_or(ballot.tabled_at, |(_, at)| *at);
+        if is_within(earliest, NEWS_DAYS + BALLOT_OPEN_DAYS) {
+            events.push(NewsEvent {
+                earliest,
+                record: ballot.proposal(),
+                entry: ballot.motion.entry().cloned(),
+                ballot: Some((ballot.id, ballot.motion.kind())),
+                ..NewsEvent::new(kind, Some(ballot.proposer), ballot.tabled_at)
+            });
+        }
+    }
+    events
+}
+
+/// The leaves of the command log whose list time is known, in order.
+fn known_times(list: &ListState) -> Vec<(u64, Timestamp)> {
+    let tablings = list.ballots.values().map(|ballot| (ballot.leaf, ballot.tabled_at));
+    let listings = list.entries.values().map(|entry| (entry.command_leaf, entry.listed_at));
+    let mut times: Vec<_> = tablings.chain(listings).collect();
+    times.sort_unstable();
+    times
+}
+
+/// The first `limit` lines, the newest first: each with its newest event, and the number of events that it stands for.
+pub fn lines(mut events: Vec<NewsEvent>, is_grouped: bool, limit: usize) -> Vec<(NewsEvent, usize)> {
+    events.sort_by_key(|event| Reverse(event.earliest));
+    // For each event the number of its run, and for each run its length.
+    let (mut runs, mut lengths) = (Vec::with_capacity(events.len()), Vec::<usize>::new());
+    let mut last = BTreeMap::<_, (usize, i64)>::new();
+    for event in &events {
+        let (key, at) = ((event.kind, event.member), event.earliest.as_micros());
+        let open = last.get(&key).filter(|(_, later)| is_grouped && later.saturating_sub(at) <= GAP_MAX_MICROS);
+        let run = open.map_or(lengths.len(), |(run, _)| *run);
+        match lengths.get_mut(run) {
+            Some(length) => *length += 1,
+            None => lengths.push(1),
+        }
+        last.insert(key, (run, at));
+        runs.push(run);
+    }
+    let line = |(event, run): (NewsEvent, usize)| match lengths.get_mut(run)? {
+        0 => None,
+        1..=SEPARATE_MAX => Some((event, 1)),
+        length => Some((event, std::mem::take(length))),
+    };
+    events.into_iter().zip(runs).filter_map(line).take(limit).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn many_like_events_at_once_are_one_line() {
+        let event = |kind, member: &str, minute: i64| {
+            NewsEvent::new(kind, member.parse().ok(), Timestamp::from_micros(minute * 60_000_000).unwrap())
+        };
+        let mut events: Vec<_> = (0..400).map(|n| event(NewsKind::Listed, "FR", 100 + n / 10)).collect();
+        events.extend([event(NewsKind::Listed, "DE", 120), event(NewsKind::Listed, "DE", 121)]);
+        events.extend([event(NewsKind::Listed, "FR", 84), event(NewsKind::Rejected, "FR", 110)]);
+        let counts = |is_grouped, limit| -> Vec<usize> {
+            lines(events.clone(), is_grouped, limit).into_iter().map(|(_, count)| count).collect()
+        };
+        assert_eq!(counts(true, 10), [400, 1, 1, 1, 1]);
+        assert_eq!(counts(true, 2), [400, 1]);
+        assert_eq!(counts(false, 1_000), [1; 404]);
+    }
+}

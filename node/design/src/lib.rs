@@ -1,0 +1,14 @@
+//! The design that the console and the public site share: one stylesheet, and the emblem in their header.
+//!
+//! Each of them appends the rules that only it needs. This crate's `README.md` describes the classes.
+
+mod emblem;
+mod svg;
+
+pub use crate::emblem::{DEFAULT_EMBLEM_ELEMENT, Emblem, EmblemError};
+
+/// Colours, type scale, header, buttons, messages, tags, forms and tables: light and dark, on paper, and in both directions of writing.
+///
+/// INVARIANT: the public site publishes these bytes and `comity list verify` compares them, so once an edition of the site is released,
+/// a change here needs a new edition.
+pub const STYLE: &str = include_str!("../assets/design.css");

@@ -1,0 +1,127 @@
+//! Says who is behind a browser's certificate, on the console's port only.
+
+mod tls;
+
+use std::sync::Arc;
+
+use comity_core::{MemberId, Timestamp};
+use rustls::CommonState;
+use rustls_pki_types::CertificateDer;
+use webpki::KeyUsage;
+
+pub use self::tls::{PortCertificate, PortCertificateError, port_config};
+use crate::anchors::SharedTrust;
+use crate::certificate::Leaf;
+use crate::credentials::Credentials;
+use crate::peer::Peer;
+use crate::provider::crypto_provider;
+use crate::refusal::RefusedCertificate;
+use crate::verifier::{Expectation, MemberVerifier, unix_time};
+
+/// The certificates of a finished handshake, the leaf first. Empty if the browser showed none.
+#[derive(Debug, Clone)]
+pub struct PresentedChain(Arc<[CertificateDer<'static>]>);
+
+/// A person of this member.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BrowserPeer {
+    pub peer: Peer,
+    /// The beginning of the certificate's validity.
+    pub not_before: Timestamp,
+}
+
+/// Why a browser is not admitted.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RefusedBrowser {
+    NoCertificate,
+    /// No trusted authority issued it, or it is not for a client.
+    Untrusted,
+    OtherMember,
+    /// It is a node's.
+    NotAPerson,
+    Expired,
+    NotYetValid,
+    Revoked,
+}
+
+impl PresentedChain {
+    pub(crate) fn of(session: &CommonState) -> Self {
+        Self(session.peer_certificates().unwrap_or_default().iter().take(Credentials::MAX_CHAIN).cloned().collect())
+    }
+
+    /// Verifies the chain. Call it for each request, so that expiry and revocation count immediately.
+    ///
+    /// # Errors
+    /// What the person is told.
+    pub fn identify(
+        &self,
+        member: MemberId,
+        trust: &SharedTrust,
+        now: Timestamp,
+    ) -> Result<BrowserPeer, RefusedBrowser> {
+        let (der, intermediates) = self.0.split_first().ok_or(RefusedBrowser::NoCertificate)?;
+        let leaf = Leaf::from_der(der)?;
+        let (verifier, not_before) =
+            (MemberVerifier::new(trust.clone(), Expectation::people_of(member), &crypto_provider()), leaf.not_before);
+        let peer = verifier.check_leaf(leaf, der, intermediates, unix_time(now), KeyUsage::client_auth())?;
+        Ok(BrowserPeer { peer, not_before })
+    }
+}
+
+impl From<RefusedCertificate> for RefusedBrowser {
+    fn from(refused: RefusedCertificate) -> Self {
+        match refused {
+            RefusedCertificate::WrongMember { .. } => Self::OtherMember,
+            RefusedCertificate::WrongRole { .. } => Self::NotAPerson,
+            RefusedCertificate::Expired { .. } => Self::Expired,
+            RefusedCertificate::NotYetValid { .. } => Self::NotYetValid,
+            RefusedCertificate::Revoked => Self::Revoked,
+            _ => Self::Untrusted,
+        }
+    }
+}
+
+impl RefusedBrowser {
+    /// A short name that never changes, for access records.
+    pub fn reason(self) -> &'static str {
+        match self {
+            Self::NoCertificate => "no_certificate",
+            Self::Untrusted => "certificate_wrong_issuer",
+            Self::OtherMember => "certificate_wrong_member",
+            Self::NotAPerson => "certificate_wrong_role",
+            Self::Expired => "certificate_expired",
+            Self::NotYetValid => "certificate_not_yet_valid",
+            Self::Revoked => "certificate_revoked",
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use comity_core::Role;
+    use rustls_pki_types::pem::PemObject as _;
+
+    use super::*;
+    use crate::anchors::TrustStore;
+    use crate::fixtures::{authority, now};
+    use crate::pki::{Authority, days};
+
+    #[test]
+    fn only_a_valid_certificate_of_a_person_of_this_member_is_admitted() {
+        let (fr, de) = (authority("FR", "fr.comity.example"), authority("DE", "de.comity.example"));
+        let trust = SharedTrust::new(TrustStore::new(&[fr.anchors(), de.anchors()]).unwrap());
+        let identify = |issuer: &Authority, role: Role, after_days: i64| {
+            let pem = issuer.issue(role, "ops-1", now(), days(7)).unwrap().chain_pem;
+            let chain = PresentedChain([CertificateDer::from_pem_slice(pem.as_bytes()).unwrap()].into());
+            let at = Timestamp::from_micros(now().as_micros() + after_days * 86_400_000_000).unwrap();
+            chain.identify(fr.member(), &trust, at).map(|known| known.peer.role())
+        };
+        assert_eq!(identify(&fr, Role::Admin, 0), Ok(Role::Admin));
+        assert_eq!(identify(&fr, Role::Admin, 8), Err(RefusedBrowser::Expired));
+        assert_eq!(identify(&fr, Role::Admin, -1), Err(RefusedBrowser::NotYetValid));
+        assert_eq!(identify(&fr, Role::Node, 0), Err(RefusedBrowser::NotAPerson));
+        assert_eq!(identify(&de, Role::Admin, 0), Err(RefusedBrowser::OtherMember));
+        let with_the_same_names = authority("FR", "fr.comity.example");
+        assert_eq!(identify(&with_the_same_names, Role::Admin, 0), Err(RefusedBrowser::Untrusted));
+    }
+}

@@ -1,0 +1,1 @@
+var comityListTime = "2026-12-28T04:24:53Z";

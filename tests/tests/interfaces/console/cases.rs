@@ -1,0 +1,136 @@
+//! One case from its draft to its annulment, as its originator, a partner and a third state see it and hear of it.
+
+use comity_core::Role::{Auditor, Operator, Policy};
+use comity_testkit::{Need, need, wait_until};
+use comity_tests::browser::Browser;
+
+use crate::console::browser::{act_as, axe, look};
+use crate::console::visitor::Visitor;
+use crate::support::Setup;
+
+const TITLE: &str = "The quiet title";
+
+/// The page, once it has these words.
+async fn shown(visitor: &Visitor, page: &str, words: &str) -> String {
+    wait_until(words, async || {
+        let text = visitor.get(page).text;
+        if text.contains(words) { Ok(text) } else { Err(text) }
+    })
+    .await
+}
+
+/// The current stage, and the next step.
+fn summary(page: &str) -> (&str, &str) {
+    let stage = page.split("aria-current=\"step\"><span>").nth(1).unwrap_or_else(|| panic!("{page}"));
+    let step = page.split("<h2>Next step</h2>").nth(1).unwrap();
+    (stage.split('<').next().unwrap(), step.split("</section>").next().unwrap())
+}
+
+#[track_caller]
+fn assert_summary(page: &str, stage: &str, step: &str) {
+    let found = summary(page);
+    assert!(found.0 == stage && found.1.contains(step), "{found:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_case_has_a_true_stage_a_next_step_and_news_on_every_path() {
+    let Some(_) = need(Need::Slow) else { return };
+    let setup = Setup::start(&["FR", "DE", "CA"], "quorum(2/3)").await;
+    let mut visitor = Visitor::at(&setup).await;
+    let policy = "@id(\"all\") permit (principal == Party::\"DE\", action in [Action::\"discover\", Action::\"read\"], resource) \
+                  when { resource.tier <= 4 };";
+    setup.approved("FR", Policy, &["policy", "apply", "--party", "DE", &setup.file("policy.cedar", policy)]).await;
+    let proposal = setup.draft("FR", &["DE"]).await;
+    let case = format!("/cases/{proposal}");
+    visitor.act_as("fr-operator-desk-1");
+    assert_summary(&visitor.get(&case).text, "Drafting", &format!("/proposals/{proposal}/edit"));
+    assert_eq!(visitor.get("/cases/nonsense").status, 404);
+
+    setup.approved("FR", Operator, &["proposal", "share", &proposal, "--with", "DE"]).await;
+    assert_summary(&visitor.get(&case).text, "Consultation", "Table the proposal");
+    visitor.act_as("de-operator-desk-1");
+    let start = shown(&visitor, "/", &format!("Proposal shared by France: {TITLE}")).await;
+    assert!(start.contains(&format!("href=\"{case}\"")) && start.contains("CONFIDENTIAL"), "{start}");
+    assert_summary(&visitor.get(&case).text, "Consultation", "Ask a question or give an opinion");
+    visitor.act_as("ca-operator-desk-1");
+    assert_eq!(visitor.get(&case).status, 404);
+
+    // A rejected ballot has a name only for those who hold the proposal.
+    let rejected = setup.table("FR", &proposal).await;
+    let of_ballot = format!("/cases/{rejected}");
+    let open = shown(&visitor, &of_ballot, "DOE, Ada").await;
+    assert_summary(&open, "Ballot", "Respond to the ballot");
+    assert!(open.contains("This name is not public yet"), "{open}");
+    for member in ["DE", "CA"] {
+        setup.ballot(member, &rejected, |_| true).await;
+        setup.approved(member, Operator, &["ballot", "vote", &rejected, "no", "--yes"]).await;
+    }
+    assert!(!shown(&visitor, "/", "Motion tabled by France rejected").await.contains(TITLE));
+    assert!(!shown(&visitor, &of_ballot, "You do not have access to the proposal").await.contains(TITLE));
+    visitor.act_as("de-operator-desk-1");
+    shown(&visitor, "/", &format!("rejected: Designate – {TITLE}")).await;
+    visitor.act_as("fr-operator-desk-1");
+    assert_summary(&shown(&visitor, &of_ballot, "Not adopted by the states").await, "Ballot", "Revise the proposal");
+
+    let adopted = setup.table("FR", &proposal).await;
+    for member in ["FR", "DE"] {
+        setup.vote(member, &adopted).await;
+    }
+    let ballot = setup.ballot("FR", &adopted, |ballot| ballot["state"] == "adopted").await;
+    let entry = ballot["entry"].as_str().unwrap();
+    let of_entry = format!("/cases/{entry}");
+    for page in [&case, &of_ballot, &of_entry, &format!("/list/{entry}"), &format!("/proposals/{proposal}")] {
+        let text = visitor.get(page).text;
+        assert_summary(&text, "Listing", &format!("/list/{entry}/measure"));
+        assert!([&rejected, &adopted].iter().all(|id| text.contains(&format!("/ballots/{id}"))), "{page}: {text}");
+        // Only the proposal's own address opens it.
+        assert_eq!(text.contains("What we think."), page.contains(&proposal), "{page}");
+        assert!(text.contains(TITLE), "{page}: {text}");
+    }
+    shown(&visitor, "/", &format!("adopted: DOE, Ada ({entry})")).await;
+    visitor.act_as(&setup.context("FR", Auditor));
+    let public = visitor.get(&of_entry).text;
+    assert!(public.contains("DOE, Ada") && !public.contains(TITLE) && !public.contains("/ballots/"), "{public}");
+
+    if let Some(axe) = axe() {
+        let mut browser = Browser::start().unwrap();
+        let other = Visitor::at(&setup).await;
+        browser.open(&other.link).unwrap();
+        browser.arrive_at("/people").unwrap();
+        act_as(&mut browser, &other, "de-operator-desk-1");
+        for (page, name) in [(case.as_str(), "case"), ("/", "start-with-news"), ("/news", "news"), ("/more", "more")] {
+            look(&mut browser, &axe, &other.address, page, name);
+        }
+    }
+
+    // Four records at once are one line. A recalled one has no name.
+    let mut several = Vec::new();
+    for _ in 0..4 {
+        several.push(setup.draft("FR", &["DE"]).await);
+    }
+    let ids = several.iter().map(String::as_str);
+    let share: Vec<&str> = ["proposal", "share"].into_iter().chain(ids).chain(["--with", "DE"]).collect();
+    setup.approved("FR", Operator, &share).await;
+    visitor.act_as("de-operator-desk-1");
+    shown(&visitor, "/", "Proposals shared by France: 5 in all").await;
+    let each = "/news?kind=PROPOSAL_SHARED&state=FR";
+    assert!(visitor.get(each).text.contains(&several[0]));
+    setup.approved("FR", Operator, &["recall", "start", &several[0], "--reason", "Sent in error.", "--yes"]).await;
+    shown(&visitor, "/", "Record recalled by France").await;
+    wait_until("the copy to go", async || (!visitor.get(each).text.contains(&several[0])).then_some(())).await;
+    assert_eq!(visitor.get(&format!("/cases/{}", several[0])).status, 404);
+
+    let annul = ["list", "delist", entry, "--ground", "mistaken_identity", "--statement", "Somebody else was meant."];
+    let annulment = setup.moved("FR", &annul).await;
+    for member in ["DE", "CA"] {
+        if setup.ballot(member, &annulment, |_| true).await["state"] == "open" {
+            setup.vote(member, &annulment).await;
+        }
+    }
+    visitor.act_as("ca-operator-desk-1");
+    let start = shown(&visitor, "/", &format!("Entry annulled: {entry}")).await;
+    assert!(!start.split_once("id=\"news\"").unwrap().1.contains("DOE"), "{start}");
+    assert_summary(&visitor.get(&format!("/cases/{annulment}")).text, "Delisting", "No action is required");
+    visitor.read_in("fr");
+    shown(&visitor, "/", "Adoption de la désignation proposée par la France").await;
+}
