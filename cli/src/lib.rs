@@ -25,6 +25,7 @@ mod gaps;
 mod hints;
 mod id_file;
 mod importing;
+mod known_voters;
 mod list;
 mod marking;
 mod matching;

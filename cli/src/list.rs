@@ -22,6 +22,7 @@ pub(crate) use self::entries::get as entry;
 pub(crate) use self::proven::{proven, proven_file};
 
 use crate::failure::Failure;
+use crate::known_voters::ComparedOption;
 use crate::member_codes::joined;
 use crate::page::Page;
 use crate::refusal::Asked;
@@ -202,6 +203,8 @@ pub(crate) enum ListCommand {
         /// Exit with code 8 unless the folder has a site whose pages are proven
         #[arg(long)]
         require_pages: bool,
+        #[command(flatten)]
+        compared: ComparedOption,
     },
 }
 
@@ -237,8 +240,8 @@ pub(crate) async fn run(command: ListCommand, session: &mut Session<'_>) -> Resu
         ListCommand::Export { commands, out, force } => export::run(session, commands, out, force).await,
         ListCommand::Publish(options) => publish::run(session, options).await,
         ListCommand::Serve { dir, listen } => serve::run(session, &dir, listen).await,
-        ListCommand::Verify { file, genesis, all, require_pages } => {
-            verify::run(session, &file, &genesis, all, require_pages)
+        ListCommand::Verify { file, genesis, all, require_pages, compared } => {
+            verify::run(session, &file, &genesis, &compared, all, require_pages)
         }
     }
 }
@@ -253,6 +256,7 @@ async fn status(session: &mut Session<'_>) -> Result<(), Failure> {
         page.field("federation", view.federation.to_string());
         page.field("entries", view.entries.to_string());
         page.field("publications", format!("{}, of which {} agreed", view.publications, view.agreed_publications));
+        page.fields("digest", view.agreed_digest.iter().map(ToString::to_string));
         page.field("commands", format!("{}, of which {} agreed", view.commands, view.agreed_commands));
         page.field("cosigned by", format!("{} ({} are needed)", joined(&view.cosigners, ", "), view.cosigners_needed));
         page.field("missing", joined(&view.cosigners_missing, ", "));

@@ -6,7 +6,10 @@ use std::sync::OnceLock;
 use std::time::Duration;
 
 use clap::Args;
+use comity_client::known_lists::VerifiedPositions;
 use comity_client::{Calling, Context, ContextError, ContextsFile, Freshness, Node};
+use comity_core::export::Known;
+use comity_core::genesis::Genesis;
 
 use crate::client_errors::issue_command;
 use crate::exit::Exit;
@@ -178,6 +181,8 @@ impl<'a> Session<'a> {
     async fn connect_within(&self, context: &Context, timeout: Duration) -> Result<Node, Failure> {
         let calling = Calling { timeout, stale_ok: self.options.stale_ok, long_calls_ok: false };
         let node = Node::connect(context, calling, self.freshness.clone()).await?;
+        let known = self.known(node.genesis());
+        let node = node.knowing(known);
         if let Some(ending) = node.ending() {
             let next = issue_command(&ending.holder, ending.member);
             let ending =
@@ -211,6 +216,12 @@ impl<'a> Session<'a> {
         self.options.state.clone().or_else(default_state_folder).ok_or_else(|| {
             Failure::error("no home folder is known: name one for what is remembered with --state DIR or COMITY_STATE")
         })
+    }
+
+    /// The positions of a list that this machine has verified.
+    pub(crate) fn known(&self, genesis: &Genesis) -> Known {
+        let positions = self.state_folder().map(|state| VerifiedPositions::of(&state, genesis).read());
+        Known::Verified(positions.unwrap_or_default())
     }
 
     /// Asks the user to type `word` before an action that cannot be undone. Without a terminal, `--yes` is required.

@@ -1,6 +1,9 @@
 """Verifies a published list of comity from the genesis alone. Written from docs/proof.md; uses nothing of comity's.
 
-    python3 verify_list.py FOLDER genesis.json
+    python3 verify_list.py FOLDER genesis.json [SIZE:ROOT]
+
+SIZE:ROOT is a position of this list that you verified earlier, or compared with a second member. Its voters then take the place of the
+founders as the known voters.
 
 Needs Python 3.10 and the package `cryptography`. Exit code 0: the folder is what the members agreed on. 1: it is not, and the last
 line says why.
@@ -21,6 +24,7 @@ import published_files
 
 KINDS = "list amend delist merge admit suspend expel replace_keys change_rule raise_version".split()
 ANNULLING = ("court_annulment", "mistaken_identity")
+CHANGING_KEYS = ("decision_key", "node_key")
 RULES_VERSION = 3
 
 
@@ -134,6 +138,7 @@ class Roster:
         self.rules = {kind: [genesis["rules"][kind]] for kind in KINDS}
         self.reverse_silence_days = genesis["rules"]["reverse_silence_days"]
         self.rows, self.status, self.decision_keys, self.revoked = {}, {}, {}, set()
+        self.keys, self.revoked_decision_keys = set(), set()
         for member in genesis["members"]:
             self.put(published(member))
         self.electorates = [self.voting()]
@@ -141,6 +146,7 @@ class Roster:
     def put(self, row):
         self.rows[row["member"]] = row
         self.status[row["member"]] = "active"
+        self.keys |= {(row["member"], row[key]) for key in CHANGING_KEYS}
         self.decision_keys.setdefault(row["member"], []).append(row["decision_key"])
 
     def voting(self):
@@ -162,8 +168,11 @@ class Roster:
             self.rows[about["member"]] = {**self.rows[about["member"]], "contact": about["contact"]}
         elif event in ("suspended", "readmitted", "expelled"):
             self.status[about["member"]] = "active" if event == "readmitted" else event
-        elif event == "keys_revoked" and about["node"]:
-            self.revoked.add(about["member"])
+        elif event == "keys_revoked":
+            if about["node"]:
+                self.revoked.add(about["member"])
+            if about["decision"]:
+                self.revoked_decision_keys.add(self.rows[about["member"]]["decision_key"])
         elif event == "rule_changed":
             self.rules[about["kind"]].append(about["rule"])
         if self.electorates[-1] != self.voting():
@@ -177,6 +186,36 @@ class Roster:
             if stayed - {excluded} == set(electorate):
                 return len(set(electorate)) == len(electorate)
         return False
+
+
+class KnownVoters:
+    """The voters that the reader knows, and which of them still have keys that they chose themselves."""
+
+    def __init__(self, roster: Roster, position: int | None) -> None:
+        self.position = position
+        self.voters: set[str] = roster.voting()
+        self.with_own_keys: set[str] = roster.voting()
+
+    def follow(self, roster: Roster, event: str, about: dict, evidence: list[str], federation: str) -> None:
+        """To be called before the roster follows the publication."""
+        if event not in ("admitted", "keys_replaced", "keys_rotated", "node_replaced"):
+            return
+        row = about["member"]
+        is_own = event in ("keys_rotated", "node_replaced")
+        if is_own:
+            before = roster.rows[row["member"]]
+            is_own = all(row[key] == before[key] or (row["member"], row[key]) not in roster.keys for key in CHANGING_KEYS)
+        if is_own and event == "keys_rotated":
+            is_own = Command(evidence[0], federation).is_signed_with({before["decision_key"]} - roster.revoked_decision_keys)
+        if not is_own:
+            self.with_own_keys.discard(row["member"])
+
+    def check(self, cosigners: dict[str, int], what: str) -> int:
+        """Returns how many of them cosigned, if they are enough."""
+        found, needed = len(self.with_own_keys & cosigners.keys()), max(len(self.voters) // 3 + 1, min(len(self.voters), 2))
+        advice = "ask a second member for its digest, and give that as SIZE:ROOT"
+        need(found >= needed, f"{found} of the {len(self.voters)} known voters cosigned {what}, {needed} are needed: {advice}")
+        return found
 
 
 def published(row):
@@ -463,8 +502,9 @@ def cosigned_at(text, signatures, trust_domain, key):
     return seconds
 
 
-def follow(publications: list, roster: Roster, agreed: List, federation: str, is_agreed: bool) -> list:
-    """Checks and applies publications in order, and returns them parsed."""
+def follow(publications: list, roster: Roster, agreed: List, federation: str, known: KnownVoters | None) -> list:
+    """Checks and applies publications in order, and returns them parsed. Without `known` they are annulments, and not agreed."""
+    is_agreed = known is not None
     history, kind = [], "publication" if is_agreed else "annulment"
     for number, exported in enumerate(publications):
         try:
@@ -482,7 +522,11 @@ def follow(publications: list, roster: Roster, agreed: List, federation: str, is
             text_of = read_json(exported["text"]["text"]) if "text" in exported else None
             publication = {"event": event, "about": about, "by": leaf["by"], "list_time": leaf["list_time"], "text": text_of}
             agreed.follow(number, publication)
+            if known:
+                known.follow(roster, event, about, exported["evidence"], federation)
             roster.follow(event, about)
+            if known and known.position == number + 1:
+                known.voters, known.with_own_keys = roster.voting(), roster.voting()
             history.append(publication)
         except (KeyError, TypeError, ValueError, AttributeError) as error:
             raise Unproven(f"{kind} {number}: a field is missing or of another form: {error!r}") from error
@@ -491,27 +535,28 @@ def follow(publications: list, roster: Roster, agreed: List, federation: str, is
     return history
 
 
-def cosigned_times(text: str, signatures: dict, roster: Roster) -> list[int]:
+def cosigned_times(text: str, signatures: dict, roster: Roster) -> dict[str, int]:
     """When each voter cosigned a checkpoint, for those that did."""
     rows = [roster.rows[member] for member in sorted(roster.voting() - roster.revoked)]
-    times = [cosigned_at(text, signatures, row["trust_domain"], row["node_key"]) for row in rows]
-    return [time for time in times if time is not None]
+    times = {row["member"]: cosigned_at(text, signatures, row["trust_domain"], row["node_key"]) for row in rows}
+    return {member: time for member, time in times.items() if time is not None}
 
 
-def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List, federation: str) -> None:
+def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List, federation: str, known: KnownVoters) -> None:
     """Marks the entries that were annulled after the agreed leaves. Nothing else of the list changes."""
     size, root, text, signatures = read_checkpoint(annulments["checkpoint"], f"comity/{federation}/public")
     need(all(re.fullmatch("[0-9a-f]{64}", leaf) for leaf in annulments["leaf_hashes"]), "a later leaf hash is not hex")
     later_leaves = [bytes.fromhex(leaf) for leaf in annulments["leaf_hashes"]]
     log = leaves + later_leaves
     need((len(log), tree_hash(log)) == (size, root), "the later leaves are not those of their checkpoint")
-    found, needed = len(cosigned_times(text, signatures, roster)), len(roster.voting()) // 2 + 1
-    need(found >= needed, f"{found} members cosigned the annulments, {needed} are needed")
+    times, needed = cosigned_times(text, signatures, roster), len(roster.voting()) // 2 + 1
+    need(len(times) >= needed, f"{len(times)} members cosigned the annulments, {needed} are needed")
+    known.check(times, "the annulments")
     remaining = iter(later_leaves)
     in_order = all(leaf_hash(publication["leaf"].encode()) in remaining for publication in annulments["publications"])
     need(in_order, "an annulment is not in the log that the members cosigned")
     later = copy.deepcopy(agreed)
-    follow(annulments["publications"], copy.deepcopy(roster), later, federation, is_agreed=False)
+    follow(annulments["publications"], copy.deepcopy(roster), later, federation, known=None)
     annulled = [entry for entry in agreed.entries if later.is_annulled(entry) and not agreed.is_annulled(entry)]
     need(annulled, "its annulments annul no entry of the agreed list")
     for entry in annulled:
@@ -522,8 +567,8 @@ def withhold(annulments: dict, leaves: list[bytes], roster: Roster, agreed: List
             row["status"] = "withheld"
 
 
-def prove(proof, genesis_file):
-    """The list that a proof proves, by the genesis alone."""
+def prove(proof, genesis_file, digest=None):
+    """The list that a proof proves, and how many known voters cosigned it. `digest` is a known position, as SIZE:ROOT."""
     genesis, export = read_json(genesis_file), read_json(proof)
     need(genesis["format"] == "comity-genesis/1", "the genesis is of another format")
     need(export["format"] == "comity-list-export/1", "the proof is of another format")
@@ -535,9 +580,15 @@ def prove(proof, genesis_file):
     need((len(leaves), tree_hash(leaves)) == (size, root), "the publications are not those of the checkpoint")
 
     roster, agreed = Roster(genesis), List(genesis)
-    history = follow(publications, roster, agreed, federation, is_agreed=True)
+    known = KnownVoters(roster, None)
+    if digest is not None:
+        need(re.fullmatch("[0-9]+:[0-9a-f]{64}", digest), f"{digest} is not SIZE:ROOT")
+        known.position = int(digest.split(":")[0])
+        has_it = known.position <= size and digest.endswith(tree_hash(leaves[: known.position]).hex())
+        need(has_it, f"it does not have the digest {digest}: it is older, or forged")
+    history = follow(publications, roster, agreed, federation, known)
     if "annulments" in export:
-        withhold(export["annulments"], leaves, roster, agreed, federation)
+        withhold(export["annulments"], leaves, roster, agreed, federation, known)
     for entry in agreed.without_text:
         need(agreed.is_annulled(entry), f"the text of {entry} is missing, and it was not annulled")
 
@@ -545,17 +596,18 @@ def prove(proof, genesis_file):
     needed = (len(voters) + max(len(voters) - 1, 0) // 3 + 2) // 2
     times = cosigned_times(text, signatures, roster)
     need(len(times) >= needed, f"{len(times)} members cosigned this position, {needed} are needed")
+    cosigned = f"{known.check(times, 'the list')} of the {len(known.voters)} known voters cosigned it"
     contacts = [(member, roster.rows[member]["contact"]) for member in sorted(voters) if "contact" in roster.rows[member]]
-    return published_files.Proven(genesis, federation, size, root.hex(), agreed, history, max(times), contacts)
+    return published_files.Proven(genesis, federation, size, root.hex(), agreed, history, max(times.values()), contacts), cosigned
 
 
 def main():
-    if len(sys.argv) != 3:
+    if len(sys.argv) not in (3, 4):
         sys.exit(__doc__)
     folder, genesis = Path(sys.argv[1]), Path(sys.argv[2])
     try:
         proof = (folder / "proof.json").read_bytes()
-        proven = prove(proof, genesis.read_bytes())
+        proven, cosigned = prove(proof, genesis.read_bytes(), *sys.argv[3:])
         need(one_text(read_json(proof)).encode() == proof, "proof.json is not in its one text form")
         files = published_files.check(folder, proven, read_json, need)
     except (Unproven, OSError) as problem:
@@ -563,6 +615,7 @@ def main():
     except (KeyError, TypeError) as problem:
         sys.exit(f"NOT PROVEN: a field is missing or of another form: {problem!r}")
     print(f"PROVEN: {proven.genesis['name']}, {proven.size} publications, {len(proven.listed())} entries, {files} files")
+    print(f"{cosigned}. Its digest is {proven.size}:{proven.root}")
     if proven.withheld():
         print(f"Annulled and withheld, not yet agreed: {', '.join(proven.withheld())}")
     if (folder / "pages.sha256").exists():

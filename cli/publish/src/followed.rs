@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::thread::{self, JoinHandle};
 
-use comity_core::export::{CheckedBefore, UnprovenExport};
+use comity_core::export::{CheckedBefore, Known, UnprovenExport};
 use comity_core::genesis::Genesis;
 
 use crate::error::PublishError;
@@ -17,6 +17,7 @@ use crate::replaced::Prepared;
 #[derive(Debug)]
 pub struct FollowedList {
     genesis: Arc<Genesis>,
+    known: Known,
     proven: Option<Proven>,
     /// The part of the list that was already verified, if known.
     checked: Option<CheckedBefore>,
@@ -24,8 +25,8 @@ pub struct FollowedList {
 
 impl FollowedList {
     /// `checked` is the part of the list that this machine has already verified.
-    pub fn new(genesis: &Arc<Genesis>, checked: Option<CheckedBefore>) -> Self {
-        Self { genesis: Arc::clone(genesis), proven: None, checked }
+    pub fn new(genesis: &Arc<Genesis>, known: Known, checked: Option<CheckedBefore>) -> Self {
+        Self { genesis: Arc::clone(genesis), known, proven: None, checked }
     }
 
     /// Verifies an export. Signatures that were checked before are skipped.
@@ -34,11 +35,11 @@ impl FollowedList {
     /// The export is not valid.
     pub fn prove(&mut self, export: Vec<u8>) -> Result<&Proven, UnprovenExport> {
         let checked = self.checked().cloned();
-        let from_its_beginning = |export: &[u8]| Proven::after(export, &self.genesis, checked.as_ref());
+        let from_its_beginning = |export: &[u8]| Proven::after(export, &self.genesis, &self.known, checked.as_ref());
         let proven = match self.proven.take() {
             None => from_its_beginning(&export),
             Some(proven) => match proven.newer(export) {
-                Ok(newer) => proven.with(newer),
+                Ok(newer) => proven.with(newer, &self.known),
                 Err(export) => {
                     drop(proven);
                     from_its_beginning(&export)

@@ -7,7 +7,9 @@ use std::thread;
 
 use comity_core::canonical::Hex32;
 use comity_core::contact::Contact;
-use comity_core::export::{CheckedBefore, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList};
+use comity_core::export::{
+    CheckedBefore, Known, ListExport, PublicEntry, PublishedStatus, UnprovenExport, VerifiedList,
+};
 use comity_core::genesis::Genesis;
 use comity_core::list::{EntryId, Publication, PublishedEvent};
 use comity_core::merkle::MerkleLog;
@@ -58,12 +60,12 @@ impl Standing<'_> {
 }
 
 impl Proven {
-    /// Verifies an export.
+    /// Verifies an export with the genesis alone.
     ///
     /// # Errors
     /// The export is not valid.
     pub fn new(bytes: &[u8], genesis: &Arc<Genesis>) -> Result<Self, UnprovenExport> {
-        Self::after(bytes, genesis, None)
+        Self::after(bytes, genesis, &Known::FOUNDERS, None)
     }
 
     /// Verifies an export. Signatures that were checked before are skipped.
@@ -73,6 +75,7 @@ impl Proven {
     pub(crate) fn after(
         bytes: &[u8],
         genesis: &Arc<Genesis>,
+        known: &Known,
         before: Option<&CheckedBefore>,
     ) -> Result<Self, UnprovenExport> {
         let mut export = ListExport::from_bytes(bytes)?;
@@ -81,7 +84,7 @@ impl Proven {
         export.commands = None;
         let (list, bytes) = thread::scope(|scope| {
             let bytes = scope.spawn(|| export.to_bytes());
-            let list = export.prove_after(genesis, before);
+            let list = export.prove_after(genesis, known, before);
             (list, bytes.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
         });
         let (list, genesis, log) = (list?, Arc::clone(genesis), MerkleLog::default());
@@ -102,12 +105,12 @@ impl Proven {
     ///
     /// # Errors
     /// The export is not valid.
-    pub(crate) fn with(mut self, newer: NewerExport) -> Result<Self, UnprovenExport> {
-        let known = self.export.publications.len();
+    pub(crate) fn with(mut self, newer: NewerExport, known: &Known) -> Result<Self, UnprovenExport> {
+        let before = self.export.publications.len();
         self.export.publications.extend(newer.publications);
         (self.export.checkpoint, self.bytes) = (newer.checkpoint, newer.bytes);
-        self.list = self.export.prove_beyond(&self.genesis, self.list)?;
-        self.append_to_log(known);
+        self.list = self.export.prove_beyond(&self.genesis, known, self.list)?;
+        self.append_to_log(before);
         Ok(self)
     }
 

@@ -8,7 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::canonical::{self, Hex32, InvalidJson};
-use comity_core::export::UnprovenExport;
+use comity_core::export::{Known, UnprovenExport};
 use comity_core::genesis::Genesis;
 use serde::Deserialize;
 
@@ -103,7 +103,7 @@ pub struct VerifiedFolder {
 ///
 /// # Errors
 /// The first file that differs, with the first line that differs.
-pub fn verify(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, UnprovenFolder> {
+pub fn verify(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedFolder, UnprovenFolder> {
     let failed = |source| UnprovenFolder::Io { file: dir.display().to_string(), source };
     if let Some(file) = first_special_file(dir).map_err(failed)? {
         return Err(UnprovenFolder::SpecialFile(file.display().to_string()));
@@ -111,7 +111,7 @@ pub fn verify(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, Unpr
     let read = |file: &str, max_bytes| {
         read(&dir.join(file), max_bytes).map_err(|source| UnprovenFolder::Io { file: file.to_owned(), source })
     };
-    let proven = Proven::new(&read(PROOF, PROOF_MAX_BYTES)?, genesis)?;
+    let proven = Proven::after(&read(PROOF, PROOF_MAX_BYTES)?, genesis, known, None)?;
     let found = read(INDEX, INDEX_MAX_BYTES)?;
     let edition = edition_of(&found)?;
     let index: Index = canonical::from_slice(&found)?;
@@ -266,7 +266,7 @@ mod tests {
         let genesis = Arc::new(Genesis::from_bytes(include_bytes!("../tests/editions/genesis.json")).unwrap());
         let proven = Proven::new(include_bytes!("../tests/editions/proof.json"), &genesis).unwrap();
         publish(dir, &proven.with_edition(edition), How { pages, ..How::default() }).unwrap();
-        let verified = verify(dir, &genesis).unwrap();
+        let verified = verify(dir, &genesis, &Known::FOUNDERS).unwrap();
         assert_eq!((verified.index.edition_number(), verified.pages_proven), (edition.number(), pages == Pages::With));
         sha256_of(&dir.join(file)).unwrap().to_string()
     }

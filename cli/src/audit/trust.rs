@@ -64,7 +64,7 @@ impl TrustOptions {
         let genesis = Arc::new(read_genesis(&path)?);
         let roster = match &self.list {
             None => LogRoster::of_genesis(&genesis),
-            Some(list) => proven_file(list, &genesis)?.logs,
+            Some(list) => proven_file(list, &genesis, &session.known(&genesis))?.logs,
         };
         Ok(Trust { federation: genesis.federation(), roster })
     }
@@ -89,7 +89,9 @@ impl TrustOptions {
         let last_verified = remembered.read()?;
         let heads = fetch(node).await?;
         let given = match &self.list {
-            Some(list) => Some(Trust::of_list(proven_file(list, &Arc::new(node.genesis().clone()))?, node)),
+            Some(list) => {
+                Some(Trust::of_list(proven_file(list, &Arc::new(node.genesis().clone()), node.known())?, node))
+            }
             None => None,
         };
         let heads = explained(node, heads.verify(node, given, &named, self.accept_uncosigned).await)?;

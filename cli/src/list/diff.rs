@@ -76,7 +76,7 @@ impl Positions {
                 genesis
             }
         };
-        Ok(proven_file(path, &genesis)?.list)
+        Ok(proven_file(path, &genesis, &session.known(&genesis))?.list)
     }
 
     async fn of_node(&mut self, session: &Session<'_>, at: &str) -> Result<PublicList, Failure> {

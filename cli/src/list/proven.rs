@@ -5,18 +5,22 @@ use std::sync::Arc;
 
 use comity_client::list_file;
 use comity_core::canonical::{self, Hex32};
-use comity_core::export::{UnprovenExport, VerifiedList};
+use comity_core::export::{Known, UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_publish::{UnprovenFolder, VerifiedFolder};
 
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::known_voters::needs_comparison;
 use crate::member::genesis::written;
 use crate::output::in_shell;
 
+const COMPARE: &str = "ask a second member for the digest that  comity list status  prints there, then  comity list verify FILE \
+    --genesis GENESIS --compared DIGEST";
+
 /// Verifies the file of an export.
-pub(crate) fn proven_file(file: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedList, Failure> {
-    proven(file, genesis, list_file::verify(&mut list_file::open(file)?, genesis))
+pub(crate) fn proven_file(file: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedList, Failure> {
+    proven(file, genesis, list_file::verify(&mut list_file::open(file)?, genesis, known))
 }
 
 /// Converts a verification error into a failure that names the file.
@@ -28,9 +32,12 @@ pub(crate) fn proven<T>(file: &Path, genesis: &Genesis, result: Result<T, Unprov
         if let UnprovenExport::Io(problem) = &unproven {
             return Failure::error(format!("{}: {problem}", file.display()));
         }
-        Failure::new(Exit::VerificationFailed, format!("{}: NOT PROVEN: {unproven}", file.display())).next(
-            "comity list export -O FILE from another member's node, then comity list verify FILE --genesis GENESIS",
-        )
+        let next = if needs_comparison(&unproven) {
+            COMPARE
+        } else {
+            "comity list export -O FILE from another member's node, then comity list verify FILE --genesis GENESIS"
+        };
+        Failure::new(Exit::VerificationFailed, format!("{}: NOT PROVEN: {unproven}", file.display())).next(next)
     })
 }
 
@@ -55,8 +62,8 @@ fn is_reformatted(genesis: &Genesis, federation: Hex32) -> bool {
 }
 
 /// Verifies a published folder. The error names the file that does not match the proof.
-pub(super) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>) -> Result<VerifiedFolder, Failure> {
-    comity_publish::verify(dir, genesis).map_err(|unproven| {
+pub(super) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedFolder, Failure> {
+    comity_publish::verify(dir, genesis, known).map_err(|unproven| {
         if let UnprovenFolder::Proof(proof) = &unproven
             && let Some(failure) = genesis_saved_again(dir, genesis, proof)
         {
@@ -68,6 +75,7 @@ pub(super) fn proven_folder(dir: &Path, genesis: &Arc<Genesis>) -> Result<Verifi
         };
         let next = match &unproven {
             UnprovenFolder::Edition(_) => verify_proof_alone(dir),
+            UnprovenFolder::Proof(proof) if needs_comparison(proof) => COMPARE.to_owned(),
             _ => "fetch the folder again from a member, or publish it again: comity list publish DIR".to_owned(),
         };
         Failure::new(exit, format!("{}: NOT PROVEN: {unproven}", dir.display())).next(next)

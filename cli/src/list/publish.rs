@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use comity_client::read_genesis;
+use comity_core::export::Known;
 use comity_publish::FollowedList;
 
 use self::attempt::once;
@@ -27,7 +28,9 @@ pub(super) async fn run(session: &mut Session<'_>, options: PublishOptions) -> R
         }
     };
     let genesis = Arc::new(read_genesis(&genesis_path)?);
-    let mut list = FollowedList::new(&genesis, checked::list(session, &genesis).as_deref().and_then(checked::read));
+    let known = if options.from.is_some() { options.compared.known(session, &genesis) } else { Known::OwnNode };
+    let mut list =
+        FollowedList::new(&genesis, known, checked::list(session, &genesis).as_deref().and_then(checked::read));
     if options.watch {
         return watch::run(session, &options, &genesis, &mut list).await;
     }

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use comity_client::answer::Measure;
 use comity_client::read_genesis;
 use comity_core::counted;
-use comity_core::export::{PublicEntry, PublishedStatus, StateUse, VerifiedList};
+use comity_core::export::{KnownSigners, ListDigest, PublicEntry, PublishedStatus, StateUse, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::{MemberId, canonical};
 use comity_publish::{Index, VerifiedFolder};
@@ -17,6 +17,7 @@ use super::editions;
 use super::proven::{proven_file, proven_folder};
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::known_voters::{self, ComparedOption};
 use crate::measure::lines::in_one_line;
 use crate::member_codes::codes_in_cell;
 use crate::page::{Page, Style, clean, table};
@@ -30,29 +31,33 @@ pub(crate) fn run(
     session: &mut Session<'_>,
     file: &Path,
     genesis_path: &Path,
+    compared: &ComparedOption,
     all: bool,
     require_pages: bool,
 ) -> Result<(), Failure> {
     let genesis = Arc::new(read_genesis(genesis_path)?);
     let shown = if all { usize::MAX } else { SHOWN_MAX };
+    let known = compared.known(session, &genesis);
     session.output.working("verifying the list");
     if file.is_dir() {
-        let folder = proven_folder(file, &genesis)?;
+        let folder = proven_folder(file, &genesis, &known)?;
         editions::check_and_remember(session, file, &folder.index)?;
         if require_pages && !folder.pages_proven {
             return Err(unproven_pages(file, &folder));
         }
+        known_voters::remember(session, &genesis, folder.proven.list());
         let mut view = VerifiedView::new(folder.proven.list(), &genesis, Some(folder.index));
         (view.pages, view.pages_proven) = (Some(folder.pages), Some(folder.pages_proven));
         return session.output.show(&view, |style| page(style, folder.proven.list(), &view, shown));
     }
-    let verified = proven_file(file, &genesis)?;
+    let verified = proven_file(file, &genesis, &known)?;
     if require_pages {
         let message = format!("{}: NOT PROVEN: pages are required, and an exported list has none", file.display());
         return Err(
             Failure::new(Exit::VerificationFailed, message).next("name the whole folder, or leave out --require-pages")
         );
     }
+    known_voters::remember(session, &genesis, &verified);
     let view = VerifiedView::new(&verified, &genesis, None);
     session.output.show(&view, |style| page(style, &verified, &view, shown))
 }
@@ -84,6 +89,7 @@ fn page(style: &Style, verified: &VerifiedList, view: &VerifiedView, shown: usiz
     page.field("federation", &view.federation);
     page.field("publications", format!("{} under root {}", view.size, view.root));
     page.field("cosigned by", format!("{} ({} are needed)", view.cosigners.join(", "), view.cosigners_needed));
+    page.field("known voters", known_voters::in_words(&view.known_voters));
     let latest =
         i64::try_from(verified.latest_cosignature_seconds).ok().and_then(|s| jiff::Timestamp::from_second(s).ok());
     page.field("last cosigned", latest.map(when::local_instant).unwrap_or_default());
@@ -171,6 +177,8 @@ struct VerifiedView {
     root: String,
     cosigners: Vec<String>,
     cosigners_needed: usize,
+    known_voters: KnownSigners,
+    digest: ListDigest,
     voters: Vec<String>,
     latest_cosignature_seconds: u64,
     replayed_commands: Option<u64>,
@@ -272,6 +280,8 @@ impl VerifiedView {
             root: verified.root.to_string(),
             cosigners: members(&verified.cosigners),
             cosigners_needed: verified.cosigners_needed,
+            known_voters: verified.known_signers.clone(),
+            digest: verified.digest(),
             voters: members(&verified.voters),
             latest_cosignature_seconds: verified.latest_cosignature_seconds,
             replayed_commands: verified.replayed,

@@ -6,11 +6,12 @@ use comity_client::answer::ListStatus;
 use comity_client::invitation::{self, InvalidInvitation, Invitation, NoInvitation};
 use comity_core::canonical::Hex32;
 use comity_core::counted;
-use comity_core::export::{ReadError, ReplayedList, UnprovenExport};
+use comity_core::export::{KnownSigners, ListDigest, ReadError, ReplayedList, UnprovenExport};
 use serde::Serialize;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::known_voters::{self, ComparedOption};
 use crate::page::Page;
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -47,11 +48,12 @@ pub(super) async fn run(session: &mut Session<'_>, out: &Path, force: bool) -> R
                 view.commands.replayed()
             ),
         );
-        view.commands.add_state(&mut page);
+        view.commands.add_digests(&mut page);
         page.field("size", format!("{} bytes", view.bytes));
         page.finish()
     })?;
     warn(session, &list);
+    known_voters::warn_if_too_few(session, list.known_signers.as_ref());
     // A node before 0.3.0 sends only agreed commands.
     if view.commands.commands < decided {
         session.output.note(&format!(
@@ -102,6 +104,9 @@ pub(super) struct CommandsView {
     state_commands: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
     state_digest: Option<Hex32>,
+    /// What to compare with a second member.
+    digests: Vec<ListDigest>,
+    known_voters: Option<KnownSigners>,
 }
 
 impl CommandsView {
@@ -111,6 +116,8 @@ impl CommandsView {
             commands: list.state.commands().size(),
             state_commands: state.map(|state| state.size),
             state_digest: state.map(|state| state.root),
+            digests: list.digests(),
+            known_voters: list.known_signers.clone(),
         }
     }
 
@@ -124,27 +131,32 @@ impl CommandsView {
         self.state_commands.map_or_else(|| "all replayed".to_owned(), after_state)
     }
 
-    pub(super) fn add_state(&self, page: &mut Page) {
-        if let Some((digest, commands)) = self.state_digest.zip(self.state_commands) {
-            page.field("cosigned state", format!("{digest} at command {commands}"));
+    pub(super) fn add_digests(&self, page: &mut Page) {
+        page.fields("known voters", self.known_voters.iter().map(known_voters::in_words));
+        for (name, digest) in ["digest", "state digest"].into_iter().zip(&self.digests) {
+            page.field(name, digest.to_string());
         }
     }
 }
 
 /// Reads an invitation and proves its list from its genesis.
-pub(super) fn read(session: &mut Session<'_>, path: &Path) -> Result<Invitation, Failure> {
+pub(super) fn read(session: &mut Session<'_>, path: &Path, compared: &ComparedOption) -> Result<Invitation, Failure> {
     session.output.working("verifying the invitation");
     let file = path.display();
-    Invitation::read(path).map_err(|invalid| match &invalid {
+    Invitation::read(path, |genesis| compared.known(session, genesis)).map_err(|invalid| match &invalid {
         InvalidInvitation::Read(ReadError::Io(_)) => Failure::error(format!("{file}: cannot be read: {invalid}")),
         InvalidInvitation::Read(ReadError::Json(_)) => Failure::error(format!("{file}: not an invitation: {invalid}"))
             .next("ask the inviting member for  comity member invite -O invite.json"),
         InvalidInvitation::Format(_) => Failure::error(format!("{file}: {invalid}")).next("comity --version"),
         InvalidInvitation::Genesis(violations) => Failure::error(format!("{file}: {invalid}")).fields(violations),
         InvalidInvitation::Unproven(UnprovenExport::Io(_)) => Failure::error(format!("{file}: {invalid}")),
-        InvalidInvitation::Unproven(_) => {
-            Failure::new(Exit::VerificationFailed, format!("{file}: NOT PROVEN: {invalid}"))
-                .next("ask another member for an invitation")
+        InvalidInvitation::Unproven(unproven) => {
+            let next = if known_voters::needs_comparison(unproven) {
+                "ask a second member for the digests that  comity member invite  prints there, and repeat this with --compared DIGEST for each"
+            } else {
+                "ask another member for an invitation"
+            };
+            Failure::new(Exit::VerificationFailed, format!("{file}: NOT PROVEN: {invalid}")).next(next)
         }
     })
 }
@@ -162,8 +174,8 @@ pub(super) fn warn(session: &mut Session<'_>, list: &ReplayedList) {
     if let Some(start) = list.start.as_ref().filter(|start| start.voters_depend_on_silence) {
         session.output.note(&format!(
             "warning: members, keys or rules were changed by silence, and no invitation can prove that nobody objected. Ask a second \
-             member whether its invitation also has the cosigned state {}",
-            start.note.checkpoint.root
+             member whether its invitation also has the state digest {}",
+            ListDigest::from(&start.note.checkpoint)
         ));
     }
 }

@@ -31,7 +31,8 @@ pub(super) async fn run(options: JoinOptions, session: &mut Session<'_>) -> Resu
 }
 
 fn set_up(session: &mut Session<'_>, options: &JoinOptions, folders: &Folders) -> Result<(), Failure> {
-    let federation = Federation::read(session, &options.invite, options.founder, options.federation.as_deref())?;
+    let federation =
+        Federation::read(session, &options.invite, options.founder, options.federation.as_deref(), &options.compared)?;
     let (row, status) = match &federation.invitation {
         None => own_row::founder(session, options, &federation.genesis, &folders.keys)?,
         Some(invitation) => {

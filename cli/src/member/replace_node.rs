@@ -28,7 +28,8 @@ use crate::pki::{self, MEMBER_FILE, NODE_KEY_FILE, RECOVERY_KEY_FILE};
 use crate::session::Session;
 
 pub(super) fn run(options: &ReplaceNodeOptions, session: &mut Session<'_>) -> Result<(), Failure> {
-    let invitation = join::confirmed_invitation(session, &options.invite, options.federation.as_deref())?;
+    let invitation =
+        join::confirmed_invitation(session, &options.invite, options.federation.as_deref(), &options.compared)?;
     let standing = replaceable(&invitation, options.member)?;
     // The folder that has the member's subfolder. Then the new keys wait in that, and `member join --keys` moves them up.
     let keys = options.keys.as_deref().filter(|keys| {

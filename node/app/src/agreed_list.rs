@@ -78,6 +78,8 @@ pub struct ListView {
     pub agreed_commands: u64,
     /// How many publications are agreed.
     pub agreed_publications: u64,
+    /// Their root. `None` if nothing is agreed.
+    pub agreed_root: Option<comity_core::canonical::Hex32>,
     /// Who cosigned the agreed checkpoint.
     pub cosigners: Vec<MemberId>,
     /// The voting members at that checkpoint that did not cosign it.
@@ -158,6 +160,7 @@ impl AgreedList {
             publications,
             agreed_commands,
             agreed_publications: agreed.as_ref().map_or(0, |a| a.heads.public.checkpoint.size),
+            agreed_root: agreed.as_ref().map(|a| a.heads.public.checkpoint.root),
             cosigners_missing: voters.keys().copied().filter(|voter| !cosigners.contains(voter)).collect(),
             cosigners_needed: Genesis::cosigners_needed(voters.len()),
             cosigners,

@@ -6,9 +6,10 @@ use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use comity_client::known_lists::{compared_file, known_beside};
 use comity_consensus::Consensus;
 use comity_core::canonical;
-use comity_core::export::{ListExport, ReplayedList, TemporaryFile};
+use comity_core::export::{ListExport, ReplayedList, TemporaryFile, UnprovenExport};
 use comity_core::genesis::Genesis;
 use flate2::bufread::MultiGzDecoder;
 use serde::{Deserialize, Serialize};
@@ -77,8 +78,22 @@ impl Bootstrap {
         let temporary_file = || -> io::Result<Box<dyn TemporaryFile>> {
             Ok(Box::new(tempfile::tempfile_in(data_dir).or_else(|_| tempfile::tempfile())?))
         };
-        let list = ListExport::replay_from(&mut unpacked(file).map_err(unreadable)?, genesis, &temporary_file)
-            .map_err(|source| StartError::Bootstrap { path: path.to_owned(), source: Box::new(source) })?;
+        let compared = compared_file(path);
+        let known = known_beside(path).map_err(|error| StartError::Joining {
+            setting: "bootstrap",
+            path: compared.clone(),
+            problem: error.to_string(),
+        })?;
+        let list = ListExport::replay_from(&mut unpacked(file).map_err(unreadable)?, genesis, &known, &temporary_file);
+        let list = list.map_err(|source| {
+            let (path, source) = (path.to_owned(), Box::new(source));
+            match *source {
+                UnprovenExport::TooFewKnown(_) | UnprovenExport::OtherThanCompared(_) => {
+                    StartError::BootstrapNotCompared { path, compared, source }
+                }
+                _ => StartError::Bootstrap { path, source },
+            }
+        })?;
         Ok(Some(Verified { list, stamp }))
     }
 
@@ -177,5 +192,22 @@ mod tests {
         assert_eq!([0, all, all].map(|commands| start(Some(0), commands).unwrap()), [true, true, false]);
         fs::write(&path, &export[1..]).unwrap();
         assert!(matches!(start(Some(0), all), Err(StartError::Bootstrap { .. })));
+    }
+
+    #[test]
+    fn a_list_that_too_few_founders_cosigned_needs_its_digest_beside_it() {
+        let mut history = History::new(Federation::new(3));
+        for target in ["DE", "CA"].map(member) {
+            history.decide(member("FR"), comity_core::list::Motion::Expel { target });
+        }
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("list.json");
+        fs::write(&path, history.export(Depth::Members, &[member("FR")]).to_bytes()).unwrap();
+        let start = || Bootstrap::default().at_start(&path, folder.path(), &history.federation.genesis, None).map(drop);
+        assert!(matches!(start(), Err(StartError::BootstrapNotCompared { .. })));
+        fs::write(compared_file(&path), "2").unwrap();
+        assert!(matches!(start(), Err(StartError::Joining { .. })));
+        fs::write(compared_file(&path), format!("2:{}\r\n", history.state.public_log().root())).unwrap();
+        start().unwrap();
     }
 }

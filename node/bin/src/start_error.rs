@@ -28,6 +28,11 @@ pub enum StartError {
     NotInGenesis { member: MemberId, path: PathBuf, known: String },
     #[error("bootstrap {path}: {source}")]
     Bootstrap { path: PathBuf, source: Box<UnprovenExport> },
+    #[error(
+        "bootstrap {path}: {source}. Ask a second member for the digests that `comity member invite` prints there, and write them into \
+         {compared}, one on each line"
+    )]
+    BootstrapNotCompared { path: PathBuf, compared: PathBuf, source: Box<UnprovenExport> },
     #[error("{setting} {path}: {problem}: run `comity member join` again")]
     Joining { setting: &'static str, path: PathBuf, problem: String },
     #[error("roster: roots_pem of {member}: not a PEM certificate")]

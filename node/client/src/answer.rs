@@ -46,9 +46,10 @@ pub use self::access_level::AccessLevel;
 pub use self::access_log::{ArchivedSegment, ConflictKind, WitnessConflict};
 pub use self::acknowledged::{AcknowledgeError, Acknowledged, AcknowledgedBallot};
 pub use self::approval::{Approval, ApprovalFilter, ApprovalSet, ApprovalState, ListedAlready};
+pub use self::ballot::next::Next;
 pub use self::ballot::{
-    Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Next, Notice, Silence,
-    Vote, WrongBallot,
+    Ballot, BallotError, BallotFilter, BallotKind, BallotState, Equivocation, Hold, HoldEnd, Notice, Silence, Vote,
+    WrongBallot,
 };
 pub use self::case::CaseOutline;
 pub use self::consequences::Consequences;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use comity_core::canonical::Hex32;
+use comity_core::export::Known;
 use comity_core::genesis::{Genesis, RosterMember};
 use comity_core::rpc::Rpc;
 use comity_core::{MemberId, SpiffeId, Timestamp};
@@ -44,6 +45,7 @@ pub struct Node {
     ending: Option<CertificateEnding>,
     signing_key: Option<PathBuf>,
     request_id: Option<String>,
+    known: Arc<Known>,
 }
 
 /// Settings for each call.
@@ -150,7 +152,8 @@ impl Node {
             })?;
         let calls = Observed::new(InterceptedService::new(channel, calling), freshness, first_failure);
         let signing_key = context.signing_key.clone();
-        Ok(Self { calls, genesis: Arc::new(genesis), row, caller, ending, signing_key, request_id: None })
+        let (genesis, known) = (Arc::new(genesis), Arc::new(Known::FOUNDERS));
+        Ok(Self { calls, genesis, row, caller, ending, signing_key, request_id: None, known })
     }
 
     /// Uses a channel within the node's own process, whose other end knows the caller already. `validity` is the beginning and the end
@@ -172,7 +175,27 @@ impl Node {
         });
         let calls =
             Observed::new(InterceptedService::new(channel, calling), Freshness::default(), FirstFailure::default());
-        Self { calls, genesis, row, caller, ending, signing_key: None, request_id: None }
+        Self {
+            calls,
+            genesis,
+            row,
+            caller,
+            ending,
+            signing_key: None,
+            request_id: None,
+            known: Arc::new(Known::OwnNode),
+        }
+    }
+
+    /// The same connection for a reader that knows more of the list than its founders.
+    #[must_use]
+    pub fn knowing(self, known: Known) -> Self {
+        Self { known: Arc::new(known), ..self }
+    }
+
+    /// What a list is verified with if the node is not trusted, as in an audit.
+    pub fn known(&self) -> &Known {
+        &self.known
     }
 
     /// The same connection, whose calls carry this request id. The node carries out a repeated request once.

@@ -5,13 +5,14 @@ use std::sync::Arc;
 use comity_core::MemberId;
 use comity_core::access::{Attested, LogRoster, Unattested};
 use comity_core::checkpoint::{Checkpoint, InvalidCheckpoint, SignedCheckpoint};
-use comity_core::export::{ListExport, UnprovenExport, VerifiedList};
+use comity_core::export::{UnprovenExport, VerifiedList};
 use comity_core::reason::Reason;
 use comity_proto::v1;
 
 use crate::bundle::Trust;
 use crate::connection::Node;
 use crate::list_export::{NoList, exported_list};
+use crate::list_file;
 use crate::log_proof::{LogProof, Losses, Older, Tampering};
 use crate::refusal::CallError;
 
@@ -104,7 +105,10 @@ impl Heads {
         let mut trust = given.unwrap_or_else(|| Trust::of_genesis(node));
         if may_fetch_list && self.needs_list(&trust.roster, older, accepts_uncosigned) {
             match exported_list(node).await {
-                Ok(list) => trust = Trust::of_list(ListExport::verify(&list, &Arc::new(node.genesis().clone()))?, node),
+                Ok(list) => {
+                    let genesis = Arc::new(node.genesis().clone());
+                    trust = Trust::of_list(list_file::verify(&mut list.as_slice(), &genesis, node.known())?, node);
+                }
                 Err(error) if is_nothing_agreed(&error) => {}
                 Err(error) => return Err(error.into()),
             }

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use comity_core::canonical::Hex32;
-use comity_core::export::{InvitationHeader, Inviter, ListExport, ReadError, ReplayedList, UnprovenExport};
+use comity_core::export::{InvitationHeader, Inviter, Known, ListExport, ReadError, ReplayedList, UnprovenExport};
 use comity_core::genesis::Genesis;
 use comity_core::violation::Violations;
 use comity_proto::v1;
@@ -51,7 +51,8 @@ pub async fn write(node: &Node, path: &Path) -> Result<(ReplayedList, u64), NoIn
     let genesis = String::from_utf8(genesis).ok().filter(is_ours).ok_or(NoInvitation::OtherGenesis)?;
     let mut export = BufReader::new(export);
     export.rewind()?;
-    let list = ListExport::replay_from(&mut export, &Arc::new(node.genesis().clone()), &temporary_file)?;
+    let list =
+        ListExport::replay_from(&mut export, &Arc::new(node.genesis().clone()), &Known::OwnNode, &temporary_file)?;
     let endpoint = list.state.roster().get(node.member()).map_or(node.row(), |own| &own.row).endpoint.clone();
     let inviter = Inviter { member: node.member(), endpoint };
     let header = InvitationHeader { format: InvitationHeader::FORMAT.to_owned(), inviter, genesis };
@@ -69,6 +70,8 @@ pub struct Invitation {
     pub genesis_bytes: Vec<u8>,
     pub genesis: Arc<Genesis>,
     pub list: ReplayedList,
+    /// What it was verified with.
+    pub known: Known,
     file: File,
 }
 
@@ -86,11 +89,11 @@ pub enum InvalidInvitation {
 }
 
 impl Invitation {
-    /// Reads and verifies a file.
+    /// Reads and verifies a file. `known` says what the reader knows of the federation that the file names.
     ///
     /// # Errors
     /// The first problem.
-    pub fn read(path: &Path) -> Result<Self, InvalidInvitation> {
+    pub fn read(path: &Path, known: impl FnOnce(&Genesis) -> Known) -> Result<Self, InvalidInvitation> {
         let file = File::open(path).map_err(ReadError::from)?;
         let InvitationHeader { format, inviter, genesis } = InvitationHeader::read(&mut from_start(&file)?)?;
         if format != InvitationHeader::FORMAT {
@@ -98,9 +101,10 @@ impl Invitation {
         }
         let genesis_bytes = genesis.into_bytes();
         let genesis = Arc::new(Genesis::from_bytes(&genesis_bytes).map_err(InvalidInvitation::Genesis)?);
-        let replay = |export: &mut dyn BufRead| ListExport::replay_from(export, &genesis, &temporary_file);
+        let known = known(&genesis);
+        let replay = |export: &mut dyn BufRead| ListExport::replay_from(export, &genesis, &known, &temporary_file);
         let list = InvitationHeader::with_export(&mut from_start(&file)?, replay)??;
-        Ok(Self { inviter, genesis_bytes, genesis, list, file })
+        Ok(Self { inviter, genesis_bytes, genesis, list, known, file })
     }
 
     /// Writes its export to a file, completely or not at all.
@@ -140,7 +144,7 @@ mod tests {
             let mut file = ListWriter::create(&path).unwrap();
             header.write(&mut &*export, &mut file).unwrap();
             file.finish().unwrap();
-            Invitation::read(&path)
+            Invitation::read(&path, |_| Known::FOUNDERS)
         };
         let (voters, export) =
             (history.federation.voters(), |cosigners: &[_]| history.export(Depth::Members, cosigners).to_bytes());
@@ -151,6 +155,9 @@ mod tests {
         assert!(fs::read(&list).unwrap() == export(&voters));
         let bytes = fs::read(&path).unwrap();
         fs::write(&path, &bytes[..bytes.len() * 3 / 4]).unwrap();
-        assert!(matches!(Invitation::read(&path), Err(InvalidInvitation::Read(ReadError::Json(_)))));
+        assert!(matches!(
+            Invitation::read(&path, |_| Known::FOUNDERS),
+            Err(InvalidInvitation::Read(ReadError::Json(_)))
+        ));
     }
 }

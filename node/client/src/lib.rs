@@ -20,6 +20,7 @@ mod file;
 mod freshness;
 pub mod heads;
 pub mod invitation;
+pub mod known_lists;
 pub mod list_export;
 pub mod list_file;
 pub mod log_check;

@@ -5,7 +5,7 @@ use std::io::{self, BufRead, BufReader, BufWriter, Read as _, Write};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use comity_core::export::{ListExport, TemporaryFile, UnprovenExport, VerifiedList};
+use comity_core::export::{Known, ListExport, TemporaryFile, UnprovenExport, VerifiedList};
 use comity_core::genesis::Genesis;
 use comity_core::unicode::in_utf_8;
 use flate2::Compression;
@@ -46,8 +46,8 @@ pub(crate) fn text_of(file: File) -> io::Result<Box<dyn BufRead>> {
 }
 
 /// Verifies an export while it is read.
-pub fn verify(export: &mut dyn BufRead, genesis: &Arc<Genesis>) -> Result<VerifiedList, UnprovenExport> {
-    ListExport::verify_from(export, genesis, &temporary_file)
+pub fn verify(export: &mut dyn BufRead, genesis: &Arc<Genesis>, known: &Known) -> Result<VerifiedList, UnprovenExport> {
+    ListExport::verify_from(export, genesis, known, &temporary_file)
 }
 
 pub(crate) fn temporary_file() -> io::Result<Box<dyn TemporaryFile>> {
@@ -148,7 +148,7 @@ mod tests {
         let verified = |bytes: &[u8]| {
             let path = folder.path().join("copy");
             fs::write(&path, bytes).unwrap();
-            verify(&mut open(&path).unwrap(), &history.federation.genesis).map(|list| list.size)
+            verify(&mut open(&path).unwrap(), &history.federation.genesis, &Known::FOUNDERS).map(|list| list.size)
         };
         let marked = format!("\u{feff}{text}");
         let utf_16: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();

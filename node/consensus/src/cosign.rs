@@ -52,6 +52,12 @@ impl Heads {
             public: head(genesis.public_log_origin(), public, state.public_log().root_at(public)?),
         })
     }
+
+    /// Adds the signatures that `other` has of the same checkpoints. The public one is the same at many positions.
+    fn merge(&mut self, other: &Self) {
+        self.commands.merge(&other.commands);
+        self.public.merge(&other.public);
+    }
 }
 
 /// A position that enough members have cosigned.
@@ -121,6 +127,8 @@ pub struct Cosigner {
     db: SqlitePool,
     agreed: watch::Sender<Option<Agreed>>,
     by_majority: watch::Sender<Option<SignedCheckpoint>>,
+    /// The newest position that other nodes have asked this one to sign, with their signatures.
+    offered: Mutex<Option<Heads>>,
     /// The newest digest of each kind that enough members have cosigned.
     cosigned: Mutex<BTreeMap<DigestKind, SignedCheckpoint>>,
     alarm: AtomicBool,
@@ -166,9 +174,20 @@ impl Cosigner {
         let (agreed, _) = watch::channel(None);
         let (by_majority, alarm) = (watch::Sender::new(None), AtomicBool::new(evidence > 0));
         let (cosigned, recorded, unsettled) = (Mutex::default(), AtomicU32::new(0), AtomicBool::new(false));
-        let newest = NewestRoots::default();
-        let cosigner =
-            Self { own, key: Mutex::new(key), db, agreed, by_majority, cosigned, alarm, recorded, newest, unsettled };
+        let (newest, offered) = (NewestRoots::default(), Mutex::default());
+        let cosigner = Self {
+            own,
+            key: Mutex::new(key),
+            db,
+            agreed,
+            by_majority,
+            offered,
+            cosigned,
+            alarm,
+            recorded,
+            newest,
+            unsettled,
+        };
         cosigner.prune().await;
         Ok(cosigner)
     }
@@ -374,22 +393,56 @@ impl Cosigner {
         Ok(())
     }
 
-    /// Stores heads as agreed if enough members have cosigned both. Returns whether they have.
+    /// Keeps the signatures in a member's request, which [`Self::merge`] has checked. `voters` are those at its position.
+    ///
+    /// Readers ask for the cosignatures of the voters that they know. So one that comes after the position was agreed is still added.
     ///
     /// # Errors
     /// The heads cannot be stored.
     #[boxed]
-    pub async fn settle(&self, heads: Heads, voters: &Voters) -> Result<bool, CosignError> {
-        let Some(agreed) = judge(heads, voters) else { return Ok(false) };
-        let newer = |known: &Option<Agreed>| {
-            known.as_ref().is_none_or(|k| {
-                k.heads.commands.checkpoint.size < agreed.heads.commands.checkpoint.size
-                    || k.cosigners.len() < agreed.cosigners.len()
-                        && k.heads.commands.checkpoint.size == agreed.heads.commands.checkpoint.size
-            })
+    pub async fn keep_offered(&self, mut heads: Heads, voters: &Voters) -> Result<(), CosignError> {
+        let size = heads.commands.checkpoint.size;
+        {
+            let mut offered = self.offered.lock().unwrap_or_else(PoisonError::into_inner);
+            match offered.as_mut() {
+                Some(newer) if newer.commands.checkpoint.size > size => newer.merge(&heads),
+                other => {
+                    other.inspect(|other| heads.merge(other));
+                    *offered = Some(heads.clone());
+                }
+            }
+        }
+        let lacks_them = |agreed: &Agreed| {
+            let mut more = agreed.heads.commands.clone();
+            more.merge(&heads.commands);
+            more.signature_count() > agreed.heads.commands.signature_count()
         };
-        if newer(&self.agreed.borrow()) {
-            let mut db = self.writer().await?;
+        if self.agreed.borrow().as_ref().is_some_and(lacks_them) {
+            self.settle(heads, voters).await?;
+        }
+        Ok(())
+    }
+
+    /// Stores heads as agreed if enough members have cosigned both, with all other signatures that this node has of them. Returns whether
+    /// they are enough.
+    ///
+    /// # Errors
+    /// The heads cannot be stored.
+    #[boxed]
+    pub async fn settle(&self, mut heads: Heads, voters: &Voters) -> Result<bool, CosignError> {
+        self.offered.lock().unwrap_or_else(PoisonError::into_inner).iter().for_each(|offered| heads.merge(offered));
+        self.agreed.borrow().iter().for_each(|agreed| heads.merge(&agreed.heads));
+        let Some(agreed) = judge(heads, voters) else { return Ok(false) };
+        let is_newer = || {
+            let rank = |agreed: &Agreed| (agreed.heads.commands.checkpoint.size, agreed.cosigners.len());
+            self.agreed.borrow().as_ref().is_none_or(|known| rank(known) < rank(&agreed))
+        };
+        if !is_newer() {
+            return Ok(true);
+        }
+        let mut db = self.writer().await?;
+        // Another task may have stored a newer position while this one waited for the connection.
+        if is_newer() {
             sqlx::query(
                 "INSERT INTO agreed (id, commands, public) VALUES (1, $1, $2) \
                  ON CONFLICT (id) DO UPDATE SET commands = excluded.commands, public = excluded.public",
@@ -398,15 +451,9 @@ impl Cosigner {
             .bind(agreed.heads.public.to_bytes())
             .execute(&mut *db)
             .await?;
-            self.written(db);
-            self.agreed.send_if_modified(|known| {
-                let take = newer(known);
-                if take {
-                    *known = Some(agreed.clone());
-                }
-                take
-            });
+            self.agreed.send_replace(Some(agreed));
         }
+        self.written(db);
         Ok(true)
     }
 }

@@ -225,3 +225,30 @@ async fn two_digests_of_one_size_raise_the_alarm() {
     let second = theirs.sign_digest(&state_digest(&federation, 4_096, 1), at()).await;
     assert!(matches!(second, Err(CosignError::OwnFork { .. })), "{second:?}");
 }
+
+#[tokio::test]
+async fn a_cosignature_is_kept_whenever_it_arrives_and_as_long_as_its_checkpoint_stays() {
+    let (folder, federation) = (tempfile::tempdir().unwrap(), Federation::new(7));
+    let (own, voters) = (cosigner(folder.path(), &federation, 0).await, voters(&federation));
+    let signed = |commands, by: std::ops::Range<usize>| {
+        let mut heads = heads(&federation, 1);
+        heads.commands.checkpoint.size = commands;
+        for row in by.map(|n| member(&federation, n)) {
+            for note in [&mut heads.commands, &mut heads.public] {
+                note.cosign(&Genesis::cosigner_name(&row.trust_domain), &federation.keys(row.member).node, at());
+            }
+        }
+        heads
+    };
+    let counts = || {
+        let agreed = own.agreed().borrow().clone().unwrap();
+        (agreed.cosigners.len(), cosigners_of(&agreed.heads.public, &voters).unwrap().0.len())
+    };
+    own.keep_offered(signed(1, 5..6), &voters).await.unwrap();
+    assert!(own.settle(signed(1, 0..5), &voters).await.unwrap());
+    assert_eq!(counts(), (6, 6));
+    own.keep_offered(signed(1, 6..7), &voters).await.unwrap();
+    assert_eq!(counts(), (7, 7));
+    assert!(own.settle(signed(2, 0..5), &voters).await.unwrap());
+    assert_eq!(counts(), (5, 7));
+}

@@ -15,6 +15,9 @@ mod format;
 mod invitation;
 mod json_reader;
 mod json_string;
+mod known;
+mod known_signers;
+mod known_voters;
 mod pieces;
 mod public_roster;
 mod publications;
@@ -38,6 +41,8 @@ pub use self::format::{
 pub use self::invitation::{InvitationHeader, Inviter};
 pub use self::json_reader::ReadError;
 pub use self::json_string::escape_into;
+pub use self::known::{InvalidListDigest, Known, ListDigest};
+pub use self::known_signers::{KnownAs, KnownSigners, SignedPart};
 use self::pieces::Piece;
 use self::publications::Publications;
 use self::repeated_ids::in_memory;
@@ -78,19 +83,20 @@ impl ListExport {
     /// # Errors
     /// The first problem.
     pub fn verify(mut bytes: &[u8], genesis: &Arc<Genesis>) -> Result<VerifiedList, UnprovenExport> {
-        Self::verify_from(&mut bytes, genesis, &in_memory)
+        Self::verify_from(&mut bytes, genesis, &Known::FOUNDERS, &in_memory)
     }
 
-    /// The same, in memory that grows with the list and not with the file.
+    /// The same, for a reader that may know more, and in memory that grows with the list and not with the file.
     ///
     /// # Errors
     /// The first problem.
     pub fn verify_from(
         input: &mut dyn BufRead,
         genesis: &Arc<Genesis>,
+        known: &Known,
         new_file: NewTemporaryFile<'_>,
     ) -> Result<VerifiedList, UnprovenExport> {
-        let mut verifier = Verifier::new(genesis, Publications::new(genesis, 0), new_file);
+        let mut verifier = Verifier::new(genesis, Publications::new(genesis, known, 0), new_file);
         let rest = pieces::read(input, &mut |piece| verifier.add(&piece))?;
         verifier.verified(&rest.export, rest.commands.as_deref())
     }
@@ -100,31 +106,38 @@ impl ListExport {
     /// # Errors
     /// The first problem.
     pub fn prove(&self, genesis: &Arc<Genesis>) -> Result<VerifiedList, UnprovenExport> {
-        self.prove_after(genesis, None)
+        self.prove_after(genesis, &Known::FOUNDERS, None)
     }
 
-    /// The same, but does not verify signatures again that were verified before.
+    /// The same, for a reader that may know more. It does not verify signatures again that were verified before.
     ///
     /// # Errors
     /// As [`ListExport::prove`].
     pub fn prove_after(
         &self,
         genesis: &Arc<Genesis>,
+        known: &Known,
         before: Option<&CheckedBefore>,
     ) -> Result<VerifiedList, UnprovenExport> {
         let checked = before.map_or(0, |before| before.holds_for(self));
-        self.prove_from(genesis, Publications::new(genesis, checked))
+        self.prove_from(genesis, Publications::new(genesis, known, checked))
     }
 
-    /// The same, but reads only the publications after those of `earlier`, which was proved by the same genesis. The resulting list is proved
-    /// in any case. The export as a file is proved only if it begins with the very publications that gave `earlier`.
+    /// The same, but reads only the publications after those of `earlier`, which was proved by the same genesis and `known`. The
+    /// resulting list is proved in any case.
+    /// The export as a file is proved only if it begins with the very publications that gave `earlier`.
     ///
     /// # Errors
     /// As [`ListExport::prove`].
-    pub fn prove_beyond(&self, genesis: &Arc<Genesis>, earlier: VerifiedList) -> Result<VerifiedList, UnprovenExport> {
+    pub fn prove_beyond(
+        &self,
+        genesis: &Arc<Genesis>,
+        known: &Known,
+        earlier: VerifiedList,
+    ) -> Result<VerifiedList, UnprovenExport> {
         // Withheld entries are not part of the earlier position, and a state may need earlier voters.
         if earlier.list.withheld().next().is_some() || self.commands.as_ref().is_some_and(|c| c.state.is_some()) {
-            return self.prove(genesis);
+            return self.prove_after(genesis, known, None);
         }
         self.prove_from(genesis, Publications::after(genesis, earlier))
     }
@@ -152,19 +165,20 @@ impl ListExport {
     /// # Errors
     /// As [`ListExport::verify`]. Or it is a public export, which has no command log.
     pub fn replay(mut bytes: &[u8], genesis: &Arc<Genesis>) -> Result<ReplayedList, UnprovenExport> {
-        Self::replay_from(&mut bytes, genesis, &in_memory)
+        Self::replay_from(&mut bytes, genesis, &Known::FOUNDERS, &in_memory)
     }
 
-    /// The same, in memory that grows with the list and not with the file.
+    /// The same, for a reader that may know more, and in memory that grows with the list and not with the file.
     ///
     /// # Errors
     /// As [`ListExport::replay`].
     pub fn replay_from(
         input: &mut dyn BufRead,
         genesis: &Arc<Genesis>,
+        known: &Known,
         new_file: NewTemporaryFile<'_>,
     ) -> Result<ReplayedList, UnprovenExport> {
-        let mut verifier = Verifier::new(genesis, Publications::new(genesis, 0), new_file);
+        let mut verifier = Verifier::new(genesis, Publications::new(genesis, known, 0), new_file);
         let rest = pieces::read(input, &mut |piece| verifier.add(&piece))?;
         verifier.replayed(&rest.export, rest.commands.as_deref())
     }

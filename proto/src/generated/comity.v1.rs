@@ -5428,6 +5428,9 @@ pub struct ListStatus {
     pub cosigners_missing: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(message, optional, tag = "15")]
     pub quorum: ::core::option::Option<Quorum>,
+    /// The root of the public log at `agreed_publications`, in hex. Empty if nothing is agreed.
+    #[prost(string, tag = "16")]
+    pub agreed_root: ::prost::alloc::string::String,
 }
 /// Whether enough of the voting members' nodes work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, ::prost::Message)]

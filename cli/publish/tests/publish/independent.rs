@@ -8,12 +8,13 @@ use std::process::Command;
 use comity_core::MemberId;
 use comity_core::contact::Contact;
 use comity_core::dsse::PublicKey;
+use comity_core::export::Known;
 use comity_core::list::{Choice, EndMeasure, EntryId, Ground, Motion, ReplaceNode, ReplacedKeys, Submission};
 use comity_core::rule::{BallotKind, Rule, Rules};
 use comity_core::testing::{
     Depth, Federation, History, MemberKeys, Say, command_id, measure, member, proposal_id, roster_member,
 };
-use comity_publish::{Proven, publish};
+use comity_publish::{FollowedList, Proven, publish};
 use comity_testkit::{Need, need};
 use serde_json::{Value, json};
 
@@ -23,9 +24,13 @@ use crate::support::{Coalition, FILES_ALONE, contents, person};
 
 /// Whether the verifier accepts a folder, and its output.
 pub(crate) fn verify(python: &str, dir: &Path, genesis: &Path) -> (bool, String) {
+    verify_knowing(python, dir, genesis, None)
+}
+
+fn verify_knowing(python: &str, dir: &Path, genesis: &Path, digest: Option<String>) -> (bool, String) {
     let script = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/examples/verify_list.py");
     // Without -B, Python would leave its compiled files in the source tree.
-    let output = Command::new(python).args(["-B", script]).args([dir, genesis]).output().unwrap();
+    let output = Command::new(python).args(["-B", script]).args([dir, genesis]).args(digest).output().unwrap();
     let said = [output.stdout, output.stderr].concat();
     (output.status.success(), String::from_utf8_lossy(&said).into_owned())
 }
@@ -367,4 +372,33 @@ fn the_verifier_supports_version_2_of_the_rules() {
     fs::write(dir.join("contacts.json"), contacts.replace("10117", "10118")).unwrap();
     let (taken, said) = verify(&python, &dir, &genesis);
     assert!(!taken && said.contains("contacts.json"), "{said}");
+}
+
+#[test]
+fn both_verifiers_need_a_compared_digest_where_one_founder_is_left() {
+    let Some(python) = need(Need::Python) else { return };
+    let home = tempfile::tempdir().unwrap();
+    let (dir, genesis) = (home.path().join("list"), home.path().join("genesis.json"));
+    let mut coalition = Coalition::new();
+    fs::write(&genesis, &coalition.history.federation.bytes).unwrap();
+    let digest =
+        |history: &History| format!("{}:{}", history.state.public_log().size(), history.state.public_log().root());
+    coalition.list(&person("Ada"));
+    let with_all_founders = digest(&coalition.history);
+    for target in ["DE", "CA"].map(member) {
+        coalition.history.decide(member("FR"), Motion::Expel { target });
+    }
+    let export = coalition.history.export(Depth::Public, &[member("FR")]).to_bytes();
+    let mut own = FollowedList::new(&coalition.history.federation.genesis, Known::OwnNode, None);
+    publish(&dir, own.prove(export).unwrap(), FILES_ALONE).unwrap();
+
+    assert!(coalition.problem(&dir).unwrap().contains("1 of the 3 founders cosigned"));
+    for known in [None, Some(with_all_founders)] {
+        let (taken, said) = verify_knowing(&python, &dir, &genesis, known);
+        assert!(!taken && said.contains("1 of the 3 known voters cosigned"), "{said}");
+    }
+    let (taken, said) = verify_knowing(&python, &dir, &genesis, Some(format!("3:{}", "0".repeat(64))));
+    assert!(!taken && said.contains("does not have the digest"), "{said}");
+    let (taken, said) = verify_knowing(&python, &dir, &genesis, Some(digest(&coalition.history)));
+    assert!(taken && said.contains("1 of the 1 known voters"), "{said}");
 }

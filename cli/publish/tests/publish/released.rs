@@ -4,6 +4,7 @@ use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;
 use std::process::Command;
 
+use comity_core::export::Known;
 use comity_core::list::{Ground, Motion};
 use comity_core::rule::BallotKind;
 use comity_core::testing::{Depth, Say, member};
@@ -47,7 +48,7 @@ fn data_files_that_released_programs_write_are_proven() {
         let publish = "--state state list publish list --from list.json --genesis genesis.json".split(' ');
         let output = Command::new(home.join("comity")).args(publish).current_dir(home).output().unwrap();
         assert!(output.status.success(), "{release}: {}", String::from_utf8_lossy(&output.stderr));
-        let verified = verify(&home.join("list"), &coalition.history.federation.genesis).unwrap();
+        let verified = verify(&home.join("list"), &coalition.history.federation.genesis, &Known::FOUNDERS).unwrap();
         assert_eq!((verified.index.edition_number(), verified.pages_proven), (edition, false), "{release}");
         if let Some(python) = need(Need::Python) {
             let (taken, said) = independent::verify(&python, &home.join("list"), &home.join("genesis.json"));

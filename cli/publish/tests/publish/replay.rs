@@ -7,6 +7,7 @@ use std::path::Path;
 use std::sync::OnceLock;
 
 use comity_core::Timestamp;
+use comity_core::export::Known;
 use comity_core::list::{EntryId, Ground};
 use comity_core::testing::{Depth, Say, member};
 use comity_publish::{FollowedFolder, FollowedList, How, Pages, Proven, publish};
@@ -173,7 +174,7 @@ fn somebody(number: usize) -> Value {
 fn follow(mut world: World, how: How, steps: &[Step]) {
     let home = tempfile::tempdir().unwrap();
     let (ours, theirs) = (home.path().join("ours"), home.path().join("theirs"));
-    let list = FollowedList::new(&world.coalition.history.federation.genesis, None);
+    let list = FollowedList::new(&world.coalition.history.federation.genesis, Known::FOUNDERS, None);
     let mut followed = (list, FollowedFolder::new(&ours, None));
     world.publish_twice(how, [&ours, &theirs], &mut followed);
     for (number, step) in steps.iter().enumerate() {

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use comity_core::export::ListExport;
+use comity_core::export::{Known, ListExport};
 use comity_core::list::{EntryId, Ground};
 use comity_core::testing::{Depth, member};
 use comity_publish::{FollowedFolder, FollowedList, How, Proven, PublishError, publish};
@@ -35,7 +35,7 @@ fn the_name_leaves_a_folder_whose_position_stays() {
     let home = tempfile::tempdir().unwrap();
     let dir = home.path().join("list");
     let (agreed, now, annulled) = lists();
-    let mut list = FollowedList::new(&now.history.federation.genesis, None);
+    let mut list = FollowedList::new(&now.history.federation.genesis, Known::FOUNDERS, None);
     let mut folder = FollowedFolder::new(&dir, None);
     let mut publish =
         |export| folder.publish(list.prove(export).unwrap(), How::default()).map(|published| published.index);

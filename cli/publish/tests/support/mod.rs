@@ -15,6 +15,7 @@ use std::path::Path;
 
 use comity_core::Timestamp;
 use comity_core::contact::Contact;
+use comity_core::export::Known;
 use comity_core::list::{EntryId, Ground, Measure, Motion};
 use comity_core::testing::{Depth, Federation, History, Say, measure, member};
 use comity_publish::{How, Index, Pages, Proven, PublishError, Published, publish, verify};
@@ -112,7 +113,7 @@ impl Coalition {
 
     /// The verification error of a folder. `None` if it is valid.
     pub fn problem(&self, dir: &Path) -> Option<String> {
-        verify(dir, &self.history.federation.genesis).err().map(|unproven| unproven.to_string())
+        verify(dir, &self.history.federation.genesis, &Known::FOUNDERS).err().map(|unproven| unproven.to_string())
     }
 }
 

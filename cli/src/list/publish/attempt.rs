@@ -15,6 +15,7 @@ use super::checked;
 use super::options::PublishOptions;
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::known_voters;
 use crate::list::export;
 use crate::list::proven::proven;
 use crate::page::Page;
@@ -67,6 +68,10 @@ pub(super) async fn once(
     }
     let before = list.checked().cloned();
     let proven = proven(&source, genesis, list.prove(bytes))?;
+    match options.from {
+        Some(_) => known_voters::remember(session, genesis, proven.list()),
+        None => known_voters::warn_if_too_few(session, Some(&proven.list().known_signers)),
+    }
     let pages = match (options.site, options.files_only) {
         (true, _) => Pages::With,
         (_, true) => Pages::Without,

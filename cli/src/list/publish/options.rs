@@ -4,14 +4,19 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+use crate::known_voters::ComparedOption;
+
 /// What is published, and how.
 #[derive(Debug, Clone, Args)]
+#[command(mut_arg("compared", |compared| compared.requires("from")))]
 pub(crate) struct PublishOptions {
     /// The folder, which must contain nothing but the published list
     pub(super) dir: PathBuf,
     /// Publish this export file instead of the node's list
     #[arg(long, value_name = "FILE")]
     pub(super) from: Option<PathBuf>,
+    #[command(flatten)]
+    pub(super) compared: ComparedOption,
     /// The genesis that the list is verified against [default: that of the context]
     #[arg(long, value_name = "FILE")]
     pub(super) genesis: Option<PathBuf>,

@@ -8,6 +8,7 @@ use comity_core::genesis::Genesis;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
+use crate::known_voters::ComparedOption;
 use crate::member::invite;
 use crate::session::Session;
 
@@ -27,9 +28,10 @@ impl Federation {
         path: &Path,
         is_genesis: bool,
         expected: Option<&str>,
+        compared: &ComparedOption,
     ) -> Result<Self, Failure> {
         if !is_genesis {
-            let invitation = confirmed_invitation(session, path, expected)?;
+            let invitation = confirmed_invitation(session, path, expected, compared)?;
             let (genesis, genesis_bytes) = (Arc::clone(&invitation.genesis), invitation.genesis_bytes.clone());
             return Ok(Self { genesis, genesis_bytes, invitation: Some(invitation) });
         }
@@ -47,10 +49,16 @@ pub(in crate::member) fn confirmed_invitation(
     session: &mut Session<'_>,
     path: &Path,
     expected: Option<&str>,
+    compared: &ComparedOption,
 ) -> Result<Invitation, Failure> {
-    let invitation = invite::read(session, path)?;
+    let invitation = invite::read(session, path, compared)?;
     invite::warn(session, &invitation.list);
     compare(session, &invitation.genesis, Some(&invitation), expected)?;
+    let digests: Vec<String> = invitation.list.digests().iter().map(ToString::to_string).collect();
+    session.output.note(&format!(
+        "compare with what  comity member invite  prints at a second member: {}",
+        digests.join(" and ")
+    ));
     Ok(invitation)
 }
 

@@ -3,7 +3,9 @@
 use std::path::{Path, PathBuf};
 
 use comity_client::invitation::Invitation;
+use comity_client::known_lists::compared_file;
 use comity_client::write_whole;
+use comity_core::export::Known;
 
 use super::options::JoinOptions;
 use crate::failure::Failure;
@@ -58,6 +60,13 @@ pub(super) fn write(path: &Path, bytes: &[u8]) -> Result<(), Failure> {
 }
 
 pub(super) fn write_list(invitation: &Invitation, path: &Path) -> Result<(), Failure> {
+    // The node verifies the list again, and knows only the founders. A running one reads both files when the list changes.
+    let (list, compared) = (&invitation.list, compared_file(path));
+    if invitation.known != Known::FOUNDERS {
+        write(&compared, list.digests().iter().map(|digest| format!("{digest}\n")).collect::<String>().as_bytes())?;
+    } else if compared.exists() {
+        std::fs::remove_file(&compared).map_err(|error| not_written(&compared, &error))?;
+    }
     invitation.write_export(path).map_err(|error| not_written(path, &error))
 }
 

@@ -4,6 +4,7 @@ use std::io;
 use std::path::Path;
 
 use comity_client::invitation::Invitation;
+use comity_client::known_lists::compared_file;
 use comity_core::roster::Standing;
 use serde::Serialize;
 
@@ -24,6 +25,10 @@ pub(super) fn write(
     let known = existing::ensure_fits(&config, &standing.row, standing.incarnation)?;
     write_list(invitation, &list)?;
     give_to_node(&list, &config).map_err(|error| not_written(&list, &error))?;
+    let compared = compared_file(&list);
+    if compared.exists() {
+        give_to_node(&compared, &config).map_err(|error| not_written(&compared, &error))?;
+    }
     let view = RenewedView {
         member: standing.row.member.to_string(),
         federation: invitation.genesis.federation().to_string(),

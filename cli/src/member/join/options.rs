@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_core::{MemberId, Tier, TrustDomain};
 
+use crate::known_voters::ComparedOption;
 use crate::pki::PassphraseOptions;
 
 #[derive(Debug, Clone, Args)]
@@ -30,6 +31,8 @@ pub(crate) struct JoinOptions {
     /// you are asked]
     #[arg(long, value_name = "HEX")]
     pub(super) federation: Option<String>,
+    #[command(flatten)]
+    pub(super) compared: ComparedOption,
     /// The node's folder; existing files are kept [default: the code in lower case]
     #[arg(long, value_name = "DIR")]
     pub(super) dir: Option<PathBuf>,

@@ -69,7 +69,7 @@ pub(super) fn show(
                 "list",
                 format!("{}; {}, {}", counted(view.entries, "entry"), commands.count(), commands.replayed()),
             );
-            commands.add_state(&mut page);
+            commands.add_digests(&mut page);
         }
         page.field("folder", &view.folder);
         if folders.are_apart() {

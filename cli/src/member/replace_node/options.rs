@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use comity_core::MemberId;
 
+use crate::known_voters::ComparedOption;
 use crate::pki::PassphraseOptions;
 
 #[derive(Debug, Clone, Args)]
@@ -22,6 +23,8 @@ pub(crate) struct ReplaceNodeOptions {
     /// you are asked]
     #[arg(long, value_name = "HEX")]
     pub(super) federation: Option<String>,
+    #[command(flatten)]
+    pub(super) compared: ComparedOption,
     /// The keys folder of `comity-node setup` or `comity member join --keys`, or a folder with any of the old node's
     /// ca.key, ca.pem and signing-decision.key. These are kept [default: make new ones]
     #[arg(long, value_name = "DIR")]

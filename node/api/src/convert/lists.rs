@@ -119,6 +119,7 @@ pub(crate) fn list_status(
         commands: view.commands,
         publications: view.publications,
         agreed_publications: view.agreed_publications,
+        agreed_root: view.agreed_root.map(|root| root.to_string()).unwrap_or_default(),
         agreed_commands: view.agreed_commands,
         cosigners: names(view.cosigners),
         cosigners_needed: i32::try_from(view.cosigners_needed).unwrap_or(i32::MAX),

@@ -78,6 +78,9 @@ impl v1::checkpoint_service_server::CheckpointService for Checkpoints {
                     FieldProblem::Invalid.explained("is not what this node computed at that size"),
                 ));
             }
+            if let Err(error) = cosigner.keep_offered(ours, &voters).await {
+                tracing::warn!(%member, %error, "a cosignature could not be stored");
+            }
         }
         // The member had another key at that position, or its new one is not loaded yet.
         if !cosigner.has_key_of(&voters) {

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use comity_core::MemberId;
 use comity_core::dsse::PublicKey;
-use comity_core::export::{InvitationHeader, ListExport, TemporaryFile};
+use comity_core::export::{InvitationHeader, Known, ListExport, TemporaryFile};
 use comity_core::genesis::Genesis;
 
 use super::error::{RestoreError, at};
@@ -15,7 +15,7 @@ use crate::backup::manifest::Manifest;
 use crate::bootstrap::unpacked;
 
 /// Checks that one of the member's nodes in this federation signed the backup. The setup then compares the federation with the name that
-/// the person gives. Returns the number of the member's present node.
+/// the person gives, and checks that known voters cosigned the invitation. Returns the number of the member's present node.
 pub(super) fn ensure_signed_by(member: MemberId, manifest: &Manifest, path: &Path) -> Result<u32, RestoreError> {
     let open = || File::open(path).and_then(unpacked).map_err(at(path));
     let invalid =
@@ -23,7 +23,7 @@ pub(super) fn ensure_signed_by(member: MemberId, manifest: &Manifest, path: &Pat
     let header = InvitationHeader::read(&mut open()?).map_err(|error| invalid(&error))?;
     let genesis = Arc::new(Genesis::from_bytes(header.genesis.as_bytes()).map_err(|error| invalid(&error))?);
     let temporary_file = || -> io::Result<Box<dyn TemporaryFile>> { Ok(Box::new(tempfile::tempfile()?)) };
-    let replay = |export: &mut dyn BufRead| ListExport::replay_from(export, &genesis, &temporary_file);
+    let replay = |export: &mut dyn BufRead| ListExport::replay_from(export, &genesis, &Known::OwnNode, &temporary_file);
     let list = InvitationHeader::with_export(&mut open()?, replay).map_err(|error| invalid(&error))?;
     let list = list.map_err(|error| invalid(&error))?;
     let node_keys: Vec<PublicKey> = list.state.roster().keyring().node_keys_of(member).copied().collect();

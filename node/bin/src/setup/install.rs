@@ -5,6 +5,7 @@ use std::io;
 use std::os::unix::fs::DirBuilderExt as _;
 use std::path::{Path, PathBuf};
 
+use comity_client::known_lists::compared_file;
 use comity_identity::key_file::{read_private, read_public, write_private};
 
 use super::error::{SetupError, at};
@@ -59,7 +60,15 @@ pub(super) fn files(layout: &Layout, options: &Options, joined: &Config) -> Resu
         Ok(())
     };
     layout.as_node(write_keys).map_err(SetupError::User)??;
-    for file in [Some(&joined.genesis), joined.member_file.as_ref(), joined.bootstrap.as_ref()].into_iter().flatten() {
+    let compared = joined.bootstrap.as_deref().map(compared_file);
+    if let Some(of_earlier_list) = compared.as_ref().and_then(|file| Some(layout.etc().join(file.file_name()?)))
+        && of_earlier_list.exists()
+    {
+        fs::remove_file(&of_earlier_list).map_err(at(&of_earlier_list))?;
+    }
+    let compared = compared.filter(|file| file.exists());
+    let files = [Some(&joined.genesis), joined.member_file.as_ref(), joined.bootstrap.as_ref(), compared.as_ref()];
+    for file in files.into_iter().flatten() {
         let target = layout.etc().join(file.file_name().unwrap_or_default());
         layout.share(file).and_then(|()| rename(file, &target)).map_err(at(&target))?;
     }

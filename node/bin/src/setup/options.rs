@@ -3,6 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+use comity_core::export::ListDigest;
 use comity_core::{MemberId, Tier, TrustDomain};
 
 pub(super) const DEFAULT_OPERATOR_LISTEN: &str = "127.0.0.1:7444";
@@ -22,6 +23,10 @@ pub(crate) struct Options {
     /// The federation's name, or at least its first 8 digits, as you received it through a separate channel
     #[arg(long, value_name = "HEX")]
     pub(crate) federation: Option<String>,
+    /// A digest of the invitation, SIZE:ROOT, that a second member gave you through a separate channel. It is needed if too few
+    /// founders have cosigned; may be repeated
+    #[arg(long, value_name = "DIGEST")]
+    pub(crate) compared: Vec<ListDigest>,
     /// Where the node listens for other nodes [default: every address, at the port of the endpoint]
     #[arg(long, value_name = "ADDR:PORT")]
     pub(crate) listen: Option<SocketAddr>,

@@ -84,6 +84,7 @@ impl Setup {
         let join =
             self.comity("member", "join").new_member(options).flag("--founder", is_genesis).flag("--encrypt", encrypt);
         let join = join.option("--endpoint", endpoint).option("--operator-listen", [operator]);
+        let join = join.option("--compared", options.compared.iter().map(ToString::to_string));
         let joined: Joined =
             join.option("--federation", &options.federation).option("--dir", [&work.0]).file(file).run()?;
         let config = check::load(&joined.config)?;

@@ -1,7 +1,7 @@
 //! A ballot: what it decides, its state, and what happens next.
 
 mod calls;
-mod next;
+pub(super) mod next;
 mod next_field;
 mod outcome;
 #[cfg(test)]
@@ -15,7 +15,6 @@ use jiff::Timestamp;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
-pub use self::next::Next;
 use crate::answer::consequences::{Consequences, serialize_answers};
 use crate::coded::Coded;
 use crate::connection::Node;

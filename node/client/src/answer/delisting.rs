@@ -37,6 +37,7 @@ pub struct DelistingRequest {
     pub from: String,
     pub state: DelistingState,
     /// By its ballot or in another way. False from nodes before 0.4.0.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub has_left_list: bool,
     /// The ballot on the delisting.
     #[serde(serialize_with = "crate::wire::or_empty")]

@@ -2,6 +2,7 @@
 
 use comity_core::MemberId;
 use comity_core::canonical::Hex32;
+use comity_core::export::ListDigest;
 use comity_proto::v1;
 use jiff::Timestamp;
 use serde::Serialize;
@@ -19,6 +20,8 @@ pub struct ListStatus {
     pub commands: u64,
     pub publications: u64,
     pub agreed_publications: u64,
+    /// What others compare a list with. `None` if nothing is agreed, or the node is older than 0.4.0.
+    pub agreed_digest: Option<ListDigest>,
     pub agreed_commands: u64,
     pub cosigners: Vec<MemberId>,
     pub cosigners_needed: i32,
@@ -43,6 +46,8 @@ impl ListStatus {
             commands: status.commands,
             publications: status.publications,
             agreed_publications: status.agreed_publications,
+            agreed_digest: parse_optional("agreed_root", &status.agreed_root)?
+                .map(|root| ListDigest { size: status.agreed_publications, root }),
             agreed_commands: status.agreed_commands,
             cosigners: parse_all("cosigners", &status.cosigners)?,
             cosigners_needed: status.cosigners_needed,

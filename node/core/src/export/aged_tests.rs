@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 use crate::canonical::Hex32;
 use crate::checkpoint::Checkpoint;
 use crate::export::repeated_ids::in_memory;
-use crate::export::{ExportedState, ListExport, ReplayedList, StateUse, UnprovenExport, UnprovenState};
+use crate::export::{ExportedState, Known, ListExport, ReplayedList, StateUse, UnprovenExport, UnprovenState};
 use crate::list::{ListState, Motion, Refusal, SEGMENT_COMMANDS};
 use crate::member::MemberId;
 use crate::merkle::{leaf_hash, root_of};
@@ -78,6 +78,7 @@ fn replay(export: &ListExport) -> Result<ReplayedList, UnprovenExport> {
     ListExport::replay_from(
         &mut BufReader::with_capacity(7, bytes.as_slice()),
         &AGED.history.federation.genesis,
+        &Known::FOUNDERS,
         &in_memory,
     )
 }

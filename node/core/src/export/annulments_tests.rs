@@ -1,7 +1,8 @@
 use super::*;
 use crate::checkpoint::Checkpoint;
 use crate::contact::Contact;
-use crate::export::{ExportedPublication, ExportedText, ListExport, PublishedStatus, VerifiedList};
+use crate::export::repeated_ids::in_memory;
+use crate::export::{ExportedPublication, ExportedText, Known, ListExport, PublishedStatus, VerifiedList};
 use crate::list::{Ground, Motion};
 use crate::member::MemberId;
 use crate::merkle;
@@ -69,7 +70,10 @@ fn an_annulled_entry_is_withheld_and_nothing_else_changes() {
 
     // Once it is agreed, the same verifier goes on.
     let voters: Vec<MemberId> = now.state.roster().voters().keys().copied().collect();
-    let later = now.export(Depth::Public, &voters).prove_beyond(&now.federation.genesis, after).unwrap();
+    let later = now
+        .export(Depth::Public, &voters)
+        .prove_beyond(&now.federation.genesis, &crate::export::Known::FOUNDERS, after)
+        .unwrap();
     assert_eq!(later.list.get(&mistaken).unwrap().status, PublishedStatus::Delisted(Ground::MistakenIdentity));
 }
 
@@ -167,7 +171,10 @@ fn an_invitation_has_the_commands_after_the_agreed_position() {
     for (mut file, agreed_commands) in
         [(export(&now, &agreed, Depth::Members), agreed.accepted.len()), (never_agreed, 0)]
     {
-        let replayed = ListExport::replay(&file.to_bytes(), genesis).unwrap();
+        // Nobody has cosigned the suspension, so a newcomer must compare it.
+        assert!(matches!(ListExport::replay(&file.to_bytes(), genesis), Err(UnprovenExport::TooFewKnown(_))));
+        let replayed =
+            ListExport::replay_from(&mut file.to_bytes().as_slice(), genesis, &Known::OwnNode, &in_memory).unwrap();
         assert_eq!(
             (Snapshot::from(&replayed.state), replayed.agreed_commands),
             (now.snapshot(), agreed_commands as u64)

@@ -30,13 +30,17 @@ pub(super) fn agreed(
     Ok((cosigners, latest))
 }
 
-/// Checks that more than half of the voters cosigned a note: as many as it takes to decide.
+/// Checks that more than half of the voters cosigned a note: as many as it takes to decide. Returns them.
 ///
 /// # Errors
 /// Too few did, or a cosignature with a member's name is not valid.
-pub fn check_majority(note: &SignedCheckpoint, voters: &Voters) -> Result<(), UnprovenExport> {
-    let (found, needed) = (cosigners_of(note, voters)?.0.len(), voters.len() / 2 + 1);
-    if found < needed { Err(UnprovenExport::NotDecided { found, needed }) } else { Ok(()) }
+pub fn check_majority(note: &SignedCheckpoint, voters: &Voters) -> Result<Vec<MemberId>, UnprovenExport> {
+    let (cosigners, needed) = (cosigners_of(note, voters)?.0, voters.len() / 2 + 1);
+    if cosigners.len() < needed {
+        Err(UnprovenExport::NotDecided { found: cosigners.len(), needed })
+    } else {
+        Ok(cosigners)
+    }
 }
 
 /// The voters whose cosignatures a note has, and the latest time in them, in seconds. All cosignatures are verified. `voters` must be

@@ -18,6 +18,7 @@ pub(super) struct PublicRoster {
     rules: BTreeMap<BallotKind, Vec<Rule>>,
     /// The voters after each change, the newest last.
     history: Vec<BTreeSet<MemberId>>,
+    revoked_decision_keys: Vec<PublicKey>,
     /// The length of reverse silence.
     pub(super) reverse_silence_days: u32,
 }
@@ -52,6 +53,7 @@ impl PublicRoster {
             members: BTreeMap::new(),
             rules: BallotKind::ALL.into_iter().map(|kind| (kind, vec![rules.of(kind)])).collect(),
             history: Vec::new(),
+            revoked_decision_keys: Vec::new(),
             reverse_silence_days: rules.reverse_silence_days,
         };
         genesis.members().values().for_each(|row| roster.put(PublishedMember::from(row)));
@@ -72,7 +74,7 @@ impl PublicRoster {
         self.members.insert(member, row);
     }
 
-    fn voting(&self) -> BTreeSet<MemberId> {
+    pub(super) fn voting(&self) -> BTreeSet<MemberId> {
         let voting = self.members.values().filter(|row| row.published.voting && row.status == MemberStatus::Active);
         voting.map(|row| row.published.member).collect()
     }
@@ -110,8 +112,9 @@ impl PublicRoster {
             PublishedEvent::Suspended { member } => status(self, member, MemberStatus::Suspended),
             PublishedEvent::Readmitted { member } => status(self, member, MemberStatus::Active),
             PublishedEvent::Expelled { member } => status(self, member, MemberStatus::Expelled),
-            PublishedEvent::KeysRevoked { member, node, .. } => {
+            PublishedEvent::KeysRevoked { member, node, decision } => {
                 if let Some(row) = self.members.get_mut(member) {
+                    self.revoked_decision_keys.extend(decision.then_some(row.published.decision_key));
                     row.node_revoked |= node;
                     if *node {
                         row.end_node_keys(None);
@@ -163,6 +166,20 @@ impl PublicRoster {
     /// Every decision key that a member has had.
     pub(super) fn decision_keys(&self, member: MemberId) -> &[PublicKey] {
         self.members.get(&member).map_or(&[], |row| row.decision_keys.as_slice())
+    }
+
+    /// The member's present decision key, unless that is revoked.
+    pub(super) fn decision_key(&self, member: MemberId) -> Option<PublicKey> {
+        self.published(member).map(|row| row.decision_key).filter(|key| !self.revoked_decision_keys.contains(key))
+    }
+
+    /// Whether a new row of a member goes back to a key that the member has replaced. No node accepts that.
+    pub(super) fn has_former_key(&self, next: &PublishedMember) -> bool {
+        self.members.get(&next.member).is_some_and(|row| {
+            let had_node_key = row.node_keys.contains(&next.node_key) || row.ended_node_keys.contains(&next.node_key);
+            (next.node_key != row.published.node_key && had_node_key)
+                || (next.decision_key != row.published.decision_key && row.decision_keys.contains(&next.decision_key))
+        })
     }
 
     pub(super) fn published(&self, member: MemberId) -> Option<&PublishedMember> {

@@ -7,11 +7,15 @@ use crate::export::authority::Proof;
 use crate::export::cosignatures::{agreed, check_majority, check_root, read_note};
 use crate::export::entries::PublicList;
 use crate::export::format::{ExportedPublication, ListExport};
+use crate::export::known::Known;
+use crate::export::known_signers::SignedPart;
+use crate::export::known_voters::KnownVoters;
 use crate::export::public_roster::PublicRoster;
 use crate::export::unproven::UnprovenExport;
 use crate::export::verified::VerifiedList;
 use crate::genesis::Genesis;
 use crate::list::{Authority, Publication, PublishedEvent, PublishedProcedure};
+use crate::member::MemberId;
 use crate::merkle::Frontier;
 use crate::roster::Voters;
 use crate::rule::Rule;
@@ -22,6 +26,7 @@ pub(super) struct Publications {
     list: PublicList,
     roster: PublicRoster,
     log: Frontier,
+    known: KnownVoters,
     /// The signatures of so many publications were verified before.
     checked: u64,
     /// Each change of the voters, with the size of the log from which it applies.
@@ -29,6 +34,9 @@ pub(super) struct Publications {
     /// The first problem. It is reported only if the root is right.
     problem: Option<UnprovenExport>,
 }
+
+/// A part of an export, and the voters of the agreed position that cosigned it.
+pub(super) type Cosigned = (SignedPart, Vec<MemberId>);
 
 /// The voters at a position of the public log.
 #[derive(Clone, PartialEq, Eq)]
@@ -39,18 +47,24 @@ pub(super) struct ProvenVoters {
 }
 
 impl Publications {
-    pub(super) fn new(genesis: &Arc<Genesis>, checked: u64) -> Self {
-        Self { checked, ..Self::at(genesis, PublicList::new(genesis), PublicRoster::new(genesis), Frontier::default()) }
+    pub(super) fn new(genesis: &Arc<Genesis>, known: &Known, checked: u64) -> Self {
+        let roster = PublicRoster::new(genesis);
+        let known = KnownVoters::new(known.clone(), &roster);
+        Self { checked, ..Self::at(genesis, PublicList::new(genesis), roster, Frontier::default(), known) }
     }
 
     /// Continues after the publications of a list that was proved by the same genesis.
     pub(super) fn after(genesis: &Arc<Genesis>, earlier: VerifiedList) -> Self {
-        Self::at(genesis, earlier.list, earlier.roster, earlier.log)
+        Self::at(genesis, earlier.list, earlier.roster, earlier.log, earlier.known)
     }
 
-    fn at(genesis: &Arc<Genesis>, list: PublicList, roster: PublicRoster, log: Frontier) -> Self {
+    fn at(genesis: &Arc<Genesis>, list: PublicList, roster: PublicRoster, log: Frontier, known: KnownVoters) -> Self {
         let voters = vec![(log.size(), ProvenVoters { voters: roster.voters(), depend_on_silence: false })];
-        Self { genesis: Arc::clone(genesis), list, roster, log, checked: 0, voters, problem: None }
+        Self { genesis: Arc::clone(genesis), list, roster, log, known, checked: 0, voters, problem: None }
+    }
+
+    pub(super) fn into_known_voters(self) -> KnownVoters {
+        self.known
     }
 
     pub(super) fn size(&self) -> u64 {
@@ -75,7 +89,9 @@ impl Publications {
             proof.check(&publication, exported).map_err(fail)?;
         }
         self.list.follow(leaf, &publication, exported.text.as_ref()).map_err(fail)?;
+        self.known.follow(leaf, &publication.event, &exported.evidence, &self.roster);
         self.roster.follow(&publication.event);
+        self.known.reach(&self.log, &self.roster);
         if publication.event.entry().is_none() && !matches!(publication.event, PublishedEvent::VersionRaised { .. }) {
             let before = self.voters.last().map(|(_, voters)| voters);
             let depend_on_silence =
@@ -94,24 +110,29 @@ impl Publications {
         (size <= self.log.size() && self.problem.is_none()).then_some(voters)
     }
 
-    /// Checks the publications against the checkpoint and the annulments of their export.
-    pub(super) fn finish(self, export: &ListExport) -> Result<VerifiedList, UnprovenExport> {
-        let Self { genesis, mut list, roster, log, problem, .. } = self;
+    /// Checks the publications against the checkpoint and the annulments of their export. Also returns who cosigned each of these, which
+    /// the caller must still judge by the known voters.
+    pub(super) fn finish(self, export: &ListExport) -> Result<(VerifiedList, Vec<Cosigned>), UnprovenExport> {
+        let Self { genesis, mut list, roster, log, known, problem, .. } = self;
         let note = read_note(&export.checkpoint, &genesis.public_log_origin())?;
         check_root("public", (log.size(), log.root()), &note)?;
         problem.map_or(Ok(()), Err)?;
         let voters = roster.voters();
+        let mut cosigned = Vec::new();
         if let Some(annulments) = &export.annulments {
             let later = read_note(&annulments.checkpoint, &genesis.public_log_origin())?;
             let mut longer = log.clone();
             annulments.leaf_hashes.iter().for_each(|leaf| longer.push(*leaf));
             check_root("later public", (longer.size(), longer.root()), &later)?;
-            check_majority(&later, &voters)?;
+            cosigned.push((SignedPart::Annulments, check_majority(&later, &voters)?));
             annulments::withhold(annulments, &genesis, log.size(), &mut list, &roster)?;
         }
         list.check_erased()?;
         let (cosigners, latest) = agreed(&note, &voters, "public")?;
-        Ok(VerifiedList {
+        cosigned.insert(0, (SignedPart::Publications, cosigners.clone()));
+        let voters: Vec<MemberId> = voters.into_keys().collect();
+        let list = VerifiedList {
+            known_signers: known.count(SignedPart::Publications, log.size(), &cosigners, &voters),
             size: note.checkpoint.size,
             root: note.checkpoint.root,
             cosigners,
@@ -120,12 +141,14 @@ impl Publications {
             state_use: None,
             list,
             cosigners_needed: Genesis::cosigners_needed(voters.len()),
-            voters: voters.into_keys().collect(),
+            voters,
             logs: roster.logs(),
             contacts: roster.contacts(),
             roster,
             log,
-        })
+            known,
+        };
+        Ok((list, cosigned))
     }
 }
 

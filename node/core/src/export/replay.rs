@@ -13,6 +13,7 @@ use crate::export::unproven::{UnprovenExport, UnprovenState};
 use crate::export::verified::{CosignedState, StateUse, VerifiedList};
 use crate::genesis::Genesis;
 use crate::list::{CommandLog, ListState, Refusal, SEGMENT_COMMANDS, check_accepted};
+use crate::member::MemberId;
 use crate::merkle;
 use crate::roster::Voters;
 
@@ -109,12 +110,13 @@ impl<'a> Replay<'a> {
         size == 0 && self.expected.is_none()
     }
 
-    /// Checks the agreed commands against their checkpoint, and that they lead to the publications of `list`. Adds them to it.
+    /// Checks the agreed commands against their checkpoint, and that they lead to the publications of `list`. Adds them to it, and returns
+    /// their cosigners.
     pub(super) fn check_agreed(
         &mut self,
         note: &SignedCheckpoint,
         list: &mut VerifiedList,
-    ) -> Result<(), UnprovenExport> {
+    ) -> Result<Vec<MemberId>, UnprovenExport> {
         if let Some(log) = &self.unapplied {
             check_root("command", (log.size(), log.root()), note)?;
         }
@@ -123,7 +125,7 @@ impl<'a> Replay<'a> {
             None => self.problem.take().map_or_else(|| Ok(Position::of(&self.state)), Err)?,
         };
         check_root("command", position.commands, note)?;
-        agreed(note, &position.voters, "command")?;
+        let (cosigners, _) = agreed(note, &position.voters, "command")?;
         if position.public != (list.size, list.root) {
             return Err(UnprovenExport::Replay);
         }
@@ -134,7 +136,7 @@ impl<'a> Replay<'a> {
         }
         list.replayed = Some(found - first.unwrap_or_default());
         list.state_use = first.map(StateUse::StartedFrom).or(compared.map(StateUse::Compared));
-        Ok(())
+        Ok(cosigners)
     }
 
     /// The state after all commands, and the one from which they continue.

@@ -4,6 +4,8 @@ use crate::canonical::{Hex32, InvalidJson};
 use crate::checkpoint::InvalidCheckpoint;
 use crate::export::format::ListExport;
 use crate::export::json_reader::ReadError;
+use crate::export::known::ListDigest;
+use crate::export::known_signers::KnownSigners;
 use crate::list::{EntryId, InvalidState, Refusal};
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -25,6 +27,13 @@ pub enum UnprovenExport {
         found: usize,
         needed: usize,
     },
+    /// The file may be forged. If it is true, a digest that was compared with a second member proves it.
+    #[error("{0}")]
+    TooFewKnown(Box<KnownSigners>),
+    #[error("it does not continue the list that this machine verified at position {size}: one of the two is forged", size = .0.size)]
+    OtherThanVerified(ListDigest),
+    #[error("it does not have the compared digest {0}: it is older, or forged")]
+    OtherThanCompared(ListDigest),
     #[error("{log} log: the {leaves} leaves of the file have root {found}, the checkpoint says {size} and {expected}")]
     Root {
         /// `public` or `command`.

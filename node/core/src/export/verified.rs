@@ -7,6 +7,9 @@ use crate::canonical::Hex32;
 use crate::checkpoint::SignedCheckpoint;
 use crate::contact::Contact;
 use crate::export::entries::PublicList;
+use crate::export::known::ListDigest;
+use crate::export::known_signers::KnownSigners;
+use crate::export::known_voters::KnownVoters;
 use crate::export::public_roster::PublicRoster;
 use crate::list::ListState;
 use crate::member::MemberId;
@@ -19,6 +22,8 @@ pub struct VerifiedList {
     pub root: Hex32,
     /// The members that cosigned the checkpoint.
     pub cosigners: Vec<MemberId>,
+    /// Those of them that the reader knew. For a list of the reader's own node: the first part that too few founders cosigned, if any.
+    pub known_signers: KnownSigners,
     /// The latest time in the cosignatures, in seconds since 1970. Others cannot check it.
     pub latest_cosignature_seconds: u64,
     /// How many commands were applied again. `None` for a public export.
@@ -37,6 +42,14 @@ pub struct VerifiedList {
     /// What later publications are checked against.
     pub(super) roster: PublicRoster,
     pub(super) log: Frontier,
+    pub(super) known: KnownVoters,
+}
+
+impl VerifiedList {
+    /// What to compare with a second member.
+    pub fn digest(&self) -> ListDigest {
+        ListDigest { size: self.size, root: self.root }
+    }
 }
 
 /// What was done with the cosigned state of an export. The number is that of the commands before the state.
@@ -71,4 +84,15 @@ pub struct ReplayedList {
     pub command_checkpoint: SignedCheckpoint,
     /// The checkpoint of the public log at the agreed position.
     pub public_checkpoint: SignedCheckpoint,
+    /// As [`VerifiedList::known_signers`]. `None` if nothing was agreed, and no ballot has changed members, keys or rules.
+    pub known_signers: Option<KnownSigners>,
+}
+
+impl ReplayedList {
+    /// What to compare with a second member: the digest of all publications, and that of the state if it begins with one.
+    pub fn digests(&self) -> Vec<ListDigest> {
+        let log = self.state.public_log();
+        let state = self.start.as_ref().map(|start| ListDigest::from(&start.note.checkpoint));
+        [ListDigest { size: log.size(), root: log.root() }].into_iter().chain(state).collect()
+    }
 }

@@ -3,15 +3,20 @@
 use std::sync::Arc;
 
 use crate::checkpoint::{Checkpoint, SignedCheckpoint};
-use crate::export::cosignatures::read_note;
+use crate::export::cosignatures::{cosigners_of, read_note};
 use crate::export::format::ListExport;
+use crate::export::known::ListDigest;
+use crate::export::known_signers::{KnownSigners, SignedPart};
+use crate::export::known_voters::KnownVoters;
 use crate::export::pieces::Piece;
-use crate::export::publications::Publications;
+use crate::export::publications::{Cosigned, Publications};
 use crate::export::repeated_ids::NewTemporaryFile;
 use crate::export::replay::Replay;
 use crate::export::unproven::UnprovenExport;
-use crate::export::verified::{ReplayedList, VerifiedList};
+use crate::export::verified::{CosignedState, ReplayedList, VerifiedList};
 use crate::genesis::Genesis;
+use crate::list::ListState;
+use crate::member::MemberId;
 use crate::merkle::Frontier;
 
 pub(super) struct Verifier<'a> {
@@ -42,10 +47,16 @@ impl<'a> Verifier<'a> {
         command_checkpoint: Option<&str>,
     ) -> Result<VerifiedList, UnprovenExport> {
         self.check_federation(export)?;
-        let mut list = self.publications.finish(export)?;
+        let (mut list, mut cosigned) = self.publications.finish(export)?;
+        let mut start = None;
         if let Some(checkpoint) = command_checkpoint {
-            self.replay.check_agreed(&read_note(checkpoint, &self.genesis.command_log_origin())?, &mut list)?;
-            self.replay.finish()?;
+            let note = read_note(checkpoint, &self.genesis.command_log_origin())?;
+            cosigned.push((SignedPart::Commands, self.replay.check_agreed(&note, &mut list)?));
+            (_, start) = self.replay.finish()?;
+        }
+        let agreed = Agreed { size: list.size, voters: list.voters.clone(), cosigned };
+        if let Some(signers) = agreed.judge(&mut list.known, start.as_ref(), None)? {
+            list.known_signers = signers;
         }
         Ok(list)
     }
@@ -60,25 +71,59 @@ impl<'a> Verifier<'a> {
         let command_checkpoint = command_checkpoint.ok_or(UnprovenExport::PublicDepth)?;
         let (commands, public) = (self.genesis.command_log_origin(), self.genesis.public_log_origin());
         // If nothing was ever agreed, all commands follow the genesis, which needs no cosignatures.
-        let (command_checkpoint, public_checkpoint) = if self.replay.is_agreed_at_genesis()
-            && self.publications.size() == 0
-        {
+        let is_at_genesis = self.replay.is_agreed_at_genesis() && self.publications.size() == 0;
+        let (command_checkpoint, public_checkpoint, agreed, mut known) = if is_at_genesis {
             let empty =
                 |origin| SignedCheckpoint::unsigned(Checkpoint { origin, size: 0, root: Frontier::default().root() });
-            (empty(commands), empty(public))
+            let voters = self.genesis.voters().map(|row| row.member).collect();
+            let agreed = Agreed { size: 0, voters, cosigned: Vec::new() };
+            (empty(commands), empty(public), agreed, self.publications.into_known_voters())
         } else {
-            let mut list = self.publications.finish(export)?;
+            let (mut list, mut cosigned) = self.publications.finish(export)?;
             let note = read_note(command_checkpoint, &commands)?;
-            self.replay.check_agreed(&note, &mut list)?;
-            (note, read_note(&export.checkpoint, &public)?)
+            cosigned.push((SignedPart::Commands, self.replay.check_agreed(&note, &mut list)?));
+            let agreed = Agreed { size: list.size, voters: list.voters, cosigned };
+            (note, read_note(&export.checkpoint, &public)?, agreed, list.known)
         };
         let (state, start) = self.replay.finish()?;
+        let known_signers = agreed.judge(&mut known, start.as_ref(), Some(&state))?;
         let agreed_commands = command_checkpoint.checkpoint.size;
-        Ok(ReplayedList { state, start, agreed_commands, command_checkpoint, public_checkpoint })
+        Ok(ReplayedList { state, start, agreed_commands, command_checkpoint, public_checkpoint, known_signers })
     }
 
     fn check_federation(&self, export: &ListExport) -> Result<(), UnprovenExport> {
         let (found, expected) = (export.federation, self.genesis.federation());
         if found == expected { Ok(()) } else { Err(UnprovenExport::OtherFederation { found, expected }) }
+    }
+}
+
+/// The agreed position of an export, with the voters and cosigners that the export itself proves.
+struct Agreed {
+    /// Of the public log.
+    size: u64,
+    voters: Vec<MemberId>,
+    cosigned: Vec<Cosigned>,
+}
+
+impl Agreed {
+    /// Checks that enough known voters have signed every part. `end` is the state after all commands, if the reader uses it.
+    fn judge(
+        self,
+        known: &mut KnownVoters,
+        start: Option<&CosignedState>,
+        end: Option<&ListState>,
+    ) -> Result<Option<KnownSigners>, UnprovenExport> {
+        let Self { size, voters, cosigned } = self;
+        let later = end.map(|state| known.count_later(state, size, &voters)).unwrap_or_default();
+        let mut counts: Vec<_> = cosigned.iter().map(|(part, by)| known.count(*part, size, by, &voters)).collect();
+        if let Some(CosignedState { state, note, .. }) = start
+            && !known.take_compared(ListDigest::from(&note.checkpoint))
+        {
+            let (by, _) = cosigners_of(note, state.roster().voters())?;
+            let voters: Vec<MemberId> = state.roster().voters().keys().copied().collect();
+            counts.push(known.count(SignedPart::State, state.public_log().size(), &by, &voters));
+        }
+        counts.extend(later);
+        known.judge(size, counts)
     }
 }

@@ -44,7 +44,10 @@ pub(super) fn whole(proven: &Proven, entries: usize, home: &Path) -> Result<[Row
 /// the files that changed.
 pub(super) fn small_changes(growing: &mut GrowingList, entries: usize, home: &Path) -> Result<[Row; 5], Problem> {
     let (dir, copy) = (home.join("site"), home.join("copy"));
-    let (mut list, mut folder) = (FollowedList::new(&growing.genesis(), None), FollowedFolder::new(&dir, None));
+    let (mut list, mut folder) = (
+        FollowedList::new(&growing.genesis(), comity_core::export::Known::OwnNode, None),
+        FollowedFolder::new(&dir, None),
+    );
     folder.publish(list.prove(growing.export())?, WITH_PAGES)?;
     list.checked();
     folder.known().ok_or("somebody else changed the folder")?;

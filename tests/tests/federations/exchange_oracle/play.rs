@@ -50,7 +50,7 @@ pub async fn play(case: &Case) {
     }
     for (n, round) in case.rounds.iter().enumerate() {
         for step in round {
-            play.step(step).await;
+            Box::pin(play.step(step)).await;
         }
         play.settle(n % 2 == 0).await;
     }
@@ -175,7 +175,7 @@ impl Play {
             }
             Step::Restart { wording_counts, suspended } => {
                 // A suspended member keeps its copies. Exchange first, so that the oracle knows them.
-                self.settle(true).await;
+                Box::pin(self.settle(true)).await;
                 self.cluster.reopen(*wording_counts, *suspended).await;
                 self.oracle.wording_counts = *wording_counts;
                 self.oracle.suspended = *suspended;

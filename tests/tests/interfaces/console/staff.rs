@@ -48,9 +48,9 @@ async fn two_people_keep_the_staff_table_and_the_auditor_sees_who_read_what() {
     assert!(records().contains(title));
     let answer = format!("/audit/record?record={record}");
     let page = visitor.get(&answer).text;
-    assert!(page.contains(title) && page.contains("Anna Weber") && page.contains("read titles only"), "{page}");
+    assert!(page.contains(title) && page.contains("Anna Maria Weber") && page.contains("read titles only"), "{page}");
     assert!(!visitor.get(&format!("{answer}&save=csv")).text.contains(title));
-    assert!(visitor.get("/audit/person?name=anna+weber&role=operator").text.contains(&record));
+    assert!(visitor.get("/audit/person?name=anna+maria+weber&role=operator").text.contains(&record));
     let checked = visitor.get("/audit/check").text;
     assert!(checked.contains("against its signed checkpoint") && !checked.contains("box error"), "{checked}");
 

@@ -62,6 +62,7 @@ impl Setup {
                 self.comity("member", "replace-node").flag("--new-keys", is_stolen).flag("--encrypt", options.encrypt);
             let replace =
                 replace.option("--recovery-key", &options.recovery_key).option("--endpoint", &options.endpoint);
+            let replace = replace.option("--compared", options.compared.iter().map(ToString::to_string));
             let replacement: Replacement =
                 replace.option("--federation", &options.federation).file(invitation).run()?;
             if !replacement.submitted {

@@ -1,0 +1,80 @@
+//! How many of the known voters have signed, and that in words.
+
+use std::fmt;
+
+use serde::Serialize;
+
+use crate::counted;
+use crate::member::MemberId;
+
+/// How many of the known voters have signed a part of a proof.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+pub struct KnownSigners {
+    #[serde(skip)]
+    pub part: SignedPart,
+    #[serde(flatten)]
+    pub known_as: KnownAs,
+    pub voters: Vec<MemberId>,
+    /// Those of the voters that still vote with their own keys, by this file.
+    #[serde(skip)]
+    pub left: usize,
+    pub cosigners: Vec<MemberId>,
+    pub needed: usize,
+}
+
+/// Why the reader knows these voters. A position is a size of the public log.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(tag = "known_as", content = "position", rename_all = "snake_case")]
+pub enum KnownAs {
+    Founders,
+    Verified(u64),
+    Compared(u64),
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum SignedPart {
+    Publications,
+    Annulments,
+    Commands,
+    State,
+    /// A ballot on members, keys or rules among the commands that are not agreed. Its votes count in place of cosignatures.
+    LaterBallot,
+}
+
+impl KnownSigners {
+    pub fn are_enough(&self) -> bool {
+        self.cosigners.len() >= self.needed
+    }
+
+    /// For example `2 of the 5 founders`.
+    pub fn share(&self) -> String {
+        let (found, all) = (self.cosigners.len(), self.voters.len());
+        let voters = counted(all, "voter");
+        match self.known_as {
+            KnownAs::Founders => format!("{found} of the {}", counted(all, "founder")),
+            KnownAs::Verified(size) => format!("{found} of the {voters} that this machine verified at position {size}"),
+            KnownAs::Compared(size) => format!("{found} of the {voters} at the compared position {size}"),
+        }
+    }
+}
+
+/// Says that they are too few, and why a true list can have so few.
+impl fmt::Display for KnownSigners {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let part = match self.part {
+            SignedPart::Publications => "the list",
+            SignedPart::Annulments => "its annulments",
+            SignedPart::Commands => "its commands",
+            SignedPart::State => "its state",
+            SignedPart::LaterBallot => {
+                return f.write_str("it ends with a ballot on members, keys or rules that too few nodes have cosigned");
+            }
+        };
+        write!(f, "{} cosigned {part}, and {} are needed. ", self.share(), self.needed)?;
+        if self.left < self.needed {
+            write!(f, "Too few of them are left: by this file, {} can still cosign with their own keys", self.left)
+        } else {
+            f.write_str("The nodes of the others may have been down")
+        }
+    }
+}
