@@ -51,7 +51,14 @@ pub(crate) async fn run(options: ConsoleOptions, session: &mut Session<'_>) -> R
     let node = session.connect(&context).await?;
     let (member, caller) = (node.member(), node.caller().clone());
     drop(node);
-    let person = Person { id, member, role: caller.role(), name: caller.name().to_owned(), context };
+    let person = Person {
+        id,
+        member,
+        role: caller.role(),
+        name: caller.name().to_owned(),
+        context,
+        state_folder: session.state_folder().ok(),
+    };
     let failed = |error: std::io::Error| match (error.kind(), options.port) {
         (std::io::ErrorKind::AddrInUse | std::io::ErrorKind::PermissionDenied, Some(port)) => {
             Failure::error(format!("--port {port}: {error}: choose another port, or leave the option out"))

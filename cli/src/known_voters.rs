@@ -28,6 +28,13 @@ impl ComparedOption {
 /// The voters of this list are the known ones next time. Without a state folder this only warns, so that such a machine can still verify.
 pub(crate) fn remember(session: &mut Session<'_>, genesis: &Genesis, list: &VerifiedList) {
     let problem = match session.state_folder().map(|state| VerifiedPositions::of(&state, genesis)) {
+        // INVARIANT: a list that fewer or older voters have proven never becomes what a newer list must continue.
+        Ok(positions) if let Some(newest) = positions.newer_than_unknown(list) => {
+            return session.output.note(&format!(
+                "warning: this machine has verified a newer list, at position {}, and cannot tell whether this one is a part of it: use the newer one",
+                newest.size
+            ));
+        }
         Ok(positions) => {
             positions.remember(list).err().map(|error| format!("{}: {error}", positions.folder().display()))
         }

@@ -54,7 +54,7 @@ pub fn people(federation: &Federation) -> Vec<Person> {
     });
     let people = of_host.filter_map(|(host, role, name)| {
         let (id, context) = contexts.choose(Some(&host.context(role, name))).ok()?;
-        Some(Person { id, member: host.member, role, name: name.to_owned(), context })
+        Some(Person { id, member: host.member, role, name: name.to_owned(), context, state_folder: None })
     });
     people.collect()
 }

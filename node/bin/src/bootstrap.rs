@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use comity_client::known_lists::{compared_file, known_beside};
 use comity_consensus::Consensus;
 use comity_core::canonical;
-use comity_core::export::{ListExport, ReplayedList, TemporaryFile, UnprovenExport};
+use comity_core::export::{self, ListExport, ReplayedList, TemporaryFile, UnprovenExport};
 use comity_core::genesis::Genesis;
 use flate2::bufread::MultiGzDecoder;
 use serde::{Deserialize, Serialize};
@@ -84,13 +84,25 @@ impl Bootstrap {
             path: compared.clone(),
             problem: error.to_string(),
         })?;
-        let list = ListExport::replay_from(&mut unpacked(file).map_err(unreadable)?, genesis, &known, &temporary_file);
+        let replay = |file: File, known: &export::Known| {
+            Ok::<_, StartError>(ListExport::replay_from(
+                &mut unpacked(file).map_err(unreadable)?,
+                genesis,
+                known,
+                &temporary_file,
+            ))
+        };
+        let list = match replay(file, &known)? {
+            // The digests may be those of a list that this one has replaced.
+            Err(UnprovenExport::OtherThanCompared(_)) => {
+                replay(File::open(path).map_err(unreadable)?, &export::Known::FOUNDERS)?
+            }
+            list => list,
+        };
         let list = list.map_err(|source| {
             let (path, source) = (path.to_owned(), Box::new(source));
             match *source {
-                UnprovenExport::TooFewKnown(_) | UnprovenExport::OtherThanCompared(_) => {
-                    StartError::BootstrapNotCompared { path, compared, source }
-                }
+                UnprovenExport::TooFewKnown(_) => StartError::BootstrapNotCompared { path, compared, source },
                 _ => StartError::Bootstrap { path, source },
             }
         })?;
@@ -208,6 +220,11 @@ mod tests {
         fs::write(compared_file(&path), "2").unwrap();
         assert!(matches!(start(), Err(StartError::Joining { .. })));
         fs::write(compared_file(&path), format!("2:{}\r\n", history.state.public_log().root())).unwrap();
+        start().unwrap();
+
+        // Digests that are left over do not stop a list that the founders have cosigned.
+        let all = History::new(Federation::new(3));
+        fs::write(&path, all.export(Depth::Members, &all.federation.voters()).to_bytes()).unwrap();
         start().unwrap();
     }
 }

@@ -29,8 +29,8 @@ pub enum StartError {
     #[error("bootstrap {path}: {source}")]
     Bootstrap { path: PathBuf, source: Box<UnprovenExport> },
     #[error(
-        "bootstrap {path}: {source}. Ask a second member for the digests that `comity member invite` prints there, and write them into \
-         {compared}, one on each line"
+        "bootstrap {path}: {source}. Replace the file with a new one from `comity list export --commands`. If that is refused too, ask a \
+         second member for the digest that `comity list status` prints there, and write it into {compared}"
     )]
     BootstrapNotCompared { path: PathBuf, compared: PathBuf, source: Box<UnprovenExport> },
     #[error("{setting} {path}: {problem}: run `comity member join` again")]

@@ -32,6 +32,13 @@ impl VerifiedPositions {
         files.filter_map(|file| file.file_name().to_str()?.replacen('-', ":", 1).parse().ok()).collect()
     }
 
+    /// The newest position, if the list is shorter, and is neither a verified position itself nor was compared.
+    pub fn newer_than_unknown(&self, list: &VerifiedList) -> Option<ListDigest> {
+        let (digest, known) = (list.digest(), self.read());
+        let is_known = known.contains(&digest) || matches!(list.known_signers.known_as, KnownAs::Compared(_));
+        known.last().copied().filter(|newest| !is_known && newest.size > digest.size)
+    }
+
     /// A list that a person has compared replaces the positions up to its own, because it may contradict them.
     pub fn remember(&self, list: &VerifiedList) -> io::Result<()> {
         let (digest, earlier) = (list.digest(), self.read());
@@ -83,6 +90,8 @@ mod tests {
             history.export(Depth::Public, &history.federation.voters())
         });
         let lists = exports.each_ref().map(|export| export.prove(&genesis).unwrap());
+        positions.remember(&lists[2]).unwrap();
+        assert_eq!(lists.each_ref().map(|list| positions.newer_than_unknown(list).is_some()), [true, true, false]);
         lists.iter().chain(&lists).for_each(|list| positions.remember(list).unwrap());
         assert!(positions.read().into_iter().eq(lists.iter().map(VerifiedList::digest)));
         let compared = exports[1].prove_after(&genesis, &Known::Compared([lists[1].digest()].into()), None).unwrap();

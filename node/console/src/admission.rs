@@ -38,7 +38,7 @@ impl Admission {
         let caller = node.caller();
         let (id, role, name) = (caller.to_string(), caller.role(), caller.name().to_owned());
         let session_id = format!("{} {id}", hex::encode(certificate_sha256));
-        let person = Person { id, member: node.member(), role, name, context: Context::default() };
+        let person = Person { id, member: node.member(), role, name, context: Context::default(), state_folder: None };
         Self(Ok(Admitted { person, node: Arc::new(node), session_id }))
     }
 

@@ -10,7 +10,14 @@ use crate::person::Person;
 async fn console() -> (Arc<Shared>, Links) {
     let context = Context { genesis: "none.json".into(), ..Context::default() };
     let role = comity_core::Role::Operator;
-    let person = Person { id: "fr-desk-1".into(), member: "FR".parse().unwrap(), role, name: "desk-1".into(), context };
+    let person = Person {
+        id: "fr-desk-1".into(),
+        member: "FR".parse().unwrap(),
+        role,
+        name: "desk-1".into(),
+        context,
+        state_folder: None,
+    };
     let (console, files) = Console::for_one(person, ConsoleSettings::default()).await.unwrap();
     (console.shared(), files)
 }

@@ -1,10 +1,13 @@
 //! The people who can use a console, and their connections to their nodes.
 
 use std::collections::HashMap;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use comity_client::known_lists::VerifiedPositions;
 use comity_client::{Calling, Context, Freshness, Node};
+use comity_core::export::Known;
 use comity_core::{MemberId, Role};
 use tokio::sync::Mutex;
 
@@ -26,6 +29,8 @@ pub struct Person {
     pub name: String,
     /// The address of the node, and the certificate. Empty on a node, which makes the connection itself.
     pub context: Context,
+    /// Where the commands remember the lists that they have verified. `None` on a node.
+    pub state_folder: Option<PathBuf>,
 }
 
 /// One connection for each person, made at the first use.
@@ -37,7 +42,9 @@ impl Connections {
         if let Some(node) = self.0.lock().await.get(&person.id) {
             return Ok(Arc::clone(node));
         }
-        let node = Arc::new(Box::pin(Node::connect(&person.context, CALLING, Freshness::default())).await?);
+        let node = Box::pin(Node::connect(&person.context, CALLING, Freshness::default())).await?;
+        let verified = person.state_folder.as_ref().map(|folder| VerifiedPositions::of(folder, node.genesis()).read());
+        let node = Arc::new(node.knowing(Known::Verified(verified.unwrap_or_default())));
         self.0.lock().await.insert(person.id.clone(), Arc::clone(&node));
         Ok(node)
     }

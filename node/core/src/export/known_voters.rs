@@ -27,12 +27,16 @@ pub(super) struct KnownVoters {
     voters: BTreeSet<MemberId>,
     /// The members that got keys without their own signature since, each with the size of the public log from which it has them.
     other_keys: BTreeMap<MemberId, u64>,
+    /// The size of the public log after the commands that are not agreed. 0 without them.
+    later_size: u64,
+    /// Whether a compared position is among those commands.
+    is_compared_later: bool,
 }
 
 impl KnownVoters {
     pub(super) fn new(known: Known, founders: &PublicRoster) -> Self {
-        let mut new =
-            Self { known, known_as: KnownAs::Founders, voters: founders.voting(), other_keys: BTreeMap::new() };
+        let (known_as, voters, other_keys) = (KnownAs::Founders, founders.voting(), BTreeMap::new());
+        let mut new = Self { known, known_as, voters, other_keys, later_size: 0, is_compared_later: false };
         new.reach(&Frontier::default(), founders);
         new
     }
@@ -109,7 +113,8 @@ impl KnownVoters {
     /// Follows the publications of the commands that are not agreed, and counts the votes of their ballots on members, keys and rules.
     /// `voters` are those after the `agreed` publications.
     ///
-    /// No votes prove a suspension or an expulsion there, because the readmission may be left out.
+    /// No votes prove a suspension or an expulsion there, because the readmission may be left out. Nor do they prove a decision by
+    /// silence, because the objection may be left out.
     pub(super) fn count_later(&mut self, state: &ListState, agreed: u64, voters: &[MemberId]) -> Vec<KnownSigners> {
         let (log, mut counts) = (state.public_log(), Vec::new());
         for leaf in agreed..log.size() {
@@ -118,20 +123,32 @@ impl KnownVoters {
                 && event.entry().is_none()
             {
                 let removes = matches!(event, PublishedEvent::Suspended { .. } | PublishedEvent::Expelled { .. });
-                let yes: Vec<MemberId> = decided.consents.iter().filter(|_| !removes).map(|vote| vote.member).collect();
+                let do_votes_count = !removes && decided.silent.is_empty();
+                let yes: Vec<MemberId> =
+                    decided.consents.iter().filter(|_| do_votes_count).map(|vote| vote.member).collect();
                 counts.push(self.count(SignedPart::LaterBallot, leaf, &yes, voters));
                 if let PublishedEvent::Admitted { member } | PublishedEvent::KeysReplaced { member } = event {
                     self.other_keys.entry(member.member).or_insert(leaf + 1);
                 }
             }
-            let size = leaf + 1;
-            if log.root_at(size).is_some_and(|root| self.take_compared(ListDigest { size, root })) {
+            self.later_size = leaf + 1;
+            let Some(digest) = log.root_at(leaf + 1).map(|root| ListDigest { size: leaf + 1, root }) else { continue };
+            if let Known::Verified(digests) = &mut self.known {
+                digests.remove(&digest);
+            } else if self.take_compared(digest) {
                 // The agreed position is a part of what was compared.
-                self.know(KnownAs::Compared(size), voters.iter().copied().collect());
+                self.know(KnownAs::Compared(digest.size), voters.iter().copied().collect());
+                self.is_compared_later = true;
                 counts.clear();
             }
         }
         counts
+    }
+
+    /// Whether the known voters are those of an agreed position that the file has chosen. They cannot vouch for a state, which the
+    /// compared publications do not bind.
+    pub(super) const fn is_compared_later(&self) -> bool {
+        self.is_compared_later
     }
 
     /// The first count that is too low, or else the first. `size` is that of the agreed public log.
@@ -140,7 +157,9 @@ impl KnownVoters {
     /// The file contradicts what the reader knows, or a count is too low.
     pub(super) fn judge(&self, size: u64, counts: Vec<KnownSigners>) -> Result<Option<KnownSigners>, UnprovenExport> {
         match &self.known {
-            Known::Verified(digests) if let Some(other) = digests.first().filter(|digest| digest.size <= size) => {
+            Known::Verified(digests)
+                if let Some(other) = digests.first().filter(|digest| digest.size <= size.max(self.later_size)) =>
+            {
                 return Err(UnprovenExport::OtherThanVerified(*other));
             }
             Known::Compared(digests) if let Some(other) = digests.first() => {

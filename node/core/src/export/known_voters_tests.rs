@@ -246,6 +246,17 @@ fn invitation(history: &History, agreed: &History) -> ListExport {
 }
 
 #[test]
+fn commands_that_nobody_cosigned_must_not_contradict_what_was_verified() {
+    let agreed = founded(5, 3);
+    let (mut truth, mut other) = (agreed.clone(), agreed.clone());
+    truth.list(member("FR"));
+    other.list(member("DE"));
+    let known = verified_before(&truth);
+    join(&truth, &invitation(&truth, &agreed), &known).unwrap();
+    assert!(matches!(join(&truth, &invitation(&other, &agreed), &known), Err(UnprovenExport::OtherThanVerified(_))));
+}
+
+#[test]
 fn commands_that_nobody_cosigned_remove_no_voter_unless_they_were_compared() {
     let (truth, forged, _) = true_and_forged(3);
     let nothing_agreed = History::new(truth.federation.clone());

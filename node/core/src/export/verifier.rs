@@ -119,7 +119,8 @@ impl Agreed {
         if let Some(CosignedState { state, note, .. }) = start
             && !known.take_compared(ListDigest::from(&note.checkpoint))
         {
-            let (by, _) = cosigners_of(note, state.roster().voters())?;
+            let (mut by, _) = cosigners_of(note, state.roster().voters())?;
+            by.retain(|_| !known.is_compared_later());
             let voters: Vec<MemberId> = state.roster().voters().keys().copied().collect();
             counts.push(known.count(SignedPart::State, state.public_log().size(), &by, &voters));
         }

@@ -26,7 +26,8 @@ async fn a_signed_acknowledgement_that_is_sent_twice_is_confirmed_both_times() {
     let contexts = ContextsFile::read(&setup.federation.contexts()).unwrap();
     let (id, mut context) = contexts.choose(Some(&host.context(Operator, "desk-1"))).unwrap();
     context.signing_key = Some(key_of("desk-1"));
-    let person = Person { id, member: host.member, role: Operator, name: "desk-1".to_owned(), context };
+    let person =
+        Person { id, member: host.member, role: Operator, name: "desk-1".to_owned(), context, state_folder: None };
     let visitor = Visitor::of(vec![person]).await;
     visitor.act_as("fr-operator-desk-1");
     let page = format!("/ballots/{ballot}");

@@ -365,7 +365,7 @@ async fn signer(setup: &Setup, role: Role, name: &str) -> Person {
     let contexts = ContextsFile::read(&setup.federation.contexts()).unwrap();
     let (id, mut context) = contexts.choose(Some(&host.context(role, name))).unwrap();
     context.signing_key = Some(key);
-    Person { id, member: host.member, role, name: name.to_owned(), context }
+    Person { id, member: host.member, role, name: name.to_owned(), context, state_folder: None }
 }
 
 #[tokio::test(flavor = "multi_thread")]
