@@ -7,6 +7,7 @@ mod edited_file;
 mod export;
 mod fields;
 mod import;
+mod missing;
 mod moved;
 mod report;
 mod saving;
@@ -30,7 +31,8 @@ pub(crate) enum DraftsCommand {
     /// Store the edits of an exported spreadsheet, or make drafts of your own spreadsheet
     ///
     /// Only edited cells change a draft. All rows are checked first: if one is refused, nothing is stored. A row is
-    /// refused if its draft has changed since the export. Importing a file again changes nothing.
+    /// refused if its draft has changed since the export. Importing a file again changes nothing. The drafts of
+    /// deleted rows are named, and stay unless you add --withdraw-missing.
     #[command(
         after_long_help = "Examples:\n  comity proposal import drafts.xlsx --dry-run\n  comity proposal import drafts.xlsx\n  comity proposal import our-list.xlsx --map map.toml --tier restricted"
     )]
@@ -38,7 +40,8 @@ pub(crate) enum DraftsCommand {
     /// Give many drafts one statement of case and involvement, so that they can be tabled
     ///
     /// The statement comes first, and each draft keeps its own reasons after it. Repeating the command replaces the
-    /// statement. A draft that could still not be tabled is refused.
+    /// statement. A draft that could still not be tabled is refused. Other people's drafts, struck ones, and those
+    /// with a higher marking than most must be named by their ids.
     #[command(
         after_long_help = "Examples:\n  comity proposal complete --incomplete --statement-file case.txt --involvement develops --dry-run\n  comity proposal complete --programme NPWMD --text SSRC --statement \"Works for the SSRC.\" --involvement associated"
     )]

@@ -20,6 +20,7 @@ pub mod draft_file;
 mod drafts;
 mod exit;
 mod failure;
+mod filtered_drafts;
 mod following;
 mod gaps;
 mod hints;

@@ -15,6 +15,8 @@ use crate::{documents, member_codes, wire};
 pub(super) fn show(page: &mut Page, item: &SetItem, of: usize, to_sign: Option<&ToSign>) {
     page.heading(&format!("=== Item {} of {of}: {}", item.number, one_line(&item.name)));
     page.field("id", &item.id);
+    page.field("title", one_line(&item.title));
+    page.field("author", &item.author);
     page.fields("ATTENTION", attention(item));
     if item.state != ItemState::Waiting {
         page.field("result", result(item));

@@ -3,6 +3,8 @@
 /// The draft that a row is.
 pub(super) const ID: &str = "id";
 pub(super) const VERSION: &str = "version";
+/// The name under which the node remembers the drafts of this file.
+pub(super) const EXPORT: &str = "export";
 /// Cannot be edited. Its heading also has the marking of the whole file, where sorting does not move it.
 pub(super) const MARKING: &str = "marking";
 /// How that heading begins.
@@ -78,5 +80,8 @@ impl Column {
 /// The column that has this heading. Letter case and a remark in brackets do not matter.
 pub(super) fn name_of(heading: &str) -> Option<&'static str> {
     let name = heading.split('(').next().unwrap_or_default().trim().to_lowercase().replace(' ', "_");
-    [ID, MARKING, VERSION].into_iter().chain(COLUMNS.iter().map(|column| column.name)).find(|known| *known == name)
+    [ID, MARKING, EXPORT, VERSION]
+        .into_iter()
+        .chain(COLUMNS.iter().map(|column| column.name))
+        .find(|known| *known == name)
 }

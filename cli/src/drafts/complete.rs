@@ -10,9 +10,10 @@ use comity_client::read_bounded;
 use comity_core::gaps::{common_grounds, with_statement};
 use comity_core::proposal::{Involvement, Proposal};
 
+use super::missing::MissingRows;
 use super::report::Row;
 use super::saving::{self, SaveOptions};
-use super::selection::Selection;
+use super::selection::{Selection, Whose};
 use crate::failure::Failure;
 use crate::page::clean;
 use crate::session::Session;
@@ -53,12 +54,12 @@ pub(super) async fn run(options: &CompleteOptions, session: &mut Session<'_>) ->
     }
     let node = session.node_for_long().await?;
     session.output.working("reading the drafts");
-    let drafts = options.selection.drafts(&node).await?;
+    let drafts = options.selection.drafts(&node, Whose::Own, session).await?;
     let (rows, replaced) = rows(&drafts, statement.as_deref(), &options.involvement);
     if let Some(replaced) = replaced {
         session.output.note(&format!("the statement replaces this text:\n{}", clean(&replaced)));
     }
-    saving::save(&node, rows, options.save, session).await
+    saving::save(&node, rows, MissingRows::default(), options.save, session).await
 }
 
 /// Also returns the earlier statement that is replaced: the one that most drafts have. Any other may have a draft's own reasons in it.

@@ -10,7 +10,7 @@ use comity_core::{RecordId, RecordKind, VersionId};
 use comity_import::{DayOrder, Grid, GridRow, Hints};
 
 use super::cell::unguarded;
-use super::columns::{COLUMNS, ID, MARKING, MARKING_HEADING, VERSION, name_of};
+use super::columns::{COLUMNS, EXPORT, ID, MARKING, MARKING_HEADING, VERSION, name_of};
 use super::fields::Fields;
 use super::moved::refuse_moved;
 use super::report::{Row, RowResult};
@@ -78,6 +78,11 @@ impl EditedFile {
 
     pub(super) fn ids(&self) -> Vec<RecordId> {
         self.grid.rows.iter().filter_map(|row| self.id(row)).collect::<BTreeSet<_>>().into_iter().collect()
+    }
+
+    /// The names of the exports from which its rows are.
+    pub(super) fn exports(&self) -> BTreeSet<&str> {
+        self.grid.rows.iter().filter_map(|row| self.cell(row, EXPORT)).filter(|name| name.starts_with("X-")).collect()
     }
 
     /// What each row does to its draft.

@@ -8,9 +8,9 @@ use comity_core::{Marking, RecordId, counted};
 use serde::Serialize;
 
 use super::cell::{TOO_LONG, guarded};
-use super::columns::{COLUMNS, ID, MARKING_HEADING, VERSION};
+use super::columns::{COLUMNS, EXPORT, ID, MARKING_HEADING, VERSION};
 use super::fields::Fields;
-use super::selection::{self, Selection, refused};
+use super::selection::{self, Selection, Whose, refused};
 use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::output::in_shell;
@@ -57,15 +57,15 @@ pub(super) async fn run(options: &ExportOptions, session: &mut Session<'_>) -> R
     let mut part = PartFile::create_private(path)?;
     let node = session.node_for_long().await?;
     session.output.working("reading the drafts");
-    let selected = options.selection.drafts(&node).await?;
+    let selected = options.selection.drafts(&node, Whose::Anybodys, session).await?;
     if let Some(draft) = selected.iter().find(|draft| !draft.can_be_edited()) {
         let message = format!("{} is {}, so it cannot be edited: leave it out", draft.id, draft.state);
         return Err(Failure::new(Exit::Conflict, message));
     }
     let ids: Vec<RecordId> = selected.iter().map(|draft| draft.id).collect();
-    let mut drafts = Draft::export(&node, &ids).await.map_err(refused)?;
+    let (mut drafts, name) = Draft::export(&node, &ids).await.map_err(refused)?;
     selection::sort(&mut drafts);
-    part.write(&bytes(&drafts, format)?)?;
+    part.write(&bytes(&drafts, &name, format)?)?;
     part.finish()?;
 
     let view = ExportView { file, marking: highest_marking(&drafts), drafts: drafts.iter().map(|it| it.id).collect() };
@@ -95,14 +95,18 @@ fn highest_marking(drafts: &[Draft]) -> String {
     markings.reduce(|one, other| Marking::combine(&one, &other)).map(|it| it.to_string()).unwrap_or_default()
 }
 
-pub(super) fn bytes(drafts: &[Draft], format: FileFormat) -> Result<Vec<u8>, Failure> {
+/// `name` is that of the export.
+pub(super) fn bytes(drafts: &[Draft], name: &str, format: FileFormat) -> Result<Vec<u8>, Failure> {
     let mut columns = vec![(ID.to_owned(), 25), (format!("{MARKING_HEADING} {})", highest_marking(drafts)), 32)];
     columns.extend(COLUMNS.iter().map(|column| (column.heading(), column.width)));
-    columns.push((VERSION.to_owned(), 36));
+    columns.extend([(EXPORT.to_owned(), 20), (VERSION.to_owned(), 36)]);
     let row = |draft: &Draft| {
         let fields = Fields::of(&draft.proposal);
         let first = [draft.id.to_string(), draft.proposal.marking.to_string()].into_iter();
-        first.chain(COLUMNS.iter().map(|column| fields.cell(column))).chain([draft.version.to_string()]).collect()
+        first
+            .chain(COLUMNS.iter().map(|column| fields.cell(column)))
+            .chain([name.to_owned(), draft.version.to_string()])
+            .collect()
     };
     let rows: Vec<Vec<String>> = drafts.iter().map(row).collect();
     match format {

@@ -1,11 +1,14 @@
 //! `comity proposal import`: an edited export, or a coalition's own spreadsheet.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 
 use clap::Args;
 use comity_client::answer::{Draft, DraftWrite};
+use comity_core::RecordId;
 
 use super::edited_file::{EditedFile, is_export};
+use super::missing::MissingRows;
 use super::report::{Row, RowResult};
 use super::saving::{self, SaveOptions};
 use super::selection::refused;
@@ -19,6 +22,9 @@ pub(crate) struct ImportOptions {
     /// The spreadsheet: XLSX, XLS, ODS or CSV
     #[arg(value_name = "SPREADSHEET")]
     spreadsheet: PathBuf,
+    /// Withdraw the drafts of the export whose rows were deleted from the file
+    #[arg(long)]
+    withdraw_missing: bool,
     #[command(flatten)]
     save: SaveOptions,
     #[command(flatten)]
@@ -26,6 +32,9 @@ pub(crate) struct ImportOptions {
 }
 
 pub(super) async fn run(options: ImportOptions, session: &mut Session<'_>) -> Result<(), Failure> {
+    if options.map.is_given() && options.withdraw_missing {
+        return Err(Failure::usage("--withdraw-missing is for a file that `comity proposal export` wrote"));
+    }
     if options.map.is_given() {
         return create(options, session).await;
     }
@@ -35,9 +44,27 @@ pub(super) async fn run(options: ImportOptions, session: &mut Session<'_>) -> Re
     }
     let node = session.node_for_long().await?;
     session.output.working("comparing the rows with the drafts");
-    let ids = file.ids();
-    let drafts = if ids.is_empty() { Vec::new() } else { Draft::list(&node, &ids).await.map_err(refused)? };
-    saving::save(&node, file.compare(&drafts), options.save, session).await
+    let (ids, mut exported) = (file.ids(), BTreeMap::new());
+    for name in file.exports() {
+        exported.extend(Draft::of_export(&node, name).await.map_err(refused)?.into_iter().map(|it| (it.id, it)));
+    }
+    if exported.is_empty() {
+        let problem =
+            "deleted rows cannot be found: the column `export` is gone, or the node does not know that export";
+        if options.withdraw_missing {
+            return Err(Failure::error(format!("{}: {problem}", options.spreadsheet.display()))
+                .next("comity proposal withdraw ID for each, or export again"));
+        }
+        session.output.note(&format!("warning: {problem}"));
+    }
+    let others: Vec<RecordId> = ids.iter().copied().filter(|id| !exported.contains_key(id)).collect();
+    let mut drafts: Vec<Draft> = exported.into_values().collect();
+    let missing = MissingRows::new(&drafts, &ids, options.withdraw_missing);
+    if !others.is_empty() {
+        drafts.extend(Draft::list(&node, &others).await.map_err(refused)?);
+    }
+    drafts.retain(|draft| ids.binary_search(&draft.id).is_ok());
+    saving::save(&node, file.compare(&drafts), missing, options.save, session).await
 }
 
 async fn create(options: ImportOptions, session: &mut Session<'_>) -> Result<(), Failure> {
@@ -51,5 +78,5 @@ async fn create(options: ImportOptions, session: &mut Session<'_>) -> Result<(),
         write: Some(DraftWrite::Create { key: draft.key, proposal: draft.proposal }),
         ..Row::default()
     });
-    saving::save(&session.node_for_long().await?, rows.collect(), options.save, session).await
+    saving::save(&session.node_for_long().await?, rows.collect(), MissingRows::default(), options.save, session).await
 }

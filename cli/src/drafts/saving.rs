@@ -7,6 +7,7 @@ use comity_core::counted;
 use comity_core::reason::Reason;
 use serde::Serialize;
 
+use super::missing::{MissingDraft, MissingRows};
 use super::report::{self, Row, RowResult};
 use super::selection::refused;
 use crate::exit::Exit;
@@ -28,11 +29,15 @@ struct SavedView<'a> {
     /// Whether any row was stored.
     is_stored: bool,
     rows: &'a [Row],
+    /// The drafts of the export that have no row.
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    missing: &'a [MissingDraft],
 }
 
 pub(super) async fn save(
     node: &Node,
     mut rows: Vec<Row>,
+    mut missing: MissingRows,
     options: SaveOptions,
     session: &mut Session<'_>,
 ) -> Result<(), Failure> {
@@ -46,8 +51,11 @@ pub(super) async fn save(
         (saved, error) = DraftWrite::save_all(node, &writes(&rows)).await;
         note_results(&mut rows, saved);
     }
+    // A refused row may be that of a draft which seems to be missing.
+    let is_whole = !options.dry_run && error.is_none() && count(&rows, RowResult::Refused) == 0;
+    let withdrawn = if is_whole { missing.withdraw(node).await } else { Ok(()) };
     let stored = rows.iter().filter(|row| row.is_stored).count();
-    let view = SavedView { is_stored: stored > 0, rows: &rows };
+    let view = SavedView { is_stored: stored > 0, rows: &rows, missing: &missing.drafts };
     session.output.show(&view, |style| report::in_words(style, &rows, options.dry_run))?;
     if let Some(error) = error {
         let stored = counted(stored, "draft");
@@ -57,6 +65,8 @@ pub(super) async fn save(
         return Err(refused(error));
     }
     session.output.note(&summary(&rows, stored));
+    missing.notes().iter().for_each(|note| session.output.note(note));
+    withdrawn?;
     if rows.iter().any(|row| row.is_stored && !row.withdrawn_from.is_empty()) {
         session.output.note("a changed proposal is a draft, and partners do not have it until it is shared again");
     }

@@ -10,8 +10,16 @@ use comity_core::proposal::Proposal;
 
 use crate::exit::Exit;
 use crate::failure::Failure;
-use crate::id_file;
 use crate::refusal::Asked;
+use crate::session::Session;
+use crate::{filtered_drafts, id_file};
+
+/// Whose drafts a filter takes.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Whose {
+    Own,
+    Anybodys,
+}
 
 /// A draft must fit all options that are given.
 #[derive(Debug, Clone, Default, Args)]
@@ -43,11 +51,17 @@ impl Selection {
         self.all || has_filter || !self.ids.is_empty() || self.file_of_ids.is_some()
     }
 
-    /// 1 to 1,000 drafts, in the order of their names. Those that were named by id can be in any state.
-    pub(super) async fn drafts(&self, node: &Node) -> Result<Vec<Draft>, Failure> {
+    /// 1 to 1,000 drafts, in the order of their names. Those that were named by id can be in any state, and of anybody.
+    pub(super) async fn drafts(
+        &self,
+        node: &Node,
+        whose: Whose,
+        session: &mut Session<'_>,
+    ) -> Result<Vec<Draft>, Failure> {
         let mut ids: BTreeSet<RecordId> = self.ids.iter().copied().collect();
         ids.extend(self.file_of_ids.as_deref().map(read_ids).transpose()?.into_iter().flatten());
         check_count(ids.len(), "name fewer")?;
+        let is_filter = ids.is_empty();
         let mut drafts = Draft::list(node, &Vec::from_iter(ids.clone())).await.map_err(refused)?;
         for draft in &drafts {
             ids.remove(&draft.id);
@@ -57,6 +71,17 @@ impl Selection {
             return Err(Failure::new(Exit::NotFound, message).next("comity proposal list"));
         }
         drafts.retain(|draft| self.wants(&draft.proposal));
+        if is_filter {
+            filtered_drafts::leave_out(&mut drafts, session);
+        }
+        if is_filter && whose == Whose::Own {
+            let (all, own) = (drafts.len(), node.caller().to_string());
+            drafts.retain(|draft| draft.author == own);
+            if drafts.len() < all {
+                let others = comity_core::counted(all - drafts.len(), "draft");
+                session.output.note(&format!("left out: {others} of other people. To include one, name it by its id"));
+            }
+        }
         if drafts.is_empty() {
             return Err(
                 Failure::new(Exit::NotFound, "no draft is selected").next("comity proposal list --status draft")

@@ -37,6 +37,8 @@ fn draft(number: u8) -> Draft {
         id: RecordId::new("FR".parse().unwrap(), RecordKind::Proposal, [number; 10]),
         version: VersionId::new([number; 16]),
         state: RecordState::Draft,
+        author: String::new(),
+        struck_from: None,
         shared_with: Vec::new(),
         proposal: Proposal::from_json(json.to_string().as_bytes()).unwrap(),
     }
@@ -53,7 +55,7 @@ struct Sheet(Vec<Vec<String>>);
 
 impl Sheet {
     fn of(drafts: &[Draft]) -> Self {
-        let bytes = bytes(drafts, FileFormat::Csv).unwrap();
+        let bytes = bytes(drafts, "X-1", FileFormat::Csv).unwrap();
         let rows = csv::ReaderBuilder::new().has_headers(false).from_reader(&bytes[3..]).into_records();
         Self(rows.map(|row| row.unwrap().iter().map(str::to_owned).collect()).collect())
     }
@@ -102,7 +104,7 @@ fn written(row: &Row) -> Proposal {
 fn an_export_has_the_highest_marking_and_no_formula_and_comes_back_unchanged() {
     let drafts = [draft(1), draft(2)];
     for format in [FileFormat::Xlsx, FileFormat::Csv] {
-        let rows = import(&bytes(&drafts, format).unwrap(), &drafts).unwrap();
+        let rows = import(&bytes(&drafts, "X-1", format).unwrap(), &drafts).unwrap();
         assert_eq!(results(&rows), [RowResult::Unchanged; 2], "{rows:?}");
     }
     let mut sheet = Sheet::of(&drafts);

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use comity_client::answer::{Candidate, MatchPair, MatchPairResult};
+use comity_client::answer::{Candidate, CandidateSupport, MatchPair, MatchPairResult};
 use comity_client::read_bounded;
 use comity_core::same_subject::DECISION_SET_MAX;
 use comity_core::subject::SourceRecord;
@@ -12,7 +12,7 @@ use serde::Serialize;
 use super::candidates::{CandidateOptions, candidates};
 use super::shown::{self, Confirmation};
 use crate::failure::Failure;
-use crate::page::table;
+use crate::page::{Style, table};
 use crate::session::Session;
 
 const FILE_MAX_BYTES: u64 = 1024 * 1024;
@@ -45,12 +45,22 @@ struct SetView {
     code: String,
     is_stored: bool,
     pairs: Vec<MatchPairResult>,
+    /// The proposed pairs that a set does not accept.
+    to_decide_singly: Vec<SinglePair>,
+}
+
+#[derive(Debug, Clone, Serialize)]
+struct SinglePair {
+    #[serde(flatten)]
+    candidate: Candidate,
+    #[serde(skip)]
+    why: &'static str,
 }
 
 pub(super) async fn run(options: &SetOptions, is_same: bool, session: &mut Session<'_>) -> Result<(), Failure> {
     let from_file = options.file.as_deref().map(|file| read(file, is_same)).transpose()?;
     let (node, reason) = (session.node_for_long().await?, &options.confirmation.reason);
-    let mut proposed = Vec::new();
+    let (mut proposed, mut to_decide_singly) = (Vec::new(), Vec::new());
     if from_file.is_none() {
         session.output.working("comparing the lists");
         let found = candidates(&node, &CandidateOptions { all: options.all, limit: 1_000 }).await?;
@@ -61,46 +71,81 @@ pub(super) async fn run(options: &SetOptions, is_same: bool, session: &mut Sessi
         }
         proposed = options.select(found)?;
         if is_same {
-            let all: Vec<_> = proposed.iter().map(|it| it.records.clone()).collect();
-            proposed.retain(|it| !has_namesake(&it.records, &all));
-            if proposed.len() < all.len() {
-                let pairs = comity_core::counted(all.len() - proposed.len(), "pair");
-                session.output.note(&format!(
-                    "left out: {pairs} in which a subject matches two records of one list; decide them singly: comity match review"
-                ));
-            }
+            (proposed, to_decide_singly) = split(proposed);
         }
     }
     let pair = |it: &Candidate| MatchPair { a: it.a.clone(), b: it.b.clone(), is_same };
     let pairs = from_file.unwrap_or_else(|| proposed.iter().map(pair).collect());
     let pairs = shown::preview(&node, &pairs, reason).await?;
-    let mut view = SetView { code: shown::code(&pairs, &[]), is_stored: false, pairs };
+    let mut view = SetView { code: shown::code(&pairs, &[]), is_stored: false, pairs, to_decide_singly };
 
     let style = session.output.style();
-    let as_table = |view: &SetView| {
-        let rows = view.pairs.iter().enumerate().map(|(i, result)| {
-            let evidence = proposed.get(i).map(|it| format!("{}: {}", it.score, it.reasons.join("; ")));
-            let MatchPairResult { pair, name_a, name_b, .. } = result;
-            let outcome = shown::outcome(result, view.is_stored);
-            vec![
-                name_a.clone(),
-                pair.a.to_string(),
-                name_b.clone(),
-                pair.b.to_string(),
-                evidence.unwrap_or_default(),
-                outcome,
-            ]
-        });
-        table(&style, &["NAME", "RECORD", "OTHER NAME", "OTHER RECORD", "SCORE", "RESULT"], rows.collect())
-    };
+    let as_table = |view: &SetView| tables(&style, view, &proposed);
     let needs_answer = options.confirmation.needs_answer(shown::new(&view.pairs).count());
     if needs_answer && options.confirmation.is_given(&view.code, &as_table(&view), session)? {
         shown::store(&node, &mut view.pairs, reason).await?;
         view.is_stored = true;
     }
     session.output.show(&view, |_| as_table(&view))?;
-    session.output.note(&shown::summary(shown::new(&view.pairs).count(), view.pairs.len(), &view.code, view.is_stored));
+    let singly = view.to_decide_singly.len();
+    if singly > 0 {
+        session
+            .output
+            .note(&format!("{} to decide singly:  comity match review", comity_core::counted(singly, "pair")));
+    }
+    let (new, all) = (shown::new(&view.pairs).count(), view.pairs.len() + singly);
+    session.output.note(&shown::summary(new, all, &view.code, view.is_stored));
     Ok(())
+}
+
+/// The pairs that a set may accept, and the others.
+///
+/// INVARIANT: a score alone joins nobody.
+fn split(proposed: Vec<Candidate>) -> (Vec<Candidate>, Vec<SinglePair>) {
+    let supported = proposed.iter().filter(|it| it.support == CandidateSupport::Supported);
+    let supported: Vec<_> = supported.map(|it| it.records.clone()).collect();
+    let (mut accepted, mut singly) = (Vec::new(), Vec::new());
+    for candidate in proposed {
+        let why = match candidate.support {
+            CandidateSupport::Supported if has_namesake(&candidate.records, &supported) => {
+                "one list has two that match"
+            }
+            CandidateSupport::Supported => {
+                accepted.push(candidate);
+                continue;
+            }
+            CandidateSupport::NameOnly => "only the name is for it",
+            CandidateSupport::Against => "something is against it",
+            CandidateSupport::Unknown => "the node is too old to say what is against it",
+        };
+        singly.push(SinglePair { candidate, why });
+    }
+    (accepted, singly)
+}
+
+/// Two rows for each pair. `proposed` is in the order of the view's pairs, or empty.
+fn tables(style: &Style, view: &SetView, proposed: &[Candidate]) -> String {
+    let rows = |sides: [(&String, &SourceRecord); 2], candidate: Option<&Candidate>, result: String| {
+        let evidence = candidate.map(|it| format!("{}: {}", it.score, it.reasons.join("; "))).unwrap_or_default();
+        let last = [[evidence, result], Default::default()];
+        let row = |(side, ((name, record), last)): (usize, ((&String, &SourceRecord), [String; 2]))| {
+            let born = candidate.and_then(|it| it.birth_dates.get(side)).map(|dates| dates.join(", "));
+            let post = candidate.and_then(|it| it.posts.get(side)).cloned();
+            let name = if side == 0 { name.clone() } else { format!("and {name}") };
+            [name, record.to_string(), born.unwrap_or_default(), post.unwrap_or_default()]
+                .into_iter()
+                .chain(last)
+                .collect()
+        };
+        sides.into_iter().zip(last).enumerate().map(row).collect::<Vec<Vec<String>>>()
+    };
+    let decided = view.pairs.iter().enumerate().flat_map(|(i, it)| {
+        rows([(&it.name_a, &it.pair.a), (&it.name_b, &it.pair.b)], proposed.get(i), shown::outcome(it, view.is_stored))
+    });
+    let singly = view.to_decide_singly.iter().flat_map(|SinglePair { candidate: it, why }| {
+        rows([(&it.name_a, &it.a), (&it.name_b, &it.b)], Some(it), format!("left out, {why}"))
+    });
+    table(style, &["NAME", "RECORD", "BORN", "POST", "SCORE", "RESULT"], decided.chain(singly).collect())
 }
 
 impl SetOptions {

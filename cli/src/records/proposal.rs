@@ -82,9 +82,9 @@ pub(crate) enum ProposalCommand {
     Share(ShareOptions),
     /// Table a proposal: all members get its public part and decide on it; another person must approve
     ///
-    /// If it is adopted, it becomes a new entry, or with --amends it amends an existing entry. Up to 1,000 proposals
-    /// need one approval, and each gets its own ballot. Among them, one that was drafted to amend an entry is tabled as
-    /// that amendment, and one that cannot be tabled is named and left out.
+    /// If it is adopted, it becomes a new entry. It amends an existing entry if it was drafted for that, or with
+    /// --amends. Up to 1,000 proposals need one approval, and each gets its own ballot. Among them, one that cannot be
+    /// tabled is named and left out.
     #[command(
         after_long_help = "Examples:\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table FR-P-8K3M9QXT2V4N6R7W --amends CW-2026-0001\n  comity proposal table --all-drafts --except FR-P-8K3M9QXT2V4N6R7W\n  comity proposal table --file checked.txt"
     )]

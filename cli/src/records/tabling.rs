@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use comity_client::Node;
-use comity_client::answer::{LeftOut, Record, RecordFilter, RecordState, RequestedSet};
+use comity_client::answer::{Draft, LeftOut, Record, RecordFilter, RecordState, RequestedSet};
 use comity_core::list::{Command, EntryId, Motion};
 use comity_core::{FieldProblem, RecordId, RecordKind, VersionId};
 
@@ -14,7 +14,7 @@ use crate::failure::Failure;
 use crate::session::Session;
 use crate::sets::{ensure_fits, set_refused};
 use crate::short_ids::{is_short_for, short_form};
-use crate::{approve, id_file, typed};
+use crate::{approve, filtered_drafts, id_file, typed};
 
 const KIND: RecordKind = RecordKind::Proposal;
 /// The most proposals that are fetched.
@@ -29,7 +29,8 @@ pub(crate) struct TableOptions {
     /// The proposals in this file, one id on each line; `-` reads stdin
     #[arg(short, long, value_name = "FILE", conflicts_with = "all_drafts")]
     file: Option<String>,
-    /// All of this member's proposals that were never tabled, also shared ones
+    /// All of this member's proposals that were never tabled, also shared ones; without those that have a higher
+    /// marking than most, or that an approver struck
     #[arg(long)]
     all_drafts: bool,
     /// With --all-drafts: only those with this text in their title
@@ -38,7 +39,7 @@ pub(crate) struct TableOptions {
     /// Without these proposals
     #[arg(long, value_name = "ID", value_delimiter = ',')]
     except: Vec<RecordId>,
-    /// For one proposal: the entry whose text it replaces
+    /// For one proposal: the entry whose text it replaces [default: the entry that it was drafted to amend]
     #[arg(long, value_name = "ENTRY", conflicts_with_all = ["file", "all_drafts", "except"])]
     amends: Option<EntryId>,
 }
@@ -60,7 +61,10 @@ pub(super) async fn table(session: &mut Session<'_>, options: TableOptions) -> R
         None if options.all_drafts => drafts(&node, options.title.unwrap_or_default()).await?,
         None => options.ids.into_iter().map(|id| (id, None)).collect(),
     };
-    let proposals = without(named, &options.except)?;
+    let mut proposals = without(named, &options.except)?;
+    if options.all_drafts && !proposals.is_empty() {
+        proposals = taken_along(&node, proposals, session).await?;
+    }
     ensure_fits(proposals.len(), "proposals", "choose fewer with --title, --except or --file")?;
     if proposals.is_empty() {
         let failure = Failure::new(Exit::Conflict, "there is no such draft to table; nothing was done");
@@ -81,16 +85,12 @@ pub(super) async fn table(session: &mut Session<'_>, options: TableOptions) -> R
 async fn table_one(session: &mut Session<'_>, id: RecordId, amends: Option<EntryId>) -> Result<(), Failure> {
     let node = session.node().await?;
     let record = get(&node, id).await?;
+    let amends = amends.or_else(|| record.amends.clone());
     let motion = match amends.clone() {
         None => Motion::List { proposal: id },
         Some(entry) => Motion::Amend { entry, proposal: id },
     };
     let approval = Record::table(&node, id, record.etag, amends.as_ref()).await.map_err(|e| asked(id).refused(e))?;
-    if let Some(entry) = record.amends.as_ref().filter(|_| amends.is_none()) {
-        session.output.note(&format!(
-            "warning: {id} was drafted to amend {entry}, and without --amends {entry} it becomes a second entry"
-        ));
-    }
     let text = record.own_proposal().map(|proposal| proposal.public_part());
     let is_asked = |command: &Command| text.as_ref().is_ok_and(|text| approval.tables(command, &motion, text));
     approve::deferred(session, &node, approval.clone(), is_asked).await
@@ -109,6 +109,16 @@ async fn drafts(node: &Node, title: String) -> Result<Vec<Named>, Failure> {
     let is_draft =
         |record: &Record| matches!(record.state, RecordState::Draft | RecordState::Shared) && record.ballot.is_none();
     Ok(proposals(node, title).await?.into_iter().rev().filter(is_draft).map(|it| (it.id, Some(it.etag))).collect())
+}
+
+/// Those that a filter may take, in the same order.
+async fn taken_along(node: &Node, mut proposals: Vec<Named>, session: &mut Session<'_>) -> Result<Vec<Named>, Failure> {
+    let ids: Vec<RecordId> = proposals.iter().map(|(id, _)| *id).collect();
+    let mut drafts = Draft::list(node, &ids).await.map_err(|error| set_refused("proposals", error))?;
+    filtered_drafts::leave_out(&mut drafts, session);
+    let taken: BTreeSet<RecordId> = drafts.iter().map(|draft| draft.id).collect();
+    proposals.retain(|(id, _)| taken.contains(id));
+    Ok(proposals)
 }
 
 /// Completes the ids of which a file has only the beginning, from one list of all proposals.

@@ -9,6 +9,7 @@ pub(crate) mod custody;
 pub(crate) mod delistings;
 mod draft_pages;
 pub(crate) mod draft_writes;
+pub(crate) mod notes;
 pub(crate) mod onward;
 mod opinions;
 mod questions;

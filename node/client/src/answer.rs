@@ -63,8 +63,8 @@ pub use self::list_status::ListStatus;
 pub use self::lost_records::{LostRecord, LostRecords, WithheldShare};
 pub use self::maintenance::{Archived, StoreKeyRotation, declare_loss, start_unconfirmed};
 pub use self::matching::{
-    Candidate, MatchDecision, MatchJoin, MatchPair, MatchPairOutcome, MatchPairResult, MatchedRecord, MatchedSubject,
-    NewMatchDecision,
+    Candidate, CandidateSupport, MatchDecision, MatchJoin, MatchPair, MatchPairOutcome, MatchPairResult, MatchedRecord,
+    MatchedSubject, NewMatchDecision,
 };
 pub use self::measure::Measure;
 pub use self::member::{KindRule, Member, MemberStatus, Person, Roster};
@@ -87,6 +87,7 @@ pub use self::reached::{Reached, ShareRequest};
 pub use self::recall::{ListedRecall, Recall, RecallAnswer, RecallParty, RecallPartyState, ReceivedRecall};
 pub use self::record::calls::{RecordChange, RecordFilter};
 pub use self::record::drafts::{Draft, DraftWrite, DraftWritten};
+pub use self::record::filtered::{Filtered, NeedsItsId};
 pub use self::record::{Record, RecordState, Released, Share, ViewDocument};
 pub use self::refused_page::PageRefusal;
 pub use self::release::{NewReleaseRequest, OnwardRelease, ReleaseState, ReleaseTerms};

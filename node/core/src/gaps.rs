@@ -23,7 +23,7 @@ pub use self::draft::{amend, draft};
 pub use self::gap::{Gap, GapId, GapKind, InvalidGapId, InvalidGapKind};
 pub use self::listed_measure::{GivenParts, ListedMeasure, MissingParts};
 pub use self::missing_detail::MissingDetail;
-pub use self::statement::{common_grounds, with_statement};
+pub use self::statement::{common_grounds, has_only_common_grounds, with_statement};
 pub use self::survey::{Contributor, Survey};
 
 /// The open gaps, and those that people have dismissed.

@@ -63,6 +63,7 @@ pub mod tabled_together;
 pub mod testing;
 pub mod timestamp;
 pub mod unicode;
+pub mod usual_marking;
 pub mod view;
 pub mod violation;
 pub mod warning;

@@ -19,7 +19,7 @@ mod name;
 mod name_search;
 mod profile;
 
-pub use self::candidate::Candidate;
+pub use self::candidate::{Candidate, Support};
 pub use self::contradiction::Contradiction;
 pub use self::decision_set::{DECISION_SET_MAX, PairOutcome};
 pub use self::evidence::{Join, Reason};
@@ -50,6 +50,18 @@ impl Groups {
     /// Subjects that may be the same, the most likely first, at most `max`. `matters` must be true for at least one of the two.
     pub fn candidates(&self, matters: impl Fn(&Group) -> bool, max: usize) -> Vec<Candidate> {
         candidate::find(self, matters, max)
+    }
+}
+
+impl Group {
+    /// The pairs of its records that a person has joined, and that have nothing for them but their names, or something against them.
+    pub fn joined_by_name(&self) -> impl Iterator<Item = (&Profile, &Profile)> {
+        let decided = self.joins().iter().filter(|join| matches!(join.because, Reason::Decided(_)));
+        let pairs = decided.filter_map(|join| {
+            let mut profiles = self.profiles().iter().filter(|profile| join.records.contains(profile.record()));
+            profiles.next().zip(profiles.next())
+        });
+        pairs.filter(|(a, b)| Support::of(a, b) != Support::Supported)
     }
 }
 

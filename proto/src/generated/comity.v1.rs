@@ -1002,6 +1002,12 @@ pub struct Record {
     /// The title as a code. It also says if an opinion is a request for delisting, or a refusal of one. Absent if there is no title.
     #[prost(message, optional, tag = "20")]
     pub title_code: ::core::option::Option<Code>,
+    /// Own proposals: the set from which an approver struck this version, if any. Filters should leave it out.
+    #[prost(string, tag = "21")]
+    pub struck_from: ::prost::alloc::string::String,
+    /// Own records: the marking, JSON. Also in lists.
+    #[prost(bytes = "vec", tag = "22")]
+    pub marking: ::prost::alloc::vec::Vec<u8>,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct ListTitlesRequest {
@@ -1163,6 +1169,10 @@ pub struct ListDraftsRequest {
     /// At most 1000. If 0, 1000. A page of long texts is shorter.
     #[prost(int32, tag = "3")]
     pub page_size: i32,
+    /// A name that the client chose for a file, of at most 64 characters. ExportDrafts remembers the drafts under it.
+    /// ListDrafts answers with the drafts that it remembers, in place of `ids`.
+    #[prost(string, tag = "4")]
+    pub export: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ListDraftsResponse {
@@ -1170,6 +1180,9 @@ pub struct ListDraftsResponse {
     pub drafts: ::prost::alloc::vec::Vec<Record>,
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+    /// ListDrafts: these are the drafts of `export`. False if the node does not know that export, or is older than 0.4.0.
+    #[prost(bool, tag = "3")]
+    pub is_of_export: bool,
 }
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct SaveDraftsRequest {
@@ -12226,6 +12239,18 @@ pub struct Candidate {
     pub records_a: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
     #[prost(string, repeated, tag = "8")]
     pub records_b: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(enumeration = "CandidateSupport", tag = "9")]
+    pub support: i32,
+    /// The dates of birth or foundation in all records of each subject.
+    #[prost(string, repeated, tag = "10")]
+    pub birth_dates_a: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    #[prost(string, repeated, tag = "11")]
+    pub birth_dates_b: ::prost::alloc::vec::Vec<::prost::alloc::string::String>,
+    /// The beginning of a post of each subject, or of a remark on it.
+    #[prost(string, tag = "12")]
+    pub post_a: ::prost::alloc::string::String,
+    #[prost(string, tag = "13")]
+    pub post_b: ::prost::alloc::string::String,
 }
 #[derive(Clone, PartialEq, Eq, Hash, ::prost::Message)]
 pub struct GetSubjectRequest {
@@ -12379,6 +12404,42 @@ pub struct ListMatchDecisionsResponse {
     /// Empty after the last page.
     #[prost(string, tag = "2")]
     pub next_page_token: ::prost::alloc::string::String,
+}
+/// What there is for a pair beside the names. Accept only supported pairs without a look at each.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
+#[repr(i32)]
+pub enum CandidateSupport {
+    /// From nodes before 0.4.0.
+    Unspecified = 0,
+    /// A number or a date of birth agrees. For subjects other than people, one name with a country or a programme is enough.
+    Supported = 1,
+    NameOnly = 2,
+    /// Something is against it.
+    Against = 3,
+}
+impl CandidateSupport {
+    /// String value of the enum field names used in the ProtoBuf definition.
+    ///
+    /// The values are not transformed in any way and thus are considered stable
+    /// (if the ProtoBuf definition does not change) and safe for programmatic use.
+    pub fn as_str_name(&self) -> &'static str {
+        match self {
+            Self::Unspecified => "CANDIDATE_SUPPORT_UNSPECIFIED",
+            Self::Supported => "CANDIDATE_SUPPORT_SUPPORTED",
+            Self::NameOnly => "CANDIDATE_SUPPORT_NAME_ONLY",
+            Self::Against => "CANDIDATE_SUPPORT_AGAINST",
+        }
+    }
+    /// Creates an enum from field names used in the ProtoBuf definition.
+    pub fn from_str_name(value: &str) -> ::core::option::Option<Self> {
+        match value {
+            "CANDIDATE_SUPPORT_UNSPECIFIED" => Some(Self::Unspecified),
+            "CANDIDATE_SUPPORT_SUPPORTED" => Some(Self::Supported),
+            "CANDIDATE_SUPPORT_NAME_ONLY" => Some(Self::NameOnly),
+            "CANDIDATE_SUPPORT_AGAINST" => Some(Self::Against),
+            _ => None,
+        }
+    }
 }
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord, ::prost::Enumeration)]
 #[repr(i32)]
@@ -19036,12 +19097,20 @@ pub struct ApprovalItem {
     pub outcome: ::prost::alloc::string::String,
     #[prost(message, optional, tag = "11")]
     pub outcome_code: ::core::option::Option<Code>,
+    /// For a tabling: the draft's title, its marking in one line, and the SPIFFE id of its author.
+    #[prost(string, tag = "12")]
+    pub title: ::prost::alloc::string::String,
+    #[prost(string, tag = "13")]
+    pub banner: ::prost::alloc::string::String,
+    #[prost(string, tag = "14")]
+    pub author: ::prost::alloc::string::String,
 }
 /// Why an approver should look at an item.
 #[derive(Clone, PartialEq, ::prost::Message)]
 pub struct ItemAttention {
-    /// LISTED_ALREADY (entry, name), TABLED_ALREADY (ballot, name), SAME_SUBJECT (item, name), SECRET_WORDS (words), VOTE_ADOPTS or
-    /// VOTE_REJECTS, CHANGED_AND_SUBMITTED.
+    /// LISTED_ALREADY (entry, name), TABLED_ALREADY (ballot, name), SAME_SUBJECT (item, name), SECRET_WORDS (words),
+    /// HIGHER_MARKING (marking), OTHER_AUTHOR (author), STRUCK_BEFORE (approval), JOINED_BY_NAME (a, b), NO_OWN_REASONS,
+    /// CHANGED_AND_SUBMITTED. Nodes of 0.3.0 also send VOTE_ADOPTS and VOTE_REJECTS.
     /// With these the item will not be done: CHANGED, BALLOT_CLOSED (outcome), VOTED_SINCE (choice), CANNOT_BE_DONE (reason, message).
     #[prost(message, optional, tag = "1")]
     pub code: ::core::option::Option<Code>,

@@ -87,8 +87,13 @@ async fn five_members_list_three_hundred_real_subjects_in_a_few_commands() {
 fn draft(proposer: &Ministry<'_>) {
     let scope = proposer.setup.file("scope.toml", &proposer.run(Operator, &["gaps", "scope", "show", "--example"]));
     proposer.run(Operator, &["gaps", "scope", "apply", &scope]);
-    let accept = ["match", "accept", "--min-score", "70", "--reason", "checked against the legal acts"];
+    let accept = ["match", "accept", "--reason", "checked against the legal acts"];
     let shown = proposer.json(Operator, &accept);
+    // Namesakes of employees of the research centre.
+    for record in ["us-ofac-sdn:21905", "us-ofac-sdn:22111", "us-ofac-sdn:22119", "us-ofac-sdn:22148"] {
+        let is_in = |field: &str| shown[field].to_string().contains(&format!("\"{record}\""));
+        assert!(is_in("to_decide_singly") && !is_in("pairs"), "{record}");
+    }
     proposer.run(Operator, &[&accept[..], &["--shown", shown["code"].as_str().unwrap()]].concat());
     proposer.run(Operator, &["gaps", "draft", "--kind", "missing_entry", "--tier", "official"]);
     let complete = ["proposal", "complete", "--incomplete", "--statement", STATEMENT, "--involvement", "associated"];

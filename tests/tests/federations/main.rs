@@ -72,6 +72,7 @@ mod restored_with_partners;
 mod revocation;
 mod running;
 mod served_site;
+mod set_filters;
 mod sets;
 mod setup;
 mod shown_before;

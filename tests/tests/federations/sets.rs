@@ -75,7 +75,7 @@ async fn an_item_that_cannot_be_done_any_more_stops_no_other() {
     setup.refused(Exit::NotFound, "FR", Approver, &["approve", "show", id(&requested)], &[]).await;
     setup.refused(Exit::NotFound, "FR", Approver, &["approve", "yes", id(&requested), "--strike", "2"], &[]).await;
     let done = setup.approved("FR", Operator, &["proposal", "table", "--all-drafts", "--except", &secret]).await;
-    assert_eq!(done["set"]["done"], 2, "the edited draft and the struck one: {done}");
+    assert_eq!(done["set"]["done"], 1, "the edited draft, and not the struck one: {done}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

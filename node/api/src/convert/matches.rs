@@ -1,10 +1,17 @@
 //! Matched subjects, and candidates for a match.
 
 use comity_app::{MatchedSubject, NamedCandidate};
+use comity_core::same_subject::Support;
 use comity_proto::v1;
 
 pub(crate) fn candidate(named: NamedCandidate) -> v1::Candidate {
-    let NamedCandidate { candidate, names: [name_a, name_b], records } = named;
+    let NamedCandidate { candidate, names: [name_a, name_b], records, birth_dates, posts: [post_a, post_b] } = named;
+    let [birth_dates_a, birth_dates_b] = birth_dates.map(Vec::from_iter);
+    let support = match candidate.support {
+        Support::Supported => v1::CandidateSupport::Supported,
+        Support::NameOnly => v1::CandidateSupport::NameOnly,
+        Support::Against => v1::CandidateSupport::Against,
+    };
     let [records_a, records_b] = records.map(|records| records.iter().map(ToString::to_string).collect());
     v1::Candidate {
         a: candidate.a.to_string(),
@@ -15,6 +22,11 @@ pub(crate) fn candidate(named: NamedCandidate) -> v1::Candidate {
         score: candidate.score.into(),
         records_a,
         records_b,
+        support: support.into(),
+        birth_dates_a,
+        birth_dates_b,
+        post_a,
+        post_b,
     }
 }
 

@@ -82,7 +82,8 @@ pub(crate) fn reached(reached: Reached) -> v1::Reached {
 
 pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
     let state = wire_state(own.standing());
-    let OwnRecord { row, ballot, blind } = own;
+    let OwnRecord { row, ballot, blind, struck_from } = own;
+    let marking = comity_core::canonical::to_vec(&row.document.marking());
     let share = |(party, share): (MemberId, StoredShare)| {
         let (grant, purpose) =
             share.onward.map(|onward| (onward.grant.to_string(), onward.purpose)).unwrap_or_default();
@@ -111,6 +112,8 @@ pub(crate) fn own_record(own: OwnRecord, whole: bool) -> v1::Record {
         purpose: String::new(),
         intended_use: String::new(),
         amends: String::new(),
+        struck_from: struck_from.unwrap_or_default(),
+        marking,
     }
 }
 
@@ -144,6 +147,8 @@ fn received_record(copy: ReceivedCopy, whole: bool) -> v1::Record {
         intended_use: Purpose::from_text(&purpose).intended_use.map(|it| it.to_string()).unwrap_or_default(),
         purpose,
         amends: String::new(),
+        struck_from: String::new(),
+        marking: Vec::new(),
     }
 }
 

@@ -41,7 +41,12 @@ pub(crate) fn approval_item(item: ItemView) -> v1::ApprovalItem {
     let (to_sign, tabled) = item.to_sign.map(sign).unzip();
     let (outcome, outcome_code) = item.outcome.map(|stored| (stored.english, stored.code)).unwrap_or_default();
     let attention = |it: &Attention| v1::ItemAttention { code: Some(code(it)), message: it.to_string() };
+    let draft = item.draft.map(|(title, marking, author)| (title, marking.to_string(), author.to_string()));
+    let (title, banner, author) = draft.unwrap_or_default();
     v1::ApprovalItem {
+        title,
+        banner,
+        author,
         number: item_count(item.number),
         name: item.name,
         id: item.id,

@@ -198,14 +198,14 @@ impl v1::record_service_server::RecordService for Records {
         &self,
         request: Request<v1::ListDraftsRequest>,
     ) -> Result<Response<v1::ListDraftsResponse>, Status> {
-        drafts::page(&self.node, request).await.map(Response::new)
+        drafts::page(&self.node, request, false).await.map(Response::new)
     }
 
     async fn export_drafts(
         &self,
         request: Request<v1::ListDraftsRequest>,
     ) -> Result<Response<v1::ListDraftsResponse>, Status> {
-        drafts::page(&self.node, request).await.map(Response::new)
+        drafts::page(&self.node, request, true).await.map(Response::new)
     }
 
     async fn save_drafts(

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use comity_core::action::SetAction;
-use comity_core::approval::SetCounts;
+use comity_core::action::{CommandAction, SetAction};
+use comity_core::approval::{ItemState, SetCounts};
 use comity_core::dsse::EnvelopeSignature;
 use comity_core::outcome::Outcome;
 use comity_core::{FieldProblem, SpiffeId, Violations};
@@ -17,6 +17,7 @@ use crate::approvals::view::{ApprovalView, SetDecision};
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::fresh;
+use crate::records::notes::Struck;
 
 /// After this time the caller is told that the set is running.
 const ANSWER_AFTER: Duration = Duration::from_secs(2);
@@ -51,7 +52,7 @@ impl Approvals {
         self.agreed_list.read_barrier().await?;
         let people = self.signatures_of_items(approver, waiting, set, &decision).await?;
         self.store.approvals().claim_set(id, approver, decision.struck, fresh::now()).await?;
-        let work = tokio::spawn(self.clone().run(id.clone(), set.clone(), people));
+        let work = tokio::spawn(self.clone().run(approver.clone(), id.clone(), set.clone(), people));
         if let Ok(ended) = tokio::time::timeout(ANSWER_AFTER, work).await {
             ended.map_err(|error| InternalError::Stopped(error.to_string()))??;
         }
@@ -61,11 +62,12 @@ impl Approvals {
     #[boxed]
     async fn run(
         self,
+        approver: SpiffeId,
         id: String,
         set: SetAction,
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(), AppError> {
-        let ended = self.carry_out_and_finish(&id, &set, people).await;
+        let ended = self.carry_out_and_finish(&approver, &id, &set, people).await;
         if let Err(error) = &ended {
             match error {
                 AppError::Internal(error) => tracing::error!(approval = id, %error, "a set is not finished"),
@@ -79,13 +81,25 @@ impl Approvals {
 
     async fn carry_out_and_finish(
         &self,
+        approver: &SpiffeId,
         id: &str,
         set: &SetAction,
         people: BTreeMap<usize, Vec<EnvelopeSignature>>,
     ) -> Result<(), AppError> {
+        self.mark_struck_drafts(approver, id, set).await?;
         self.ballots.carry_out_set(id, set, people).await?;
         let SetCounts { done, not_done, struck, .. } = counts(set, &self.item_states(id).await?);
         self.store.approvals().finish(id, Outcome::SetCarriedOut { done, not_done, struck }).await?;
         Ok(())
+    }
+
+    async fn mark_struck_drafts(&self, approver: &SpiffeId, id: &str, set: &SetAction) -> Result<(), AppError> {
+        let struck = self.item_states(id).await?.into_iter().filter(|(_, state)| *state == ItemState::Struck);
+        let notes = struck.filter_map(|(number, _)| {
+            let CommandAction::Table { proposal, version, .. } = set.item(number)? else { return None };
+            Some((*proposal, Struck { approval: id.to_owned(), version: *version }))
+        });
+        let notes = notes.collect();
+        self.records.add_notes(approver, notes).await
     }
 }

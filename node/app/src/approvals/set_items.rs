@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use comity_core::action::{Action, SetAction};
 use comity_core::approval::{Attention, ItemState};
-use comity_core::{FieldProblem, RecordId, SpiffeId, Violations, canonical};
+use comity_core::{FieldProblem, Marking, RecordId, SpiffeId, Violations, canonical};
 use comity_store::approvals::{ApprovalState, StoredOutcome};
 
 use crate::approvals::Approvals;
@@ -36,6 +36,8 @@ pub struct ItemView {
     pub name: String,
     /// The id of the proposal, ballot or entry.
     pub id: String,
+    /// The title, marking and author of the draft that it tables.
+    pub draft: Option<(String, Marking, SpiffeId)>,
     pub state: ItemState,
     /// The JSON of its `Details`. Empty without texts.
     pub details: Vec<u8>,
@@ -114,7 +116,8 @@ impl Approvals {
         let states = self.item_states(id).await?;
         let mut items =
             self.ballots.set_items(set, &states, &read, |number| is_pending && asked.contains(&number)).await?;
-        let mut attention = if is_pending { self.ballots.attention(&items).await? } else { BTreeMap::new() };
+        let mut attention =
+            if is_pending { self.ballots.attention(&view.approval.author, &items).await? } else { BTreeMap::new() };
         let place = known.unwrap_or_else(|| Place::start(set, &attention));
         items.retain(|item| is_named(&item.number));
         items.sort_by_key(|item| place.order(item.number));
@@ -144,6 +147,7 @@ impl Approvals {
                 number: item.number,
                 name: item.name().to_owned(),
                 id: item.action.about().resource,
+                draft: item.proposal.zip(item.author).map(|(draft, author)| (draft.title, draft.marking, author)),
                 state: item.state,
                 details,
                 tabled_proposal,

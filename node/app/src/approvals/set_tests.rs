@@ -4,6 +4,8 @@ use comity_core::approval::{Attention, Details, ItemState, SetCounts};
 use comity_core::canonical::Hex32;
 use comity_core::code::Code as _;
 use comity_core::list::{BallotOutcome, Choice, EntryId, Measure};
+use comity_core::marking::Caveat;
+use comity_core::proposal::Proposal;
 use comity_core::testing::proposal_id;
 use comity_core::{RecordId, RecordKind};
 use comity_store::records::RecordState;
@@ -143,6 +145,54 @@ async fn second_listings_and_secret_words_come_first_and_pages_keep_their_order(
 }
 
 #[tokio::test]
+async fn a_struck_draft_is_marked_until_it_is_edited() {
+    let node = TestNode::new().await;
+    let ids = drafts(&node, &NAMES[..2]).await;
+    let first = waiting_tablings(&node, &ids).await;
+    node.approve_with(&first, striking(&[2])).await.unwrap();
+    let mark = async || node.records.drafts(&operator(), &ids[1..], "", 1).await.unwrap().0.remove(0).struck_from;
+    assert_eq!(mark().await, Some(first.clone()));
+    let second = waiting_tablings(&node, &ids[1..]).await;
+    assert_eq!(items(&node, &second).await[0].attention, [Attention::StruckBefore { approval: first }]);
+    edit(&node, ids[1]).await;
+    assert_eq!(mark().await, None);
+}
+
+#[tokio::test]
+async fn a_higher_marking_another_author_and_bare_common_grounds_need_attention() {
+    let node = TestNode::new().await;
+    let mut ids = drafts(&node, &NAMES[..1]).await;
+    let mut higher = Proposal::from_json(document(NAMES[1]).as_bytes()).unwrap();
+    higher.marking.caveats.insert(Caveat::Orcon);
+    ids.push(create(&node, &serde_json::to_string(&higher).unwrap()).await);
+    ids.push(create(&node, &document(NAMES[2]).replace("The case.", "Common grounds: We agree.")).await);
+    let set = ask_table(&node, &ids).await.unwrap();
+    let shown = items(&node, &store(&node, set).await).await;
+    let codes: Vec<_> = shown.iter().map(|item| (item.number, item.attention.first().map(Attention::code))).collect();
+    assert_eq!(codes, [(2, Some("HIGHER_MARKING")), (3, Some("NO_OWN_REASONS")), (1, None)]);
+    assert_eq!(shown[0].draft, Some(("A title".to_owned(), higher.marking, operator())));
+
+    let action = ask_table(&node, &ids[..1]).await.unwrap().asked.unwrap().action;
+    let Action::Set(set) = &action else { panic!("{action:?}") };
+    let items = node.ballots.set_items(set, &BTreeMap::new(), &[1], |_| true).await.unwrap();
+    let attention = node.ballots.attention(&policy_officer(), &items).await.unwrap();
+    assert_eq!(attention[&1], [Attention::OtherAuthor { author: operator().to_string() }]);
+}
+
+#[tokio::test]
+async fn a_draft_of_an_amendment_is_an_amendment_alone_as_in_a_set() {
+    let (node, author) = (TestNode::new().await, operator());
+    let ballots = tabled(&node, &NAMES[..1]).await;
+    node.approve(node.ballots.ask_vote(&author, &ballots[0], Choice::Yes, None, false).await.unwrap()).await;
+    let entry = node.agreed_list.entries(None, false, 1).await.unwrap().remove(0).entry.id;
+    let draft = node.records.create_amendment(&author, document(NAMES[1]).as_bytes(), None, &entry).await.unwrap();
+    let alone = node.ballots.ask_table(&author, draft.row.id, None, None).await.unwrap();
+    for asked in [alone, ask_table(&node, &[draft.row.id]).await.unwrap().asked.unwrap()] {
+        assert!(matches!(asked.action.commands(), [CommandAction::Table { amends: Some(it), .. }] if *it == entry));
+    }
+}
+
+#[tokio::test]
 async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
     let (node, author) = (TestNode::new().await, operator());
     let mut ballots = tabled(&node, &NAMES[..3]).await;
@@ -162,8 +212,12 @@ async fn a_set_of_votes_has_only_listings_and_a_closed_ballot_fails_alone() {
     assert!(node.approvals.approvals(&author, false, Some(&ballots[3]), "", 10).await.unwrap().0.is_empty());
     node.approve(node.ballots.ask_vote(&author, &ballots[1], Choice::No, None, false).await.unwrap()).await;
     let shown = items(&node, &id).await;
-    assert_eq!(shown[0].attention, [Attention::VoteAdopts]);
-    assert_eq!(shown[1].attention, [Attention::BallotClosed { outcome: BallotOutcome::RejectedByVotes }]);
+    assert_eq!(shown[0].attention, [Attention::BallotClosed { outcome: BallotOutcome::RejectedByVotes }]);
+    // That the other votes decide is said once.
+    assert!(shown[1..].iter().all(|item| item.attention.is_empty()));
+    let action = node.approvals.approval(&approver(), &id).await.unwrap().action;
+    let said = node.ballots.consequences_of_action(&action).await;
+    assert_eq!(said, [Consequence::Votes { adopted: 2, rejected: 0, open: 0, refused: 1 }]);
 
     let done = node.approve_with(&id, SetDecision::default()).await.unwrap();
     assert_eq!(done.set.unwrap().counts, SetCounts { items: 3, done: 2, not_done: 1, struck: 0 });

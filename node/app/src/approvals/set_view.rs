@@ -38,7 +38,7 @@ impl Approvals {
     #[boxed]
     pub async fn attention_count(&self, view: &ApprovalView) -> Result<usize, AppError> {
         let (ApprovalState::Pending, Action::Set(set)) = (view.approval.state, &view.action) else { return Ok(0) };
-        Ok(self.ballots.attention(&self.all_items(&view.approval.id, set).await?).await?.len())
+        Ok(self.ballots.attention(&view.approval.author, &self.all_items(&view.approval.id, set).await?).await?.len())
     }
 
     pub(super) async fn item_states(&self, id: &str) -> Result<BTreeMap<usize, ItemState>, AppError> {

@@ -74,7 +74,7 @@ impl Ballots {
         each.pop().filter(|_| each.is_empty()).unwrap_or_default()
     }
 
-    pub(super) fn consequences_of_command(&self, action: &CommandAction) -> Vec<Consequence> {
+    fn consequences_of_command(&self, action: &CommandAction) -> Vec<Consequence> {
         let (Some(hypothesis), member) = (action.hypothesis(), self.members.member()) else { return Vec::new() };
         self.consensus.read(|list| {
             // An earlier attempt has taken effect, so approving it again changes nothing.

@@ -7,25 +7,33 @@ use comity_core::action::CommandAction;
 use comity_core::approval::Attention;
 use comity_core::canonical::{self, Hex32};
 use comity_core::common_words::{common_words, in_public};
+use comity_core::gaps::has_only_common_grounds;
 use comity_core::list::{Ballot, BallotId, EntryId, Motion};
 use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::reason::Reason;
 use comity_core::same_subject::Profile;
-use comity_core::sha256;
+use comity_core::usual_marking::UsualMarking;
+use comity_core::{SpiffeId, sha256};
 
 use crate::ballots::Ballots;
 use crate::ballots::duplicates::{Duplicates, duplicates};
 use crate::ballots::listed_already::record;
 use crate::ballots::set_items::{Next, SetItem};
 use crate::error::{AppError, InternalError};
+use crate::records::notes::{JoinedByName, Struck};
 
 /// How much of the words from an assessment is quoted.
 const WORDS_MAX_CHARS: usize = 200;
 
 impl Ballots {
     /// The items that need attention, by their number. `items` are all items of a set.
-    pub(crate) async fn attention(&self, items: &[SetItem]) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
+    pub(crate) async fn attention(
+        &self,
+        requester: &SpiffeId,
+        items: &[SetItem],
+    ) -> Result<BTreeMap<usize, Vec<Attention>>, AppError> {
         let duplicates = self.duplicates_among(items).await?;
+        let usual = UsualMarking::of(items.iter().filter_map(|item| Some(&item.proposal.as_ref()?.marking)));
         let mut found = BTreeMap::new();
         for item in items {
             let attention: Vec<Attention> = match &item.next {
@@ -34,7 +42,9 @@ impl Ballots {
                     let secret = item.proposal.as_ref().and_then(secret_words);
                     let duplicates = duplicates.get(&item.number).into_iter().flatten().cloned();
                     let changed = item.has_changed.then_some(Attention::ChangedAndSubmitted);
-                    changed.into_iter().chain(secret).chain(duplicates).chain(self.decides(item)).collect()
+                    let (by_mistake, notes) = (taken_along(item, requester, &usual), self.notes_on(item).await?);
+                    let found = changed.into_iter().chain(by_mistake).chain(secret).chain(duplicates).chain(notes);
+                    found.chain(no_own_reasons(item)).collect()
                 }
                 Next::Unconfirmed => vec![Attention::ChangedAndSubmitted],
                 Next::Accepted { .. } | Next::Nothing => Vec::new(),
@@ -59,10 +69,23 @@ impl Ballots {
         }
     }
 
-    fn decides(&self, item: &SetItem) -> Option<Attention> {
-        let CommandAction::Vote { .. } = &item.action else { return None };
-        let adopts = self.consequences_of_command(&item.action).first()?.adopts_now()?;
-        Some(if adopts { Attention::VoteAdopts } else { Attention::VoteRejects })
+    /// What this node remembers of the draft that an item tables.
+    async fn notes_on(&self, item: &SetItem) -> Result<Vec<Attention>, AppError> {
+        let (CommandAction::Table { proposal, version, .. }, Some(part)) = (&item.action, &item.part) else {
+            return Ok(Vec::new());
+        };
+        let struck = self.records.note::<Struck>(*proposal).await?.filter(|struck| struck.version == *version);
+        let joined = self.records.note::<JoinedByName>(*proposal).await?.into_iter().flat_map(|note| note.pairs);
+        let has = |record| part.subject.source_records.contains(&record);
+        let joined = joined.filter_map(|(a, b)| {
+            let attention = Attention::JoinedByName { a: a.to_string(), b: b.to_string() };
+            (has(a) && has(b)).then_some(attention)
+        });
+        Ok(struck
+            .map(|Struck { approval, .. }| Attention::StruckBefore { approval })
+            .into_iter()
+            .chain(joined)
+            .collect())
     }
 
     /// The second listings among the items that would list a subject.
@@ -125,6 +148,19 @@ fn is_listing(item: &SetItem) -> bool {
     let lists = item.ballot.as_ref().is_some_and(is_open_listing)
         || matches!(item.action, CommandAction::Table { amends: None, .. });
     lists && item.state.is_open() && !item.has_changed
+}
+
+/// The signs that a filter has taken a draft along.
+fn taken_along(item: &SetItem, requester: &SpiffeId, usual: &UsualMarking) -> Vec<Attention> {
+    let marking = item.proposal.as_ref().map(|proposal| &proposal.marking).filter(|it| usual.is_exceeded_by(it));
+    let author = item.author.as_ref().filter(|author| *author != requester);
+    let higher = marking.map(|marking| Attention::HigherMarking { marking: marking.to_string() });
+    higher.into_iter().chain(author.map(|author| Attention::OtherAuthor { author: author.to_string() })).collect()
+}
+
+fn no_own_reasons(item: &SetItem) -> Option<Attention> {
+    let part = item.part.as_ref().filter(|part| is_listing(item) && part.incidents.is_empty())?;
+    has_only_common_grounds(&part.statement_of_case).then_some(Attention::NoOwnReasons)
 }
 
 fn secret_words(proposal: &Proposal) -> Option<Attention> {

@@ -9,7 +9,7 @@ use comity_core::list::{Ballot, Command, Entry, EntryId, ListState, Measure, Pub
 use comity_core::proposal::{Proposal, PublicPart};
 use comity_core::reason::Reason;
 use comity_core::view::Views;
-use comity_core::{Envelope, RecordId, sha256};
+use comity_core::{Envelope, RecordId, SpiffeId, sha256};
 use comity_store::records::StoredRecord;
 
 use crate::ballots::Ballots;
@@ -25,7 +25,9 @@ pub(crate) struct SetItem {
     pub(crate) action: CommandAction,
     pub(crate) state: ItemState,
     /// The proposal that it tables, in its newest version.
-    pub(super) proposal: Option<Proposal>,
+    pub(crate) proposal: Option<Proposal>,
+    /// Who drafted that proposal.
+    pub(crate) author: Option<SpiffeId>,
     /// The ballot that it votes on.
     pub(super) ballot: Option<Ballot>,
     /// The text of the proposal, the ballot or the entry.
@@ -92,7 +94,9 @@ impl Ballots {
             for (number, action) in step {
                 let state = states.get(&number).copied().unwrap_or(ItemState::Waiting);
                 let about = action.about();
-                let proposal = about.records.first().and_then(|id| proposal_of(loaded.rows.get(id)?).ok()).cloned();
+                let row = about.records.first().and_then(|id| loaded.rows.get(id));
+                let (proposal, author) =
+                    row.and_then(|row| Some((proposal_of(row).ok()?.clone(), row.author.clone()))).unzip();
                 let ballot = about.ballot.and_then(|id| self.consensus.read(|list| list.ballot(&id).cloned()));
                 let part = proposal.as_ref().map(Proposal::public_part).or_else(|| {
                     let digests = self.consensus.read(|list| text_digests(list, action));
@@ -105,6 +109,7 @@ impl Ballots {
                     action: action.clone(),
                     state,
                     proposal,
+                    author,
                     ballot,
                     part,
                     has_changed,

@@ -94,7 +94,7 @@ impl Ballots {
                     left.push(left_out(&id.to_string(), String::new(), AppError::NotFound(id.kind().as_str()))?);
                     continue;
                 };
-                let amends = if amends.is_some() { amends } else { self.records.amended(id).await? };
+                let amends = self.entry_to_amend(id, amends).await?;
                 let checked = self.tabling_item(row, views.remove(&id), expected, amends.clone()).and_then(|item| {
                     self.consensus.read(|list| list.has_room_for_ballot(self.members.member(), items.len()))?;
                     amends.map_or(Ok(()), |entry| ensure_first_amendment(&mut amended, &entry))?;

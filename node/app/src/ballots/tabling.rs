@@ -15,7 +15,8 @@ use crate::fresh;
 use crate::records::ensure_not_taken_back;
 
 impl Ballots {
-    /// Asks that a proposal's public part be tabled, to list its subject or to amend an entry.
+    /// Asks that a proposal's public part be tabled, to list its subject or to amend an entry. Without `amends`, a draft of an
+    /// amendment is tabled as that.
     ///
     /// # Errors
     /// It is not a proposal, makes no chemical-weapons case, is tabled or withdrawn, or has changed; or the entry is
@@ -29,6 +30,7 @@ impl Ballots {
         amends: Option<EntryId>,
     ) -> Result<Asked, AppError> {
         let row = self.records.current(author, id, expected).await?;
+        let amends = self.entry_to_amend(id, amends).await?;
         self.check_tabling(&row, amends.clone())?;
         let proposal = proposal_of(&row)?;
         let name = proposal.subject.primary_name();
@@ -46,6 +48,15 @@ impl Ballots {
         let (command_id, salt) = (fresh::command_id()?, fresh::salt()?);
         let action = CommandAction::Table { proposal: id, version: row.version, amends, command_id, salt };
         Ok(Asked::new(author, action, summary, Some(row.version)))
+    }
+
+    /// The entry that the request names, or else the one that the proposal was drafted to amend.
+    pub(super) async fn entry_to_amend(
+        &self,
+        id: RecordId,
+        named: Option<EntryId>,
+    ) -> Result<Option<EntryId>, AppError> {
+        if named.is_some() { Ok(named) } else { self.records.amended(id).await }
     }
 
     /// Checks that a proposal can be tabled now.

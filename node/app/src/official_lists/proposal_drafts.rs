@@ -15,6 +15,7 @@ use crate::official_lists::drafted::{Drafted, GapDraft, GapDrafts};
 use crate::official_lists::gaps::SurveyResult;
 use crate::official_lists::judgements::judgement;
 use crate::official_lists::open_drafts::{KIND, StoredDraft};
+use crate::records::notes::{Amends, JoinedByName};
 
 impl OfficialLists {
     /// Drafts at most `max` proposals for missing entries and details, and adds the result to `done`.
@@ -31,7 +32,7 @@ impl OfficialLists {
         self.records.check_marking(author, marking, &mut violations);
         violations.within("document").into_result()?;
         let left_out = details_left_out(surveyed, gaps);
-        let (mut records, mut notes, mut amendments) = (Vec::new(), Vec::new(), Vec::new());
+        let (mut records, mut notes, mut amendments, mut joined) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for (gap, ids) in by_proposal(gaps) {
             if records.len() >= max {
                 done.more += ids.len();
@@ -50,7 +51,8 @@ impl OfficialLists {
             let record = self.records.new_record(author, document)?;
             let stored = canonical::to_vec(&StoredDraft { draft: record.id.to_string(), amends: gap.entry.clone() });
             notes.extend(ids.iter().map(|id| judgement(KIND, id.to_string(), stored.clone(), author)));
-            amendments.extend(gap.entry.clone().map(|entry| (record.id, entry)));
+            amendments.extend(gap.entry.clone().map(|entry| (record.id, Amends { entry })));
+            joined.extend(joined_by_name(surveyed, &proposal).map(|note| (record.id, note)));
             let subject = if gap.entry.is_some() { proposal.subject.primary_name() } else { &gap.subject }.to_owned();
             let (entry, what) = (gap.entry.clone(), Drafted::Proposal(record.id));
             done.drafts.push(GapDraft { gaps: ids, subject, entry, what });
@@ -58,7 +60,8 @@ impl OfficialLists {
         }
         // INVARIANT: the drafts are stored last. A note without its draft does not count, so after a crash each gap has one draft or none.
         self.store.judgements().add(notes, None).await?;
-        self.records.note_all_amended(author, &amendments).await?;
+        self.records.add_notes(author, amendments).await?;
+        self.records.add_notes(author, joined).await?;
         Ok(self.store.records().create_all(records).await?)
     }
 
@@ -84,6 +87,12 @@ impl OfficialLists {
             sources: Vec::new(),
         }))
     }
+}
+
+fn joined_by_name(surveyed: &SurveyResult, proposal: &Proposal) -> Option<JoinedByName> {
+    let subject = proposal.subject.source_records.iter().find_map(|record| surveyed.subjects.groups.of(record))?;
+    let pairs: Vec<_> = subject.joined_by_name().map(|(a, b)| (a.record().clone(), b.record().clone())).collect();
+    (!pairs.is_empty()).then_some(JoinedByName { pairs })
 }
 
 /// For each proposal, its first gap and the ids of all its gaps. One amendment has all details of its entry.

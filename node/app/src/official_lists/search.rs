@@ -1,6 +1,8 @@
 //! Finds subjects by name or by record, and pairs of subjects that may be the same.
 
-use comity_core::same_subject::{Candidate, Group, NameSearch};
+use std::collections::BTreeSet;
+
+use comity_core::same_subject::{Candidate, Group, NameSearch, Profile};
 use comity_core::scope::Standing;
 use comity_core::subject::SourceRecord;
 
@@ -20,6 +22,10 @@ pub struct NamedCandidate {
     pub names: [String; 2],
     /// All records of each of the two subjects.
     pub records: [Vec<SourceRecord>; 2],
+    /// The dates in all records of each.
+    pub birth_dates: [BTreeSet<String>; 2],
+    /// A post of each. Can be empty.
+    pub posts: [String; 2],
 }
 
 /// A subject with all its records.
@@ -58,7 +64,13 @@ impl OfficialLists {
                 let names = [name(&candidate.a), name(&candidate.b)];
                 let records = [&candidate.a, &candidate.b]
                     .map(|record| subjects.groups.of(record).into_iter().flat_map(Group::records).cloned().collect());
-                NamedCandidate { candidate, names, records }
+                let profiles = [&candidate.a, &candidate.b]
+                    .map(|it| subjects.groups.of(it).map(Group::profiles).unwrap_or_default());
+                let birth_dates =
+                    profiles.map(|all| all.iter().flat_map(Profile::birth_dates).map(ToString::to_string).collect());
+                let posts = profiles
+                    .map(|all| all.iter().map(Profile::post).max_by_key(|it| it.len()).unwrap_or_default().to_owned());
+                NamedCandidate { candidate, names, records, birth_dates, posts }
             };
             found.into_iter().map(named).collect()
         });

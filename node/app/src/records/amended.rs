@@ -1,25 +1,13 @@
-//! Remembers which entry a draft is meant to amend. The request to table it must name the entry again.
+//! Remembers which entry a draft is meant to amend.
 
 use comity_core::list::EntryId;
-use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations, canonical};
-use comity_store::judgements::Judgement;
-use serde::{Deserialize, Serialize};
+use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 
 use crate::boxed::boxed;
-use crate::error::{AppError, InternalError};
-use crate::fresh;
+use crate::error::AppError;
 use crate::records::Records;
+use crate::records::notes::Amends;
 use crate::records::view::OwnRecord;
-
-/// The kind of the stored judgement. Its key is the proposal's id.
-const KIND: &str = "amends";
-
-/// The judgement's document.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
-struct StoredAmendment {
-    entry: EntryId,
-}
 
 impl Records {
     /// Like [`Records::create_record`], for a draft that amends an entry.
@@ -53,24 +41,7 @@ impl Records {
         if self.amended(proposal).await?.as_ref() == Some(entry) {
             return Ok(());
         }
-        self.note_all_amended(author, &[(proposal, entry.clone())]).await
-    }
-
-    /// Stores for each proposal which entry it amends, in one transaction.
-    pub(crate) async fn note_all_amended(
-        &self,
-        author: &SpiffeId,
-        new: &[(RecordId, EntryId)],
-    ) -> Result<(), AppError> {
-        let note = |(proposal, entry): &(RecordId, EntryId)| Judgement {
-            position: 0,
-            kind: KIND,
-            matter: proposal.to_string(),
-            document: canonical::to_vec(&StoredAmendment { entry: entry.clone() }),
-            author: author.clone(),
-            at: fresh::now(),
-        };
-        Ok(self.store.judgements().add(new.iter().map(note).collect(), None).await?)
+        self.add_notes(author, vec![(proposal, Amends { entry: entry.clone() })]).await
     }
 
     /// The entry that a proposal was drafted to amend. The caller must check first that the person may know of the
@@ -80,11 +51,6 @@ impl Records {
     /// The store cannot be read.
     #[boxed]
     pub async fn amended(&self, proposal: RecordId) -> Result<Option<EntryId>, AppError> {
-        let notes = self.store.judgements().history(KIND, &proposal.to_string(), None, 1).await;
-        let notes = notes.map_err(InternalError::Store)?;
-        let Some(note) = notes.first() else { return Ok(None) };
-        let kept = canonical::from_slice::<StoredAmendment>(&note.document);
-        let kept = kept.map_err(|error| InternalError::Corrupt { what: "amendment", problem: error.to_string() })?;
-        Ok(Some(kept.entry))
+        Ok(self.note::<Amends>(proposal).await?.map(|note| note.entry))
     }
 }

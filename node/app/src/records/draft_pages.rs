@@ -4,12 +4,14 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 
 use comity_core::document::Document;
+use comity_core::proposal::Proposal;
 use comity_core::{FieldProblem, RecordId, RecordKind, SpiffeId, Violations};
 use comity_store::records::{LIST_MAX_ROWS, StoredRecord};
 
 use crate::boxed::boxed;
 use crate::error::{AppError, InternalError};
 use crate::records::Records;
+use crate::records::notes::Exported;
 use crate::records::view::OwnRecord;
 
 /// The name of the list in page tokens.
@@ -61,6 +63,26 @@ impl Records {
                 return Ok((self.own_all(page).await?, String::new()));
             }
         }
+    }
+
+    /// Remembers that an export has these drafts, so that its import can tell which rows were deleted.
+    ///
+    /// # Errors
+    /// The store cannot be written.
+    #[boxed]
+    pub async fn note_export(&self, person: &SpiffeId, name: &str, drafts: Vec<RecordId>) -> Result<(), AppError> {
+        self.add_notes(person, vec![(name.to_owned(), Exported { drafts })]).await
+    }
+
+    /// The ids of an export's drafts, for [`Self::drafts`]. Empty if there is no such export.
+    ///
+    /// # Errors
+    /// The store cannot be read.
+    #[boxed]
+    pub async fn exported(&self, name: &str) -> Result<Vec<RecordId>, AppError> {
+        let pages = self.notes::<Exported>(name, Proposal::MAX_DRAFTS).await?;
+        let ids: BTreeSet<RecordId> = pages.into_iter().flat_map(|page| page.drafts).collect();
+        Ok(ids.into_iter().take(Proposal::MAX_DRAFTS).collect())
     }
 
     /// Those of these ids that no page has, for the access log.

@@ -185,12 +185,14 @@ impl Records {
             shares.extend(row.shares.iter().map(|(party, share)| (row.id, *party, share_of(share))));
         }
         let blind = self.policies.shares_without_access(shares).await?;
-        let own = rows.into_iter().map(|row| {
+        let mut own = Vec::with_capacity(rows.len());
+        for row in rows {
             let of = row.id;
             let blind = row.shares.keys().filter_map(|party| Some((*party, *blind.get(&(of, *party))?))).collect();
-            OwnRecord { ballot: self.ballot_of(of), blind, row }
-        });
-        Ok(own.collect())
+            let struck_from = self.struck_from(&row).await?;
+            own.push(OwnRecord { ballot: self.ballot_of(of), blind, struck_from, row });
+        }
+        Ok(own)
     }
 
     pub(crate) async fn own(&self, row: StoredRecord) -> Result<OwnRecord, AppError> {

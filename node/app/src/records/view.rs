@@ -22,6 +22,8 @@ pub struct OwnRecord {
     pub ballot: Option<BallotId>,
     /// The partners with which it is shared but that see nothing of it.
     pub blind: BTreeMap<MemberId, NoAccess>,
+    /// The set from which an approver struck this version.
+    pub struck_from: Option<String>,
 }
 
 /// A record that this node's people may see.

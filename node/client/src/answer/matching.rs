@@ -12,7 +12,7 @@ use serde::{Serialize, Serializer};
 
 use crate::connection::Node;
 use crate::refusal::CallError;
-use crate::wire::{self, instant};
+use crate::wire::{self, instant, states};
 
 /// All records that are one subject.
 #[derive(Debug, Clone, Serialize)]
@@ -97,6 +97,15 @@ impl MatchJoin {
     }
 }
 
+states! {
+    /// What there is for a pair beside the names.
+    pub enum CandidateSupport from v1::CandidateSupport {
+        Supported = "supported",
+        NameOnly = "name_only",
+        Against = "against",
+    }
+}
+
 /// Two records that may be one subject.
 #[derive(Debug, Clone, Serialize)]
 pub struct Candidate {
@@ -114,6 +123,10 @@ pub struct Candidate {
     /// All records of the subject of `a`, and of `b`. Empty if the node is too old to send them.
     #[serde(skip)]
     pub records: [Vec<SourceRecord>; 2],
+    pub support: CandidateSupport,
+    /// Of the subject of `a`, and of `b`.
+    pub birth_dates: [Vec<String>; 2],
+    pub posts: [String; 2],
 }
 
 impl Candidate {
@@ -124,7 +137,8 @@ impl Candidate {
     }
 
     fn read(candidate: v1::Candidate) -> Result<Self, CallError> {
-        let v1::Candidate { a, b, name_a, name_b, because, score, records_a, records_b } = candidate;
+        let support = candidate.support().into();
+        let v1::Candidate { a, b, name_a, name_b, because, score, records_a, records_b, .. } = candidate;
         let records = [wire::parse_all("records_a", &records_a)?, wire::parse_all("records_b", &records_b)?];
         Ok(Self {
             a: wire::parse("a", &a)?,
@@ -134,6 +148,9 @@ impl Candidate {
             score,
             reasons: because,
             records,
+            support,
+            birth_dates: [candidate.birth_dates_a, candidate.birth_dates_b],
+            posts: [candidate.post_a, candidate.post_b],
         })
     }
 }

@@ -2,7 +2,9 @@
 
 pub(super) mod calls;
 pub(super) mod drafts;
+pub(super) mod filtered;
 
+use comity_core::approval::ApprovalId;
 use comity_core::document::{Document, IntendedUse, Purpose, ReadBody, SourcesBody, Stance, Title};
 use comity_core::list::{BallotId, EntryId};
 use comity_core::proposal::Proposal;
@@ -82,6 +84,11 @@ pub struct Record {
     /// The entry that a proposal was drafted to amend. Not in lists.
     #[serde(skip)]
     pub amends: Option<EntryId>,
+    /// The set from which an approver struck this version of a proposal.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub struck_from: Option<ApprovalId>,
+    #[serde(skip)]
+    own_marking: Option<Marking>,
     #[serde(skip)]
     bytes: Vec<u8>,
 }
@@ -121,10 +128,11 @@ impl Record {
         canonical::from_slice::<ReadSourcesView>(self.view(ViewName::ReadSources)?).ok().map(|view| view.body)
     }
 
-    /// The marking of an own record, or of a partner's. `None` in lists.
+    /// The marking of an own record, or of a partner's. In lists only that of an own one, from a node of 0.4.0 or later.
     pub fn marking(&self) -> Option<Marking> {
         match self.view(ViewName::Discover) {
             Some(view) => canonical::from_slice::<DiscoverView>(view).ok().map(|view| view.marking),
+            None if self.own_marking.is_some() => self.own_marking.clone(),
             None => serde_json::from_value(self.document.as_ref()?.get("marking")?.clone()).ok(),
         }
     }
@@ -232,6 +240,8 @@ impl Record {
             views: record.views.into_iter().map(view).collect(),
             bytes: record.document,
             amends: parse_optional("amends", &record.amends)?,
+            struck_from: parse_optional("struck_from", &record.struck_from)?,
+            own_marking: canonical::from_slice(&record.marking).ok(),
             ballot: parse_optional("ballot", &record.ballot)?,
             banner: record.banner,
             about,

@@ -35,6 +35,15 @@ pub struct SetItem {
     pub name: String,
     /// Of the proposal, ballot or entry.
     pub id: String,
+    /// Of the draft that it tables. This and the next two are empty for other items, and from a node of 0.3.0.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub title: String,
+    /// The marking, in one line.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub banner: String,
+    /// A SPIFFE id.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub author: String,
     pub state: ItemState,
     #[serde(serialize_with = "english_or_empty")]
     pub outcome: Option<Coded<Outcome>>,
@@ -118,6 +127,9 @@ impl SetItem {
             state: item.state().into(),
             name: item.name,
             id: item.id,
+            title: item.title,
+            banner: item.banner,
+            author: item.author,
             outcome: has_outcome.then(|| Coded::read(item.outcome_code, item.outcome)),
             attention: item.attention.into_iter().map(|it| Coded::read(it.code, it.message)).collect(),
             details: Details::from_json(&item.details),

@@ -9,6 +9,7 @@ mod decision;
 mod documents;
 mod endings;
 mod items;
+mod names;
 pub(super) mod outcome;
 mod policies;
 mod recall;

@@ -17,6 +17,20 @@ crate::code::codes! {
         /// `words` are the first such words, as the public part has them.
         #[error("the public part has words from the assessment or the sources: {words}")]
         SecretWords = "SECRET_WORDS" { words: String },
+        /// `marking` is the draft's, in one line.
+        #[error("its marking, {marking}, is higher than that of most items")]
+        HigherMarking = "HIGHER_MARKING" { marking: String },
+        /// `author` is a SPIFFE id.
+        #[error("it was drafted by {author}, who did not request this set")]
+        OtherAuthor = "OTHER_AUTHOR" { author: String },
+        #[error("an approver struck it from {approval}, and it has not been edited since")]
+        StruckBefore = "STRUCK_BEFORE" { approval: String },
+        /// `a` and `b` are official records, such as `us-ofac-sdn:9352`.
+        #[error("a person joined {a} and {b} by name alone")]
+        JoinedByName = "JOINED_BY_NAME" { a: String, b: String },
+        #[error("its only reasons are the common grounds")]
+        NoOwnReasons = "NO_OWN_REASONS",
+        /// Only a node of 0.3.0 sends this and the next one. Later ones say it once, in the set's consequences.
         #[error("this vote adopts the ballot")]
         VoteAdopts = "VOTE_ADOPTS",
         #[error("this vote rejects the ballot")]

@@ -12,6 +12,8 @@ use crate::subject::SourceRecord;
 
 /// The most records that are named for one passage.
 const NAMED_MAX: usize = 10;
+/// What follows the records that give no reasons.
+pub(super) const NO_REASONS: &str = "no reasons in the list";
 
 /// A text, and the records that have it.
 pub(super) struct Passage<'a> {
@@ -96,8 +98,8 @@ impl Passage<'_> {
             Field::Remark => format!("\n\n{records}, remark: “{text}”"),
             Field::Position => format!("\n\n{records}, position: “{text}”"),
             Field::Link(relation) => format!("\n\n{records}, {}: “{text}”", relation.replace('_', " ")),
-            Field::Nothing if text.is_empty() => format!("\n\n{records}: no reasons in the list."),
-            Field::Nothing => format!("\n\n{records}: no reasons in the list, which refers to {text}"),
+            Field::Nothing if text.is_empty() => format!("\n\n{records}: {NO_REASONS}."),
+            Field::Nothing => format!("\n\n{records}: {NO_REASONS}, which refers to {text}"),
         }
     }
 }

@@ -2,11 +2,12 @@
 
 use crate::count::counted;
 use crate::designation::Designation;
-use crate::gaps::passage::{Passage, passages};
+use crate::gaps::passage::{NO_REASONS, Passage, passages};
 use crate::gaps::quote::{QUOTE_MAX_CHARS, QUOTES_MAX_CHARS};
 use crate::proposal::Proposal;
 
 const COMMON: &str = "Common grounds:";
+const LISTED_BY: &str = "Listed by:\n";
 /// What comity writes after [`Proposal::TO_BE_COMPLETED`]: in a draft from official lists, from a spreadsheet, and from the console.
 const REQUESTS: [&str; 4] = [
     REQUEST,
@@ -47,6 +48,15 @@ pub fn common_grounds(statement_of_case: &str) -> String {
     paragraphs.collect::<Vec<_>>().join("\n\n")
 }
 
+/// Whether a statement has nothing but its cohort's paragraph, and comity's own lines on who lists the subject without reasons.
+pub fn has_only_common_grounds(statement_of_case: &str) -> bool {
+    let says_nothing = |text: &str| {
+        let lacks_reasons = text.split_once(": ").is_some_and(|(_, rest)| rest.starts_with(NO_REASONS));
+        text.is_empty() || text.starts_with(COMMON) || text.starts_with(LISTED_BY) || lacks_reasons
+    };
+    statement_of_case.contains(COMMON) && statement_of_case.split("\n\n").map(str::trim).all(says_nothing)
+}
+
 /// INVARIANT: if a person wrote anything after the marker, the marker stays. That may be a note that must not be published.
 fn without_request(text: &str) -> &str {
     match text.split_once(Proposal::TO_BE_COMPLETED) {
@@ -67,7 +77,7 @@ fn listings(designations: &[Designation]) -> String {
     if lines.len() < designations.len() {
         lines.push(format!("and {}", counted(designations.len() - lines.len(), "more record")));
     }
-    format!("Listed by:\n{}", lines.join("\n"))
+    format!("{LISTED_BY}{}", lines.join("\n"))
 }
 
 fn listing(designation: &Designation) -> String {
@@ -140,6 +150,16 @@ mod tests {
         ];
         let first = with_statement(&drafted(&all), "We\n\nagre.");
         assert_eq!(with_statement(&first, "We agree.\n"), paragraphs.join("\n\n"));
+    }
+
+    #[test]
+    fn a_quotation_or_a_sentence_of_its_own_is_more_than_common_grounds() {
+        let mut cited = record("ca:1", &[]);
+        cited.legal_basis = vec!["Regulation 36/2012".into()];
+        let bare = with_statement(&drafted(&[record("au:1", &[]), cited]), "We agree.");
+        assert!(has_only_common_grounds(&bare), "{bare}");
+        assert!(!has_only_common_grounds(&format!("{bare}\n\nHe bought the valves.")));
+        assert!(!has_only_common_grounds(&with_statement(&drafted(&[record("au:1", &["Makes sarin."])]), "We agree.")));
     }
 
     #[test]

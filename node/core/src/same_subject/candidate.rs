@@ -1,6 +1,6 @@
 //! Finds subjects that may be the same, with reasons for and against it. A person must confirm them.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{BTreeMap, BTreeSet, HashMap};
 
 use crate::edtf::DateRange;
 use crate::same_subject::evidence::{Reason, UniqueNumber, is_craft};
@@ -8,7 +8,7 @@ use crate::same_subject::groups::{Group, Groups};
 use crate::same_subject::index::{GroupMember, Index};
 use crate::same_subject::join::pair;
 use crate::same_subject::name::ComparedName;
-use crate::same_subject::profile::{Profile, has_name_alike, overlap};
+use crate::same_subject::profile::{ONE_NAME, Profile, has_name_alike, has_one_name, overlap};
 use crate::subject::{SourceRecord, SubjectKind};
 
 /// Two records whose subjects may be the same.
@@ -21,6 +21,36 @@ pub struct Candidate {
     pub score: u8,
     /// The reasons for and against it.
     pub because: Vec<String>,
+    pub support: Support,
+}
+
+/// What there is beside the names. Only a supported pair may be accepted in a set.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Support {
+    /// A number or a date of birth agrees. For subjects other than people, one name with a country or a programme is enough.
+    Supported,
+    /// Many people of one country and programme have the same name, so for people these two add nothing.
+    NameOnly,
+    /// Something is against it.
+    Against,
+}
+
+impl Support {
+    pub(super) fn of(x: &Profile, y: &Profile) -> Self {
+        let circumstances = Circumstances::of(x, y);
+        let has_number = || x.numbers.iter().any(|number| y.numbers.iter().any(|other| number.may_be(other)));
+        let is_no_person = x.kind != SubjectKind::Person && y.kind != SubjectKind::Person;
+        if circumstances.is_against {
+            Self::Against
+        } else if circumstances.has_date
+            || has_number()
+            || (is_no_person && !circumstances.because.is_empty() && has_one_name(x, y))
+        {
+            Self::Supported
+        } else {
+            Self::NameOnly
+        }
+    }
 }
 
 /// Pairs with a lower score are not shown.
@@ -33,10 +63,11 @@ const HOLDERS_MAX: usize = 1_000;
 const CONTESTED_MAX: usize = 20;
 pub(super) fn find(groups: &Groups, matters: impl Fn(&Group) -> bool, max: usize) -> Vec<Candidate> {
     let matters: Vec<bool> = groups.groups.iter().map(matters).collect();
-    let mut found = Found { groups, matters, best: BTreeMap::new() };
+    let mut found = Found { groups, matters, best: BTreeMap::new(), contested: BTreeSet::new() };
     found.by_contested_evidence();
     found.by_number();
     found.by_name();
+    found.doubt_by_other_records();
     let mut candidates: Vec<Candidate> = found.best.into_values().collect();
     candidates.sort_by(|x, y| (y.score, &x.a, &x.b).cmp(&(x.score, &y.a, &y.b)));
     candidates.truncate(max);
@@ -48,6 +79,8 @@ struct Found<'a> {
     matters: Vec<bool>,
     /// The most likely pair of records for each pair of subjects.
     best: BTreeMap<(usize, usize), Candidate>,
+    /// The pairs of subjects whose evidence was not applied.
+    contested: BTreeSet<(usize, usize)>,
 }
 
 impl<'a> Found<'a> {
@@ -65,8 +98,9 @@ impl<'a> Found<'a> {
         if score < MIN_SCORE {
             return;
         }
+        let support = Support::of(x, y);
         let (x, y) = (x.record().min(y.record()).clone(), x.record().max(y.record()).clone());
-        let new = Candidate { a: x, b: y, score: score.min(100.0).round() as u8, because };
+        let new = Candidate { a: x, b: y, score: score.min(100.0).round() as u8, because, support };
         let better = |old: &Candidate| (new.score, &old.a, &old.b) > (old.score, &new.a, &new.b);
         if self.best.get(&pair(a, b)).is_none_or(better) {
             self.best.insert(pair(a, b), new);
@@ -101,6 +135,40 @@ impl<'a> Found<'a> {
                     let circumstances = Circumstances::of(x.1, y.1);
                     because.extend(circumstances.because);
                     self.keep_best(*x, *y, 85.0 + circumstances.score / 2.0, because);
+                    self.contested.insert(pair(x.0, y.0));
+                }
+            }
+        }
+    }
+
+    /// The best pair of records may lack what is against it: another record of a subject, or a third subject that one of them would be
+    /// joined with too, has another date of birth.
+    fn doubt_by_other_records(&mut self) {
+        let profiles = |group: usize| self.groups.groups.get(group).map(Group::profiles).unwrap_or_default();
+        let differing = |a: usize, b: usize| {
+            let (x, y) = profiles(a).iter().find_map(|x| Some((x, profiles(b).iter().find(|y| x.dates_differ(y))?)))?;
+            Some(format!("against it: {} and {} have different dates of birth or foundation", x.record(), y.record()))
+        };
+        let mut partners: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        for (&(a, b), candidate) in &mut self.best {
+            if candidate.support != Support::Against
+                && let Some(reason) = differing(a, b)
+            {
+                candidate.because.push(reason);
+                candidate.support = Support::Against;
+            } else if self.contested.contains(&(a, b)) {
+                candidate.support = Support::Against;
+            } else if candidate.support == Support::Supported {
+                partners.entry(a).or_default().push(b);
+                partners.entry(b).or_default().push(a);
+            }
+        }
+        for (subject, partners) in partners {
+            for partner in &partners {
+                let reason = partners.iter().filter(|other| *other != partner).find_map(|it| differing(*partner, *it));
+                if let Some((candidate, reason)) = self.best.get_mut(&pair(subject, *partner)).zip(reason) {
+                    candidate.because.push(format!("{reason}, and both fit"));
+                    candidate.support = Support::Against;
                 }
             }
         }
@@ -170,7 +238,7 @@ impl<'a> Found<'a> {
         let rarity = (tells / population.ln()).min(1.0);
         let circumstances = Circumstances::of(x.1, y.1);
         let (a, b) = if x.1.record() < y.1.record() { (name, other) } else { (other, name) };
-        let alike = if likeness > 0.995 { "are one name" } else { "are alike" };
+        let alike = if likeness >= ONE_NAME { "are one name" } else { "are alike" };
         let mut because = vec![format!("`{}` and `{}` {alike}", a.written, b.written)];
         if circumstances.because.is_empty() {
             because.push("nothing but the name is known to agree".to_owned());
@@ -193,13 +261,17 @@ impl<'a> Found<'a> {
 struct Circumstances {
     score: f64,
     because: Vec<String>,
+    /// Whether a date of birth or foundation agrees.
+    has_date: bool,
+    is_against: bool,
 }
 
 impl Circumstances {
     fn of(x: &Profile, y: &Profile) -> Self {
         let (x, y) = if x.record() < y.record() { (x, y) } else { (y, x) };
-        let mut found = Self { score: 0.0, because: Vec::new() };
+        let mut found = Self { score: 0.0, because: Vec::new(), has_date: false, is_against: false };
         found.dates(&x.birth_dates, &y.birth_dates);
+        found.has_date = found.score > 0.0;
         if let Some(country) = x.countries.iter().find(|country| y.countries.contains(country)) {
             found.add_reason(8.0, format!("both have to do with {country}"));
         } else if !x.countries.is_empty() && !y.countries.is_empty() {
@@ -214,6 +286,7 @@ impl Circumstances {
 
     fn add_reason(&mut self, score: f64, because: String) {
         self.score += score;
+        self.is_against |= score < 0.0;
         self.because.push(because);
     }
 

@@ -18,6 +18,7 @@ pub struct Profile {
     /// The primary name is the first one.
     pub(super) names: Vec<String>,
     pub(super) birth_dates: Vec<DateRange>,
+    post: Box<str>,
     pub(super) countries: Vec<CountryCode>,
     pub(super) numbers: Vec<UniqueNumber>,
     /// The numbers of the forged documents that it uses.
@@ -62,10 +63,12 @@ impl Profile {
         let forged: Vec<UniqueNumber> = subject.identifiers.iter().filter_map(UniqueNumber::forged).collect();
         let numbers = subject.identifiers.iter().filter_map(|identifier| UniqueNumber::of(identifier, subject.kind));
         let names = subject.names.iter().map(|name| &name.full);
+        let post = subject.positions.iter().max_by_key(|text| text.len()).or(reasons.first()).or(subject.notes.first());
         Self {
             kind: subject.kind,
             names: std::iter::once(primary).chain(others).map(str::to_owned).collect(),
             birth_dates: subject.birth_dates.clone(),
+            post: post.iter().flat_map(|text| text.chars()).take(POST_MAX_CHARS).collect::<String>().into(),
             countries,
             numbers: numbers.filter(|number| !forged.iter().any(|other| number.may_be(other))).collect(),
             forged,
@@ -87,6 +90,15 @@ impl Profile {
     /// The primary name.
     pub fn name(&self) -> &str {
         self.names.first().map_or("", String::as_str)
+    }
+
+    pub fn birth_dates(&self) -> &[DateRange] {
+        &self.birth_dates
+    }
+
+    /// The beginning of its longest position. Some lists have that among their reasons or remarks instead. Can be empty.
+    pub fn post(&self) -> &str {
+        &self.post
     }
 
     /// Whether one of its names matches a search.
@@ -222,6 +234,14 @@ const HALF_OF_NAME: f64 = 0.5;
 const MOST_OF_NAME: f64 = 0.7;
 /// The least similarity of two spellings of one name.
 const SAME_NAME: f64 = 0.85;
+/// The least similarity of names that are written alike.
+pub(super) const ONE_NAME: f64 = 0.995;
+/// How much of a post is kept.
+const POST_MAX_CHARS: usize = 80;
+
+pub(super) fn has_one_name(a: &Profile, b: &Profile) -> bool {
+    names_agree(a, b, ONE_NAME)
+}
 
 /// Whether two records have a similar name.
 pub(super) fn has_name_alike(a: &Profile, b: &Profile) -> bool {

@@ -498,3 +498,45 @@ proptest! {
         }
     }
 }
+
+fn supports(profiles: Vec<Profile>) -> Vec<Support> {
+    Groups::new(profiles, &[]).candidates(|_| true, 10).iter().map(|candidate| candidate.support).collect()
+}
+
+fn born_on(date: &str) -> String {
+    format!(r#","birth_dates":["{date}"]"#)
+}
+
+#[test]
+fn two_people_need_a_date_or_a_number_and_nothing_against_them() {
+    let two = |a: &str, b: &str| supports(vec![listed("uk:1", "Mira ORLANTE", a), listed("us:7", "ORLANTE, Mira", b)]);
+    let syrian = r#","nationalities":["SY"],"programmes":[{"authority":"X","code":"SYRIA"}]"#;
+    assert_eq!(two("", ""), [Support::NameOnly]);
+    assert_eq!(two(syrian, &(born_on("1965") + syrian)), [Support::NameOnly]);
+    assert_eq!(two(&born_on("1965"), &born_on("1965-03-15")), [Support::Supported]);
+    assert_eq!(
+        two(&(born_on("1965") + r#","nationalities":["YE"]"#), &(born_on("1965-03-15") + syrian)),
+        [Support::Against]
+    );
+}
+
+#[test]
+fn a_date_of_a_third_record_counts_against_a_pair() {
+    let mira = |id: &str, date: &str| listed(id, "Mira ORLANTE", &born_on(date));
+    let by_year = vec![mira("au:1", "1965-03-15"), mira("uk:1", "1965"), mira("us:7", "1965-08-02")];
+    assert_eq!(supports(by_year), [Support::Against; 2]);
+    let elder = listed("au:1", "Mira ORLANTE", &(born_on("1947") + PASSPORT));
+    assert_eq!(
+        supports(vec![elder, listed("uk:1", "Mira ORLANTE", PASSPORT), mira("us:7", "1971")]),
+        [Support::Against]
+    );
+}
+
+#[test]
+fn a_subject_knows_which_decisions_rest_on_names_alone() {
+    let mira = |id: &str, more: &str| listed(id, "Mira ORLANTE", more);
+    let profiles = vec![mira("au:1", &born_on("1965")), mira("ca:1", ""), mira("us:7", &born_on("1965"))];
+    let groups = Groups::new(profiles, &[decision("au:1", "us:7", true), decision("ca:1", "us:7", true)]);
+    let pairs = groups.all()[0].joined_by_name().map(|(a, b)| format!("{} {}", a.record(), b.record()));
+    assert_eq!(pairs.collect::<Vec<_>>(), ["ca:1 us:7"]);
+}

@@ -175,8 +175,8 @@ impl Play {
             }
             Step::Restart { wording_counts, suspended } => {
                 // A suspended member keeps its copies. Exchange first, so that the oracle knows them.
-                Box::pin(self.settle(true)).await;
-                self.cluster.reopen(*wording_counts, *suspended).await;
+                self.settle(true).await;
+                Box::pin(self.cluster.reopen(*wording_counts, *suspended)).await;
                 self.oracle.wording_counts = *wording_counts;
                 self.oracle.suspended = *suspended;
             }

@@ -63,7 +63,7 @@ fn a_coalition_is_at_work_and_the_tour_shows_what_two_partners_see() {
     let Some(axe) = axe() else { return };
     let mut browser = Browser::start().unwrap();
     let browser = &mut browser;
-    browser.open(&format!("{site}en/index.html")).unwrap();
+    browser.open(&format!("{site}en/names/index.html")).unwrap();
     assert!(text(browser).contains("MERIDAN CENTER FOR MATERIALS RESEARCH"));
     browser.open(&link).unwrap();
     look(browser, &axe, &visitor.address, "/tour", "tour");

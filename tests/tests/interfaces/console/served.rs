@@ -83,7 +83,7 @@ async fn a_node_serves_its_own_people_by_their_certificates_and_tells_others_why
     Box::pin(a_form_is_only_for_its_certificate(&fr, &desk)).await;
     assert_eq!(desk.get("/people").await.unwrap().0, 404, "nobody chooses another person");
     for (command, words) in
-        [("config check", "https://localhost:"), ("doctor", "https://localhost:"), ("firewall", "browsers")]
+        [("config check", "https://localhost:"), ("doctor", "its certificate expires in"), ("firewall", "browsers")]
     {
         let mut node = Command::new(program());
         let output = node.arg(NODE_PROCESS).args(command.split(' ')).arg("--config").arg(fr.config()).output().unwrap();

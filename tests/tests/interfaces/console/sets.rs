@@ -26,10 +26,14 @@ async fn a_set_is_approved_without_its_struck_item() {
     let before = visitor.get(&page).text;
     assert!(before.contains("Items that you have not opened here: 3."), "{before}");
     let items = format!("{page}/items");
+    assert!(before.contains(&format!("{items}#item-3")) && before.contains("Item 3: OSTREVAN, Milo"), "{before}");
     let texts = visitor.get(&items).text;
     assert!(texts.contains("Item 2: TALVERI, Nadja") && texts.contains("The case against OSTREVAN, Milo."), "{texts}");
     let summary = visitor.send(&items, "strike=2&go=summary").text;
-    assert!(summary.contains("Item 2: TALVERI, Nadja") && !summary.contains("not opened here"), "{summary}");
+    assert!(
+        summary.matches("Item 2: TALVERI, Nadja").count() == 2 && !summary.contains("not opened here"),
+        "{summary}"
+    );
 
     // The form that was opened before the item was struck does nothing.
     let old = visitor.ask("POST", &page, &format!("{}&approve=yes", keys(&before, &page)));
@@ -46,6 +50,14 @@ async fn a_set_is_approved_without_its_struck_item() {
         .await
     };
     shown(&visitor, &page, "Done: 2. Not done: 0. Struck out: 1.").await;
+
+    // "All" leaves out the struck draft, and one with a higher marking.
+    visitor.act_as("fr-operator-desk-1");
+    setup.draft("FR", &[]).await;
+    setup.draft_of("FR", "VELDT, Ana", "The case.").await;
+    let check = visitor.send("/sets/table", "go=all").text;
+    assert!(check.contains("Struck out by an approver") && check.contains("Higher marking than most"), "{check}");
+    assert_eq!(check.matches(" checked").count(), 1, "{check}");
 
     visitor.act_as("de-operator-desk-1");
     let start = shown(&visitor, "/", "has not answered 2 ballots that were tabled together").await;

@@ -18,16 +18,29 @@ use crate::status;
 
 const KEY_MAX_CHARS: usize = 64;
 
+/// `is_export`: the client writes them to a file.
 pub(super) async fn page(
     node: &Node,
     request: Request<v1::ListDraftsRequest>,
+    is_export: bool,
 ) -> Result<v1::ListDraftsResponse, Status> {
     let (caller, scope) = context(&request)?;
     let request = request.into_inner();
     let size = convert::limit("page_size", request.page_size, PAGE_MAX, PAGE_MAX)?;
     check_count("ids", request.ids.len())?;
+    if request.export.chars().count() > KEY_MAX_CHARS || request.export.contains(char::is_control) {
+        let problem = format!("has more than {KEY_MAX_CHARS} characters, or a control character");
+        return Err(status::field("export", FieldProblem::Invalid.explained(problem)));
+    }
     let ids = request.ids.iter().enumerate().map(|(i, id)| parse(&format!("ids[{i}]"), id));
-    let ids = Vec::from_iter(ids.collect::<Result<BTreeSet<RecordId>, _>>()?);
+    let mut ids = Vec::from_iter(ids.collect::<Result<BTreeSet<RecordId>, _>>()?);
+    let is_of_export = !is_export && !request.export.is_empty();
+    if is_of_export {
+        ids = node.records.exported(&request.export).await.map_err(status::of)?;
+        if ids.is_empty() {
+            return Ok(v1::ListDraftsResponse::default());
+        }
+    }
     let page = node.records.drafts(&caller.peer.id, &ids, &request.page_token, size).await;
     let (drafts, next_page_token) = page.map_err(status::of)?;
     scope.touch_all(drafts.iter().map(|own| Touched::record(own.row.id, Some(own.row.version)).by("read")));
@@ -35,8 +48,14 @@ pub(super) async fn page(
         let left_out = node.records.drafts_left_out(&caller.peer.id, &ids).await.map_err(status::of)?;
         scope.touch_all(left_out.into_iter().map(|id| Touched::record(id, None).by("left_out")));
     }
+    if is_export && !request.export.is_empty() && !drafts.is_empty() {
+        let ids = drafts.iter().map(|own| own.row.id).collect();
+        node.records.note_export(&caller.peer.id, &request.export, ids).await.map_err(status::of)?;
+    }
+    // An export of hidden drafts looks like none.
+    let is_of_export = is_of_export && !drafts.is_empty();
     let drafts = drafts.into_iter().map(|own| convert::own_record(own, true)).collect();
-    Ok(v1::ListDraftsResponse { drafts, next_page_token })
+    Ok(v1::ListDraftsResponse { drafts, next_page_token, is_of_export })
 }
 
 pub(super) async fn save(

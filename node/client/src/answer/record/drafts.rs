@@ -1,5 +1,6 @@
 //! Many of this member's proposals, read and saved together.
 
+use comity_core::approval::ApprovalId;
 use comity_core::proposal::Proposal;
 use comity_core::reason::Reason;
 use comity_core::{MemberId, RecordId, VersionId, canonical};
@@ -23,6 +24,10 @@ pub struct Draft {
     pub id: RecordId,
     pub version: VersionId,
     pub state: RecordState,
+    /// A SPIFFE id.
+    pub author: String,
+    /// The set from which an approver struck this version.
+    pub struck_from: Option<ApprovalId>,
     /// The parties that lose it if it is changed.
     pub shared_with: Vec<MemberId>,
     /// Without the assessment and the sources.
@@ -58,10 +63,28 @@ impl Draft {
         Self::read_all(ids, |request| async move { Ok(node.records().list_drafts(request).await?.into_inner()) }).await
     }
 
-    /// Like [`Self::list`], but the node records it as an export.
-    pub async fn export(node: &Node, ids: &[RecordId]) -> Result<Vec<Self>, CallError> {
-        Self::read_all(ids, |request| async move { Ok(node.records().export_drafts(request).await?.into_inner()) })
-            .await
+    /// Like [`Self::list`], but the node records it as an export. Also returns a new name, under which the node remembers these drafts.
+    pub async fn export(node: &Node, ids: &[RecordId]) -> Result<(Vec<Self>, String), CallError> {
+        let mut random = [0; 8];
+        // It begins with a letter, so that no spreadsheet takes it for a number.
+        let name =
+            getrandom::fill(&mut random).map(|()| format!("X-{:016X}", u64::from_le_bytes(random))).unwrap_or_default();
+        let export = |request| {
+            let request = v1::ListDraftsRequest { export: name.clone(), ..request };
+            async move { Ok(node.records().export_drafts(request).await?.into_inner()) }
+        };
+        Ok((Self::read_all(ids, export).await?, name))
+    }
+
+    /// The drafts of an export, as they are now. Empty if the node does not know it.
+    pub async fn of_export(node: &Node, name: &str) -> Result<Vec<Self>, CallError> {
+        let list = |request| async move {
+            let request = v1::ListDraftsRequest { export: name.to_owned(), ..request };
+            let page = node.records().list_drafts(request).await?.into_inner();
+            // A node of 0.3.0 answers with all drafts.
+            Ok(if page.is_of_export { page } else { v1::ListDraftsResponse::default() })
+        };
+        Self::read_all(&[], list).await
     }
 
     pub fn can_be_edited(&self) -> bool {
@@ -79,7 +102,7 @@ impl Draft {
                 let request = v1::ListDraftsRequest {
                     ids: ids.iter().map(ToString::to_string).collect(),
                     page_token,
-                    page_size: 0,
+                    ..Default::default()
                 };
                 call(request).await.map(|page| (page.drafts, page.next_page_token))
             };
@@ -91,7 +114,8 @@ impl Draft {
     fn read(record: v1::Record) -> Result<Self, CallError> {
         let record = Record::read(record)?;
         let proposal = record.own_proposal().map_err(|_| CallError::InvalidAnswer { field: "document" })?;
-        Ok(Self { id: record.id, version: record.etag, state: record.state, shared_with: record.shared_with, proposal })
+        let Record { id, etag: version, state, author, struck_from, shared_with, .. } = record;
+        Ok(Self { id, version, state, author, struck_from, shared_with, proposal })
     }
 }
 

@@ -19,6 +19,11 @@ texts! { struct Words {
     tabled: "May already have been tabled", "Fait peut-être déjà l’objet d’un scrutin";
     same: "May appear twice in this set", "Figure peut-être deux fois dans ce lot";
     secret: "Contains wording from the assessment or the sources", "Contient des mots de l’évaluation ou des sources";
+    higher: "Has a higher marking than most items", "Porte un marquage plus élevé que la plupart des éléments";
+    other_author: "Was drafted by someone other than the requester", "A été rédigé par une autre personne que le demandeur";
+    struck_before: "Was struck out of an earlier set", "A été écarté d’un lot précédent";
+    by_name: "Joins official records by name alone", "Rapproche des inscriptions officielles sur le seul nom";
+    no_reasons: "Has no reasons other than the common grounds", "N’a d’autres motifs que les motifs communs";
     adopts: "This vote adopts the motion", "Ce vote entraîne l’adoption";
     rejects: "This vote rejects the motion", "Ce vote entraîne le rejet";
     changed: "Will not be done: it has changed since the request", "Ne sera pas exécuté : il a changé depuis la demande";
@@ -65,6 +70,11 @@ pub(super) fn kind(language: Language, attention: &Coded<Attention>) -> &'static
         Some(Attention::TabledAlready { .. }) => words.tabled,
         Some(Attention::SameSubject { .. }) => words.same,
         Some(Attention::SecretWords { .. }) => words.secret,
+        Some(Attention::HigherMarking { .. }) => words.higher,
+        Some(Attention::OtherAuthor { .. }) => words.other_author,
+        Some(Attention::StruckBefore { .. }) => words.struck_before,
+        Some(Attention::JoinedByName { .. }) => words.by_name,
+        Some(Attention::NoOwnReasons) => words.no_reasons,
         Some(Attention::VoteAdopts) => words.adopts,
         Some(Attention::VoteRejects) => words.rejects,
         Some(Attention::ChangedAndSubmitted) => words.submitted_changed,
@@ -87,12 +97,17 @@ pub(super) fn detail(language: Language, attention: &Coded<Attention>) -> Option
             fill(Words::of(language).name, &[&item.to_string(), name]).into()
         }
         Some(Attention::SecretWords { words }) => words.into(),
+        Some(Attention::HigherMarking { marking }) => Cell::marking(marking),
+        Some(Attention::StruckBefore { approval }) => Cell::link(approval, format!("/approvals/{approval}")),
+        Some(Attention::JoinedByName { a, b }) => format!("{a}, {b}").into(),
         Some(Attention::BallotClosed { outcome }) => ballot_outcome::sentence(language, outcome).into(),
         Some(Attention::CannotBeDone { reason, message }) => {
             language.with_detail(language.reason(*reason), message).into()
         }
         Some(
-            Attention::VoteAdopts
+            Attention::OtherAuthor { .. }
+            | Attention::NoOwnReasons
+            | Attention::VoteAdopts
             | Attention::VoteRejects
             | Attention::ChangedAndSubmitted
             | Attention::Changed

@@ -19,6 +19,7 @@ use crate::visit::Visit;
 texts! { struct Words {
     position: "Page {} of {}.", "Page {} sur {}.";
     hint: "Tick an item to strike it out of the set. To keep your ticks, leave this page using the buttons at the bottom.", "Cochez un élément pour l’écarter : il ne sera pas exécuté. Pour conserver vos choix, quittez cette page par les boutons situés en bas.";
+    draft: "Title: {}. Drafted by {}.", "Titre : {}. Rédigé par {}.";
     strike: "Strike out this item", "Écarter cet élément";
     pages: "Pages of this set", "Pages de ce lot";
     next: "Next page", "Page suivante";
@@ -46,6 +47,8 @@ struct Items {
 struct ItemText {
     number: usize,
     name: String,
+    /// The title and the author of its draft. Empty for other items.
+    draft: String,
     /// The kind of each, and what else there is to say.
     attention: Vec<(&'static str, Option<Cell>)>,
     result: Option<Cell>,
@@ -88,9 +91,17 @@ async fn order(visit: &Visit, id: &ApprovalId) -> Result<Vec<usize>, Problem> {
     if !known.is_empty() {
         return Ok(known);
     }
-    let order: Vec<usize> = SetItem::without_texts(visit.node(), id).await?.iter().map(|item| item.number).collect();
-    visit.review(id, |review| review.order.clone_from(&order));
-    Ok(order)
+    Ok(keep_order(visit, id, &SetItem::without_texts(visit.node(), id).await?))
+}
+
+/// The order stays that of the first reading.
+pub(super) fn keep_order(visit: &Visit, id: &ApprovalId, all: &[SetItem]) -> Vec<usize> {
+    visit.review(id, |review| {
+        if review.order.is_empty() {
+            review.order = all.iter().map(|item| item.number).collect();
+        }
+        review.order.clone()
+    })
 }
 
 pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
@@ -153,6 +164,11 @@ fn text(visit: &Visit, approval: &Approval, item: &SetItem, struck: &BTreeSet<us
     Ok(ItemText {
         number: item.number,
         name: attention::name(language, item),
+        draft: if item.author.is_empty() {
+            String::new()
+        } else {
+            fill(Words::of(language).draft, &[&item.title, &visit.colleague(&item.author)])
+        },
         attention: item
             .attention
             .iter()

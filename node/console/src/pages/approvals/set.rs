@@ -6,10 +6,10 @@ use askama::Template;
 use comity_client::answer::{Approval, ApprovalState, ItemState, SetItem};
 
 use super::about::about;
-use super::attention;
 use super::content::{Content, Source};
 use super::decision::{Decision, Offer};
 use super::items::{self, can_strike, has_ended};
+use super::{attention, names};
 use crate::language::Language;
 use crate::marking::HighestMarking;
 use crate::page::PageContent;
@@ -49,6 +49,7 @@ struct Summary {
     links: Vec<Cell>,
     /// The details of the whole set, if this version cannot read them.
     unknown: Option<Content>,
+    names: Option<Table>,
     struck: Option<Table>,
     results: Option<Listing>,
     not_opened: String,
@@ -59,6 +60,8 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
     let (language, words, id) = (visit.language, Words::of(visit.language), &approval.id);
     let (items, title) = (SetItem::without_texts(visit.node(), id).await?, visit.approval(approval).await);
     let can_strike = can_strike(visit, approval);
+    let is_pending = approval.state == ApprovalState::Pending;
+    let names = is_pending.then(|| names::table(visit, id, &items, &items::keep_order(visit, id, &items)));
     let review = if can_strike { review(visit, approval, &items) } else { Review::default() };
     let open: Vec<&SetItem> = items.iter().filter(|it| it.is_open() && !review.struck.contains(&it.number)).collect();
     let to_do = open.iter().filter(|item| !item.is_prevented()).count().to_string();
@@ -67,7 +70,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
     let mut summary = vec![Fact::new(words.items, items.len().to_string())];
     let read = if can_strike { words.read_and_strike } else { words.read };
     let mut links = vec![Cell::link(read, items::address(id, 0))];
-    if approval.state == ApprovalState::Pending {
+    if is_pending {
         summary.push(attention_summary(language, &open));
     }
     if approval.state == ApprovalState::Running {
@@ -81,7 +84,8 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
         .collect();
     if can_strike {
         summary.extend([Fact::new(words.opened, of_all(review.opened.len())), Fact::new(words.to_do, &to_do)]);
-        let next = review.order.iter().position(|number| unopened.contains(number));
+        let next =
+            review.order.iter().position(|number| unopened.contains(number)).filter(|_| !review.opened.is_empty());
         links.extend(next.map(|place| Cell::link(words.read_on, items::address(id, place))));
     }
 
@@ -99,6 +103,7 @@ pub(super) async fn show(visit: &Visit, approval: &Approval) -> Result<PageConte
         summary,
         links,
         unknown: approval.has_unknown_details().then(|| Content::new(visit, &source, 2)).transpose()?,
+        names,
         struck: struck_table(language, &items, &review),
         results: results(visit, approval, &items),
         not_opened: if unopened.is_empty() {

@@ -44,6 +44,7 @@ texts! { struct Words {
     orcon: "no onward release without your consent", "aucune transmission à un tiers sans votre accord";
     shared: "Shared with", "Partagée avec";
     amends: "Amends entry", "Modifie l’inscription";
+    struck: "Struck out of a set", "Écartée d’un lot";
     author: "Drafted by", "Rédigée par";
     changed: "Last updated", "Dernière mise à jour";
 } }
@@ -160,6 +161,10 @@ fn about(visit: &Visit, record: &Record, status: &ProposalStatus, marking: Optio
     let facts = [
         Fact::several(words.number, [record.id.to_string()]),
         Fact::several(words.status, [status_cell(language, record, status)]),
+        Fact::several(
+            words.struck,
+            record.struck_from.iter().map(|set| Cell::link(set.as_str(), format!("/approvals/{set}"))),
+        ),
         Fact::several(words.amends, amends),
         Fact::several(words.marking, [Cell::marking(&record.banner)]),
         Fact::several(words.may_go_to, may_go_to),

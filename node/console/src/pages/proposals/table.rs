@@ -97,7 +97,8 @@ pub(super) async fn show(visit: &Visit) -> Result<PageContent, Problem> {
         let choice = Choice::new(it.id.to_string(), fill(words.amend, &[&it.id.to_string(), &it.subject]));
         if Some(&it.id) == record.amends.as_ref() { choice.chosen() } else { choice }
     });
-    let aims = std::iter::once(new).chain(amend).collect();
+    // A draft of an amendment is never a new entry.
+    let aims = record.amends.is_none().then_some(new).into_iter().chain(amend).collect();
     let incomplete = part.check_case().err();
     let incomplete = incomplete.iter().flat_map(|wrong| wrong.as_slice());
     let page = Tabling {
@@ -150,7 +151,7 @@ pub(super) async fn send(visit: &Visit) -> Result<Done, Problem> {
     let (record, proposal) = own_proposal(visit).await?;
     let amends: Option<EntryId> = match visit.typed("amends") {
         "" => return Err(Problem::field("amends", Words::of(visit.language).choose)),
-        NEW => None,
+        NEW => record.amends.clone(),
         entry => Some(entry.parse().map_err(|_| Problem::Missing)?),
     };
     let approval = Record::table(visit.node(), record.id, form_etag(visit)?, amends.as_ref()).await?;

@@ -44,6 +44,8 @@ pub(super) struct Selection<'a> {
     pub(super) ticked: BTreeSet<&'a str>,
     /// Whether the form is that of the second step.
     pub(super) is_confirmed: bool,
+    /// Whether it is all that a filter showed.
+    pub(super) is_filter: bool,
 }
 
 impl<'a> Selection<'a> {
@@ -52,9 +54,9 @@ impl<'a> Selection<'a> {
         let all: BTreeSet<&str> = visit.typed("all").split(',').filter(|value| !value.is_empty()).collect();
         let ticked: BTreeSet<&str> = visit.typed.all(IDS).collect();
         match visit.typed("go") {
-            "confirm" => Self { offered: all, ticked, is_confirmed: true },
-            "all" => Self { offered: all.clone(), ticked: all, is_confirmed: false },
-            _ => Self { offered: ticked.clone(), ticked, is_confirmed: false },
+            "confirm" => Self { offered: all, ticked, is_confirmed: true, is_filter: false },
+            "all" => Self { offered: all.clone(), ticked: all, is_confirmed: false, is_filter: true },
+            _ => Self { offered: ticked.clone(), ticked, is_confirmed: false, is_filter: false },
         }
     }
 
@@ -155,5 +157,9 @@ impl Check {
             items,
             confirm,
         }
+    }
+
+    pub(super) fn unfolded(self) -> Self {
+        Self { is_unfolded: true, ..self }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use comity_client::answer::{Record, RecordFilter, RecordState, RequestedSet};
+use comity_client::answer::{Filtered, NeedsItsId, Record, RecordFilter, RecordState, RequestedSet};
 use comity_core::approval::ApprovalKind;
 use comity_core::list::Command;
 use comity_core::{RecordId, RecordKind, VersionId};
@@ -29,6 +29,9 @@ texts! { struct Words {
     draft: "Draft", "Projet";
     shared: "Shared", "Partagée";
     before: "Tabled before, not adopted", "Déjà déposée, non adoptée";
+    struck: "Struck out by an approver", "Écartée par un approbateur";
+    higher: "Higher marking than most", "Marquage plus élevé que la plupart";
+    tick_it: "Left out unless you tick it", "Exclue, sauf si vous la cochez";
     amends: "Amends {}", "Modifie {}";
     sentence: "once a colleague has approved the set, all states receive the public part of each proposal. You can withdraw a ballot afterwards, but they will have read it. A proposal drafted as an amendment is tabled as one. Incomplete proposals are left out, and the next page lists them.", "dès l’approbation du lot par un collègue, tous les États reçoivent la partie publique de chaque proposition. Vous pourrez ensuite retirer un scrutin, mais ils l’auront lue. Une proposition rédigée comme modification est déposée comme telle. Les propositions incomplètes sont exclues, et la page suivante en donne la liste.";
     send: "Request approval", "Demander l’approbation";
@@ -60,6 +63,7 @@ fn name(language: Language, record: &Record) -> Cell {
 fn status(language: Language, record: &Record) -> Cell {
     let words = Words::of(language);
     match record.state {
+        _ if record.struck_from.is_some() => Cell::tag(words.struck, Tone::Alarm),
         RecordState::Shared => Cell::tag(words.shared, Tone::Active),
         RecordState::Tabled => Cell::tag(words.before, Tone::Alarm),
         _ => Cell::tag(words.draft, Tone::Neutral),
@@ -102,12 +106,32 @@ pub(super) async fn check(visit: &Visit, selection: &Selection<'_>) -> Result<Pa
         selection.offered.iter().filter_map(|value| Some((version(value)?.0, *value))).collect();
     let (mut records, _) = proposals(visit).await?;
     records.retain(|record| values.contains_key(&record.id));
-    let rows = records.iter().filter_map(|record| {
-        let name = selection.tick(name(language, record), values.get(&record.id)?);
-        Some(row(language, record, name, status(language, record)))
-    });
+    let filtered = Filtered::records(&records);
+    let mut rows: Vec<(bool, Vec<Cell>)> = Vec::new();
+    for (record, value) in records.iter().filter_map(|record| Some((record, *values.get(&record.id)?))) {
+        let (name, why) = (name(language, record), filtered.record(record).filter(|_| selection.is_filter));
+        rows.push(match why {
+            None => (true, row(language, record, selection.tick(name, value), status(language, record))),
+            Some(why) => {
+                let why = if why == NeedsItsId::HigherMarking { words.higher } else { words.struck };
+                (
+                    false,
+                    row(
+                        language,
+                        record,
+                        name.tick(IDS, value, false),
+                        Cell::tag(why, Tone::Alarm).note(words.tick_it),
+                    ),
+                )
+            }
+        });
+    }
+    rows.sort_by_key(|(is_taken, _)| *is_taken);
+    let has_left_out = rows.first().is_some_and(|(is_taken, _)| !is_taken);
+    let rows = rows.into_iter().map(|(_, row)| row);
     let confirm = Confirm::new(language, words.sentence, words.send);
     let page = Check::new(visit, selection, table(language, rows.collect()), Vec::new(), confirm);
+    let page = if has_left_out { page.unfolded() } else { page };
     PageContent::new(words.check, HighestMarking::of(records.iter().map(|it| it.banner.as_str())), &page)
 }
 

@@ -1,0 +1,110 @@
+//! What this node remembers about its drafts beside their documents. No partner gets it.
+
+use comity_core::list::EntryId;
+use comity_core::subject::SourceRecord;
+use comity_core::{RecordId, SpiffeId, VersionId, canonical};
+use comity_store::judgements::Judgement;
+use comity_store::records::{RecordState, StoredRecord};
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use crate::error::{AppError, InternalError};
+use crate::fresh;
+use crate::records::Records;
+
+/// The document of a stored judgement. Its key is a proposal's id, unless its type names another.
+pub(crate) trait Note: Serialize + DeserializeOwned {
+    const KIND: &'static str;
+}
+
+/// The entry that a draft is meant to amend.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Amends {
+    pub(crate) entry: EntryId,
+}
+
+impl Note for Amends {
+    const KIND: &'static str = "amends";
+}
+
+/// An approver struck this version of a draft from a set.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Struck {
+    pub(crate) approval: String,
+    pub(crate) version: VersionId,
+}
+
+impl Note for Struck {
+    const KIND: &'static str = "struck";
+}
+
+/// The official records of a draft that a person joined by name alone.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct JoinedByName {
+    pub(crate) pairs: Vec<(SourceRecord, SourceRecord)>,
+}
+
+impl Note for JoinedByName {
+    const KIND: &'static str = "joined_by_name";
+}
+
+/// One page of an export. Its key is the export's name.
+#[derive(Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(crate) struct Exported {
+    pub(crate) drafts: Vec<RecordId>,
+}
+
+impl Note for Exported {
+    const KIND: &'static str = "exported";
+}
+
+impl Records {
+    /// Stores all of them or none.
+    pub(crate) async fn add_notes<K: ToString, T: Note>(
+        &self,
+        author: &SpiffeId,
+        notes: Vec<(K, T)>,
+    ) -> Result<(), AppError> {
+        if notes.is_empty() {
+            return Ok(());
+        }
+        let stored = |(key, note): (K, T)| Judgement {
+            position: 0,
+            kind: T::KIND,
+            matter: key.to_string(),
+            document: canonical::to_vec(&note),
+            author: author.clone(),
+            at: fresh::now(),
+        };
+        let notes = notes.into_iter().map(stored).collect();
+        Ok(self.store.judgements().add(notes, None).await?)
+    }
+
+    /// The newest notes with a key, newest first.
+    pub(crate) async fn notes<T: Note>(&self, key: &str, limit: usize) -> Result<Vec<T>, AppError> {
+        let notes = self.store.judgements().history(T::KIND, key, None, limit).await.map_err(InternalError::Store)?;
+        let read = |note: &Judgement| {
+            let corrupt = |problem| InternalError::Corrupt { what: "note on a draft", problem };
+            canonical::from_slice(&note.document).map_err(|error| corrupt(error.to_string()).into())
+        };
+        notes.iter().map(read).collect()
+    }
+
+    pub(crate) async fn note<T: Note>(&self, proposal: RecordId) -> Result<Option<T>, AppError> {
+        Ok(self.notes(&proposal.to_string(), 1).await?.pop())
+    }
+
+    /// The set from which an approver struck a draft as it is now.
+    pub(crate) async fn struck_from(&self, row: &StoredRecord) -> Result<Option<String>, AppError> {
+        let is_proposal = row.document.kind() == comity_core::RecordKind::Proposal;
+        if !is_proposal || !matches!(row.state, RecordState::Draft | RecordState::Shared) {
+            return Ok(None);
+        }
+        let struck = self.note::<Struck>(row.id).await?;
+        Ok(struck.filter(|struck| struck.version == row.version).map(|struck| struck.approval))
+    }
+}

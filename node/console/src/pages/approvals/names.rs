@@ -1,0 +1,47 @@
+//! The table with which a set begins: every name, with what needs attention.
+
+use comity_client::answer::SetItem;
+use comity_core::approval::ApprovalId;
+
+use super::{attention, items};
+use crate::parts::{Cell, Table, Tone};
+use crate::texts::texts;
+use crate::visit::Visit;
+
+texts! { struct Words {
+    caption: "All items, starting with those that need attention", "Tous les éléments, d’abord ceux qui demandent votre attention";
+    item: "Item", "Élément";
+    marking: "Marking", "Marquage";
+    author: "Drafted by", "Rédigé par";
+    attention: "Needs attention", "À examiner";
+} }
+
+/// Each name leads to its text. `order` is that of the pages of texts.
+pub(super) fn table(visit: &Visit, id: &ApprovalId, all: &[SetItem], order: &[usize]) -> Table {
+    let (language, words) = (visit.language, Words::of(visit.language));
+    let has_drafts = all.iter().any(|item| !item.banner.is_empty());
+    let row = |item: &SetItem| {
+        let place = order.iter().position(|number| *number == item.number).unwrap_or_default();
+        let name =
+            Cell::link(attention::name(language, item), format!("{}#item-{}", items::address(id, place), item.number));
+        let mut row = vec![name.note(if item.title == item.name { "" } else { &item.title })];
+        if has_drafts {
+            row.extend([Cell::marking(&item.banner), visit.colleague(&item.author).into()]);
+        }
+        let mut kinds: Vec<&str> = item.attention.iter().map(|it| attention::kind(language, it)).collect();
+        kinds.dedup();
+        row.push(
+            kinds
+                .split_first()
+                .map(|(first, more)| Cell::tag(*first, Tone::Alarm).note(more.join(". ")))
+                .unwrap_or_else(|| "".into()),
+        );
+        row
+    };
+    let columns: &[&'static str] = if has_drafts {
+        &[words.item, words.marking, words.author, words.attention]
+    } else {
+        &[words.item, words.attention]
+    };
+    Table::new(language, words.caption, columns, all.iter().map(row).collect())
+}
