@@ -44,6 +44,11 @@ pub(super) async fn run(options: ImportOptions, session: &mut Session<'_>) -> Re
     }
     let node = session.node_for_long().await?;
     session.output.working("comparing the rows with the drafts");
+    if options.withdraw_missing && file.exports().len() > 1 {
+        let problem = "has rows of several exports, so all other drafts of each would count as deleted";
+        return Err(Failure::error(format!("{}: {problem}", options.spreadsheet.display()))
+            .next("import it without --withdraw-missing, then  comity proposal withdraw ID  for each"));
+    }
     let (ids, mut exported) = (file.ids(), BTreeMap::new());
     for name in file.exports() {
         exported.extend(Draft::of_export(&node, name).await.map_err(refused)?.into_iter().map(|it| (it.id, it)));

@@ -80,6 +80,8 @@ impl Selection {
             if drafts.len() < all {
                 let others = comity_core::counted(all - drafts.len(), "draft");
                 session.output.note(&format!("left out: {others} of other people. To include one, name it by its id"));
+                // The others may have made a high marking the usual one.
+                filtered_drafts::leave_out(&mut drafts, session);
             }
         }
         if drafts.is_empty() {

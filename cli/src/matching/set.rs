@@ -126,8 +126,9 @@ fn split(proposed: Vec<Candidate>) -> (Vec<Candidate>, Vec<SinglePair>) {
 /// Two rows for each pair. `proposed` is in the order of the view's pairs, or empty.
 fn tables(style: &Style, view: &SetView, proposed: &[Candidate]) -> String {
     let rows = |sides: [(&String, &SourceRecord); 2], candidate: Option<&Candidate>, result: String| {
-        let evidence = candidate.map(|it| format!("{}: {}", it.score, it.reasons.join("; "))).unwrap_or_default();
-        let last = [[evidence, result], Default::default()];
+        // The reasons take many lines. They come last, so that the two subjects stand close together.
+        let (score, reasons) = candidate.map(|it| (it.score.to_string(), it.reasons.join("; "))).unwrap_or_default();
+        let last = [[score, result], [String::new(), reasons]];
         let row = |(side, ((name, record), last)): (usize, ((&String, &SourceRecord), [String; 2]))| {
             let born = candidate.and_then(|it| it.birth_dates.get(side)).map(|dates| dates.join(", "));
             let post = candidate.and_then(|it| it.posts.get(side)).cloned();

@@ -91,6 +91,8 @@ async fn filters_leave_out_a_higher_marking_a_deleted_row_and_a_struck_draft() {
     fs::write(&sheet, text.replace("X-", "X-0")).unwrap();
     let unknown = ["proposal", "import", &sheet, "--withdraw-missing"];
     setup.refused(Exit::Error, "FR", Operator, &unknown, &["deleted rows cannot be found"]).await;
+    fs::write(&sheet, text.replacen("X-", "X-0", 1)).unwrap();
+    setup.refused(Exit::Error, "FR", Operator, &unknown, &["several exports"]).await;
 
     let asked = setup.ok("FR", Operator, &["proposal", "table", "--all-drafts"]).await;
     let approval = asked["id"].as_str().unwrap();

@@ -221,7 +221,7 @@ async fn two_people_draft_and_approve_in_browsers_with_p12_files() {
     assert!(said.contains("It now awaits a colleague’s approval"), "{said}");
     let approver = &mut browser_of(&setup, &fr, Approver, "desk-8").await;
     approver.open(&format!("https://{host}/approvals")).unwrap();
-    assert!(text(approver).contains("(JST)"), "{}", text(approver));
+    assert!(text(approver).contains("(Tokyo time)"), "{}", text(approver));
     let said = answer(approver, "approvals", "yes");
     assert!(said.contains("Approved and carried out"), "{said}");
     let saw = setup.ok("FR", Auditor, &["audit", "who-saw", &draft]).await.to_string();
