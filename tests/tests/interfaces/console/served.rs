@@ -82,11 +82,17 @@ async fn a_node_serves_its_own_people_by_their_certificates_and_tells_others_why
     Box::pin(other_sites_are_refused(&desk)).await;
     Box::pin(a_form_is_only_for_its_certificate(&fr, &desk)).await;
     assert_eq!(desk.get("/people").await.unwrap().0, 404, "nobody chooses another person");
-    for (command, words) in
-        [("config check", "https://localhost:"), ("doctor", "its certificate expires in"), ("firewall", "browsers")]
-    {
+    // A port on the loopback address needs no firewall rule.
+    let open = fr.folder.join("open.toml");
+    let settings = std::fs::read_to_string(fr.config()).unwrap();
+    std::fs::write(&open, settings.replace("[console]\nlisten = '127.0.0.1", "[console]\nlisten = '0.0.0.0")).unwrap();
+    for (command, config, words) in [
+        ("config check", fr.config(), "https://localhost:"),
+        ("doctor", fr.config(), "its certificate expires in"),
+        ("firewall", open, "browsers"),
+    ] {
         let mut node = Command::new(program());
-        let output = node.arg(NODE_PROCESS).args(command.split(' ')).arg("--config").arg(fr.config()).output().unwrap();
+        let output = node.arg(NODE_PROCESS).args(command.split(' ')).arg("--config").arg(config).output().unwrap();
         assert!(String::from_utf8_lossy(&output.stdout).contains(words), "{command}: {output:?}");
     }
     Box::pin(each_role_gets_its_own_pages(&setup, &fr)).await;
