@@ -55,7 +55,8 @@ impl Inner {
         self.applied.member_of(successor)
     }
 
-    /// If this node leads: the node of a voting member whose log is the longest.
+    /// If this node leads: the node of a voting member whose log is the longest. Of several, the one that answered last, because in an
+    /// idle federation a node that is down has the whole log, too.
     pub(crate) fn successor(&self) -> Option<NodeId> {
         let metrics = self.raft.metrics();
         let now = metrics.borrow_watched();
@@ -66,7 +67,10 @@ impl Inner {
         let others = now.replication.iter().flatten().filter(|(node, _)| {
             **node != now.id && deciding.contains(node) && self.applied.member_of(**node).is_some()
         });
-        others.max_by_key(|(_, matched)| matched.as_ref().map(|id| id.index)).map(|(node, _)| *node)
+        let answered = |node: &NodeId| *now.heartbeat.as_ref()?.get(node)?;
+        others
+            .max_by_key(|(node, matched)| (matched.as_ref().map(|id| id.index), answered(node)))
+            .map(|(node, _)| *node)
     }
 
     /// Why this node has stopped taking part, if it has.

@@ -123,7 +123,7 @@ async fn a_stopping_leader_transfers_leadership() {
         nodes[0].consensus.submit(world.federation.table(member("FR"), serial).0).await.unwrap();
     }
     same_everywhere(&nodes).await;
-    for _ in 0..2 {
+    for serial in 6..=7 {
         let leads = leader(&nodes).await;
         let term = nodes[leads].consensus.status().term;
         let stops = nodes.remove(leads);
@@ -135,8 +135,29 @@ async fn a_stopping_leader_transfers_leadership() {
         let who = stops.consensus.member();
         stops.kill();
         nodes.push(world.start(who).await);
-        wait_until("it is back", async || nodes[2].consensus.status().leader == Some(heir)).await;
+        // It knows the leader from its disk. Only a new command shows that the leader reaches it.
+        nodes[0].consensus.submit(world.federation.table(member("FR"), serial).0).await.unwrap();
+        same_everywhere(&nodes).await;
     }
     let stops = nodes.remove((leader(&nodes).await + 1) % 3);
     assert_eq!(stops.consensus.shutdown().await, None, "it did not lead");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn leadership_is_not_transferred_to_a_node_that_is_down() {
+    for down in 0..2 {
+        let world = World::new(3);
+        let mut nodes = start_all(&world).await;
+        nodes[0].consensus.submit(world.tabling("FR")).await.unwrap();
+        same_everywhere(&nodes).await;
+        let stops = nodes.remove(leader(&nodes).await);
+        let gone = nodes[down].consensus.member();
+        nodes.remove(down).kill();
+        world.until_port_is_free(gone).await;
+        // The other node answers these, and the log does not grow.
+        for _ in 0..2 {
+            stops.consensus.read_barrier(A_WHILE).await.unwrap();
+        }
+        assert_eq!(stops.consensus.shutdown().await, Some(nodes[0].consensus.member()));
+    }
 }
