@@ -9,12 +9,12 @@ use clap_complete::Shell;
 
 use crate::demonstration::{DemoOptions, Demonstration};
 use crate::failure::Failure;
-use crate::output::Output;
+use crate::output::{Format, Output};
 use crate::session::{GlobalOptions, Session};
 use crate::short_ids::ShortIds;
 use crate::{
     approve, audit, ballot, console, context, delisting, gaps, importing, list, matching, measure, member, node_status,
-    pki, policy, recall, records, release, typed,
+    pki, policy, recall, records, release, screen, typed,
 };
 
 /// The command-line tool for a sanctions coalition's operators, approvers, policy officers, auditors and administrators
@@ -29,8 +29,8 @@ use crate::{
     propagate_version = true,
     arg_required_else_help = true,
     subcommand_required = true,
-    after_help = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or not visible, 4 not authenticated, 5 the role may not,\n6 conflict, 7 no quorum, 8 verification failed, 9 different",
-    after_long_help = "First steps:\n  comity pki init --member FR --endpoint node.fr.example:7101\n  comity pki issue --member FR --role operator --name desk-7\n  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 --certificate pki/fr/operator-desk-7.pem \\\n      --key pki/fr/operator-desk-7.key --genesis genesis.json\n  comity context check\n  comity proposal draft --example > case.yaml\n  comity proposal draft -f case.yaml\n\nExit codes:\n  0 ok   1 error   2 usage   3 not found, or not to be seen   4 not authenticated   5 the role may not\n  6 conflict   7 no quorum   8 verification failed   9 different"
+    after_help = "Exit codes: 0 ok, 1 error, 2 usage, 3 not found or not visible, 4 not authenticated, 5 the role may not,\n6 conflict, 7 no quorum, 8 verification failed, 9 different, 10 a screening has a hit",
+    after_long_help = "First steps:\n  comity pki init --member FR --endpoint node.fr.example:7101\n  comity pki issue --member FR --role operator --name desk-7\n  comity context add fr-desk-7 --endpoint 127.0.0.1:7102 --certificate pki/fr/operator-desk-7.pem \\\n      --key pki/fr/operator-desk-7.key --genesis genesis.json\n  comity context check\n  comity proposal draft --example > case.yaml\n  comity proposal draft -f case.yaml\n\nExit codes:\n  0 ok   1 error   2 usage   3 not found, or not to be seen   4 not authenticated   5 the role may not\n  6 conflict   7 no quorum   8 verification failed   9 different   10 a screening has a hit"
 )]
 pub(crate) struct CommandLine {
     #[command(flatten)]
@@ -89,6 +89,9 @@ pub(crate) enum Noun {
     /// The agreed list: show, follow, compare, export, verify offline
     #[command(subcommand)]
     List(list::ListCommand),
+    /// Check whether customers are on the agreed list or on official lists, without a node or a network
+    #[command(after_long_help = screen::HELP)]
+    Screen(screen::ScreenOptions),
     /// Delisting requests: register, answer
     #[command(subcommand)]
     Delisting(delisting::DelistingCommand),
@@ -143,6 +146,11 @@ pub(crate) async fn run(
     output: &mut Output,
     demonstration: Demonstration,
 ) -> Result<(), Failure> {
+    if matches!(command_line.options.output, Format::Jsonl | Format::Csv)
+        && !matches!(command_line.noun, Noun::Screen(_))
+    {
+        return Err(Failure::usage("only a screening is written as jsonl or csv").next("repeat this with -o json"));
+    }
     let mut session = Session::new(command_line.options, output);
     let session = &mut session;
     let result = carry_out(command_line.noun, session, demonstration).await;
@@ -167,6 +175,7 @@ async fn carry_out(noun: Noun, session: &mut Session<'_>, demonstration: Demonst
         Noun::Ballot(command) => Box::pin(ballot::run(command, session)).await,
         Noun::Delisting(command) => Box::pin(delisting::run(command, session)).await,
         Noun::List(command) => Box::pin(list::run(command, session)).await,
+        Noun::Screen(options) => screen::run(&options, session),
         Noun::Policy(command) => Box::pin(policy::run(command, session)).await,
         Noun::Audit(command) => Box::pin(audit::run(command, session)).await,
         Noun::Measure(command) => Box::pin(measure::run(command, session)).await,

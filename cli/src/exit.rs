@@ -26,6 +26,8 @@ pub enum Exit {
     VerificationFailed = 8,
     /// Two things that were compared differ.
     Different = 9,
+    /// A customer may be on a list.
+    Hit = 10,
 }
 
 impl Exit {

@@ -49,6 +49,7 @@ mod recall;
 mod records;
 mod refusal;
 mod release;
+mod screen;
 mod selection;
 mod session;
 mod sets;

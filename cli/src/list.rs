@@ -20,6 +20,7 @@ use comity_core::list::{Command, EntryId, Ground, Motion};
 
 pub(crate) use self::entries::get as entry;
 pub(crate) use self::proven::{proven, proven_file};
+pub(crate) use self::verify::verified_folder;
 
 use crate::failure::Failure;
 use crate::known_voters::ComparedOption;

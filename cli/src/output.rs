@@ -25,6 +25,12 @@ pub enum Format {
     Json,
     /// The same data as with json, in YAML.
     Yaml,
+    /// Only for `comity screen`: a line of JSON for each customer.
+    #[value(hide = true)]
+    Jsonl,
+    /// Only for `comity screen`.
+    #[value(hide = true)]
+    Csv,
 }
 
 /// A command's stdout and stderr, and whether they are terminals.
@@ -135,6 +141,15 @@ impl Output {
         }
     }
 
+    /// A bar for reading so many bytes. It is hidden unless progress can be drawn.
+    pub(crate) fn progress_bar(&self, what: String, bytes: u64) -> ProgressBar {
+        if !self.can_draw_progress() {
+            return ProgressBar::hidden();
+        }
+        let style = ProgressStyle::with_template("{msg} {bar:30} {bytes}/{total_bytes}, {eta} left");
+        ProgressBar::new(bytes).with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar())).with_message(what)
+    }
+
     /// Whether stdout was closed by its reader, so that long output can stop.
     pub(crate) fn is_closed(&self) -> bool {
         self.is_closed
@@ -151,11 +166,26 @@ impl Output {
         readable: impl FnOnce(&Style) -> String,
     ) -> Result<(), Failure> {
         let text = match self.format {
-            Format::Table => readable(&self.style()),
-            Format::Json => json(data)?,
+            Format::Table | Format::Csv => readable(&self.style()),
+            Format::Json | Format::Jsonl => json(data)?,
             Format::Yaml => yaml(data)?,
         };
         self.line(&text)
+    }
+
+    /// Writes one item of a stream, at once.
+    pub(crate) fn show_next<T: Serialize>(
+        &mut self,
+        data: &T,
+        readable: impl FnOnce() -> String,
+    ) -> Result<(), Failure> {
+        let text = match self.format {
+            Format::Table | Format::Csv => readable(),
+            Format::Json | Format::Jsonl => json_line(data)?,
+            Format::Yaml => format!("---\n{}", yaml(data)?),
+        };
+        self.line(&text)?;
+        self.flush()
     }
 
     /// Writes a text to stdout, and adds a newline if it has none.
@@ -235,7 +265,8 @@ impl Output {
     pub(crate) fn failure(&mut self, failure: &Failure) {
         let red = self.colour_allowed && self.terminal.err;
         let (on, off) = if red { ("\x1b[1;31m", "\x1b[0m") } else { ("", "") };
-        self.note(&format!("{on}error:{off} {}", crate::page::clean(&failure.to_string())));
+        let label = if failure.exit() == Exit::Hit { "found" } else { "error" };
+        self.note(&format!("{on}{label}:{off} {}", crate::page::clean(&failure.to_string())));
         if let Some(next) = failure.next_command() {
             self.write_note(&format!("{NEXT}{next}"));
         }
@@ -257,6 +288,12 @@ fn json(data: &dyn erased_serde::Serialize) -> Result<String, Failure> {
     let json = serde_json::to_string_pretty(data)
         .map_err(|e| Failure::error(format!("the answer cannot be written as JSON: {e}")))?;
     Ok(clean_json(&json))
+}
+
+/// JSON in one line.
+pub(crate) fn json_line(data: &dyn erased_serde::Serialize) -> Result<String, Failure> {
+    let json = serde_json::to_string(data);
+    json.map(|json| clean_json(&json)).map_err(|e| Failure::error(format!("the answer cannot be written as JSON: {e}")))
 }
 
 /// YAML as `-o yaml` writes it.

@@ -10,6 +10,7 @@ use comity_core::{Violations, counted};
 use comity_import::spreadsheet::{self, Column, ColumnMap, Field, NewDraft, SpreadsheetError};
 use comity_import::text::{self, CodePage};
 use comity_import::{DayOrder, Grid, Hints, ImportError};
+use serde::de::DeserializeOwned;
 
 use crate::failure::Failure;
 use crate::marking::MarkingOptions;
@@ -68,7 +69,7 @@ pub(crate) async fn read(
     is_export: fn(&Grid) -> bool,
 ) -> Result<Option<Vec<NewDraft>>, Failure> {
     let (hints, sheet) = (options.hints(), options.sheet.as_deref());
-    let map = options.map.as_deref().map(read_map).transpose()?.unwrap_or_default();
+    let map: ColumnMap = options.map.as_deref().map(read_map).transpose()?.unwrap_or_default();
     let grid = Grid::read_sheet(file, sheet, &hints, &|header| map.field(header).is_some()).map_err(unreadable)?;
     // INVARIANT: an export never becomes new drafts, which could have a lower marking than its rows.
     if is_export(&grid) {
@@ -94,7 +95,7 @@ pub(crate) async fn read(
     drafts.map(Some).map_err(|error| refused(file, sheet, error))
 }
 
-fn read_map(file: &Path) -> Result<ColumnMap, Failure> {
+pub(crate) fn read_map<F: DeserializeOwned>(file: &Path) -> Result<ColumnMap<F>, Failure> {
     let wrong = |problem: String| Failure::error(format!("{}: not a map of columns: {problem}", file.display()));
     let bytes = read_bounded(file, MAP_MAX_BYTES)?;
     if bytes.len() as u64 > MAP_MAX_BYTES {
@@ -129,7 +130,7 @@ fn note_columns(session: &mut Session<'_>, columns: &[Column]) {
     }
 }
 
-fn unreadable(error: ImportError) -> Failure {
+pub(crate) fn unreadable(error: ImportError) -> Failure {
     match &error {
         ImportError::Unclear { options, .. } => Failure::error(&error).next(format!("repeat this with {options}")),
         _ => Failure::error(error),

@@ -292,10 +292,10 @@ async fn withdraw(session: &mut Session<'_>, kind: RecordKind, id: RecordId, yes
 /// Prints a document that can be edited and read back.
 pub(crate) fn print_draft(session: &mut Session<'_>, document: &impl Serialize) -> Result<(), Failure> {
     match session.output.format() {
-        Format::Table => {
+        Format::Table | Format::Csv => {
             let yaml = crate::output::yaml(document)?;
             session.output.line(&yaml)
         }
-        Format::Json | Format::Yaml => session.output.show(document, |_| String::new()),
+        Format::Json | Format::Jsonl | Format::Yaml => session.output.show(document, |_| String::new()),
     }
 }

@@ -1,14 +1,17 @@
-//! A small spreadsheet that people keep, read whole: a workbook or CSV, with any columns and any titles above them.
+//! A spreadsheet that people keep: a workbook or CSV, with any columns and any titles above them.
 
 mod of_table;
 mod of_workbook;
 mod part;
+mod stream;
 
 use std::path::Path;
 
 use comity_core::edtf::DateRange;
 
 pub use self::part::GridRow;
+use self::part::Part;
+pub use self::stream::{RowStream, StreamedRow};
 use crate::dates::{self, DayOrder, Evidence};
 use crate::error::ImportError;
 use crate::hints::Hints;
@@ -55,6 +58,29 @@ impl Grid {
         } else {
             of_table::read(path, hints, is_known)?
         };
+        Ok(Self::of(part))
+    }
+
+    /// Like [`Self::read_sheet`], for CSV of any length. The grid has only its first rows, as a sample, and the stream has all.
+    ///
+    /// # Errors
+    /// Those of [`Self::read_sheet`].
+    pub fn stream(
+        path: &Path,
+        sheet: Option<&str>,
+        hints: &Hints,
+        is_known: &dyn Fn(&str) -> bool,
+        progress: &Progress,
+    ) -> Result<(Self, RowStream), ImportError> {
+        if workbook::looks_like(Input::open(path, &Progress::default())?.peek()?) {
+            let grid = Self::of(of_workbook::read(path, sheet, is_known)?);
+            let rows = RowStream::of_rows(grid.rows.clone());
+            return Ok((grid, rows));
+        }
+        RowStream::of_table(path, hints, is_known, progress).map(|(sample, rows)| (Self::of(sample), rows))
+    }
+
+    fn of(part: Part) -> Self {
         let mut above = part.rows;
         let mut rows = above.split_off(above.len().min(part.header_at + 1));
         let mut header = above.pop().map(|row| row.cells).unwrap_or_default();
@@ -62,7 +88,7 @@ impl Grid {
         header.resize(width, String::new());
         rows.iter_mut().for_each(|row| row.cells.resize(width, String::new()));
         let above = above.into_iter().map(|row| row.cells).collect();
-        Ok(Self { above, header, rows, other_sheets: part.other_sheets, is_from_1904: part.is_from_1904 })
+        Self { above, header, rows, other_sheets: part.other_sheets, is_from_1904: part.is_from_1904 }
     }
 
     /// What a cell with this text is read as. Reading normalises spaces, accents and line ends.

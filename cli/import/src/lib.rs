@@ -64,7 +64,7 @@ pub use self::countries::of_people as country;
 pub use self::dates::{DayOrder, UnknownDayOrder, typed_date};
 pub use self::error::{FormatName, ImportError, OtherFile};
 pub use self::format::{Format, UnknownFormat};
-pub use self::grid::{Grid, GridRow};
+pub use self::grid::{Grid, GridRow, RowStream, StreamedRow};
 pub use self::hints::Hints;
 pub use self::input::Progress;
 pub use self::record_id::record_id;

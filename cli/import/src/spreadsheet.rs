@@ -12,11 +12,12 @@ use comity_core::marking::Marking;
 use comity_core::proposal::Proposal;
 use comity_core::subject::SubjectKind;
 
-pub use self::cells::subject_kind;
 use self::cells::{Cells, ReadColumn};
-pub use self::field::Field;
+pub use self::cells::{FORMULA_ERRORS, country, known, subject_kind};
+pub use self::field::{ColumnField, Field};
 pub use self::map::{Column, ColumnMap};
 pub use self::problem::{CellProblem, SpreadsheetError};
+pub use self::row::whole_name;
 use crate::grid::Grid;
 use crate::hints::Hints;
 

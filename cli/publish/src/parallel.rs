@@ -7,7 +7,7 @@ use std::thread;
 ///
 /// # Errors
 /// The error of the first piece that failed.
-pub(crate) fn map_in_parallel<I: Sync, T: Send, E: Send>(
+pub fn map_in_parallel<I: Sync, T: Send, E: Send>(
     pieces: &[I],
     work: impl Fn(&I) -> Result<T, E> + Sync,
 ) -> Result<Vec<T>, E> {

@@ -27,5 +27,6 @@ mod sorted;
 mod words;
 mod workbook;
 
+pub use self::measures::duty;
 pub(crate) use self::since::Since;
 pub(crate) use self::sorted::Site;

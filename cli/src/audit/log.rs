@@ -102,16 +102,7 @@ async fn follow(session: &mut Session<'_>, options: LogOptions) -> Result<(), Fa
         session.output.flush()?;
     }
     walk(session, &options.filter, reach, |session, view| {
-        let text = match session.output.format() {
-            Format::Table => line(&cells(&view)),
-            Format::Json => crate::page::clean_json(
-                &serde_json::to_string(&view)
-                    .map_err(|e| Failure::error(format!("the record cannot be written as JSON: {e}")))?,
-            ),
-            Format::Yaml => format!("---\n{}", crate::output::yaml(&view)?),
-        };
-        session.output.line(&text)?;
-        session.output.flush()?;
+        session.output.show_next(&view, || line(&cells(&view)))?;
         left -= 1;
         Ok(if left == 0 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) })
     })

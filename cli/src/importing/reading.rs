@@ -7,7 +7,7 @@ use std::time::Duration;
 use comity_core::designation::Designation;
 use comity_core::subject::Slug;
 use comity_import::{Format, Hints, ImportError, Progress, Stopped, Tally};
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::ProgressBar;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
@@ -37,10 +37,7 @@ impl Reading {
         let named: Vec<String> = files.iter().map(|file| in_shell(&file.to_string_lossy())).collect();
         let progress = Progress::default();
         let bytes = files.iter().filter_map(|file| std::fs::metadata(file).ok()).map(|file| file.len()).sum();
-        let bar = match session.output.can_draw_progress() {
-            true => ProgressBar::new(bytes).with_style(style()).with_message(format!("reading {list}")),
-            false => ProgressBar::hidden(),
-        };
+        let bar = session.output.progress_bar(format!("reading {list}"), bytes);
         let read = progress.clone();
         let reader = tokio::task::spawn_blocking(move || {
             let mut take = |designation| sender.blocking_send(designation).map_err(|_| Stopped);
@@ -98,9 +95,4 @@ impl Reading {
             Failure::new(Exit::Error, error).next(next)
         })
     }
-}
-
-fn style() -> ProgressStyle {
-    ProgressStyle::with_template("{msg} {bar:30} {bytes}/{total_bytes}, {eta} left")
-        .unwrap_or_else(|_| ProgressStyle::default_bar())
 }

@@ -37,20 +37,14 @@ pub(crate) fn run(
 ) -> Result<(), Failure> {
     let genesis = Arc::new(read_genesis(genesis_path)?);
     let shown = if all { usize::MAX } else { SHOWN_MAX };
-    let known = compared.known(session, &genesis);
     session.output.working("verifying the list");
     if file.is_dir() {
-        let folder = proven_folder(file, &genesis, &known)?;
-        editions::check_and_remember(session, file, &folder.index)?;
-        if require_pages && !folder.pages_proven {
-            return Err(unproven_pages(file, &folder));
-        }
-        known_voters::remember(session, &genesis, folder.proven.list());
+        let folder = verified_folder(session, file, &genesis, compared, require_pages)?;
         let mut view = VerifiedView::new(folder.proven.list(), &genesis, Some(folder.index));
         (view.pages, view.pages_proven) = (Some(folder.pages), Some(folder.pages_proven));
         return session.output.show(&view, |style| page(style, folder.proven.list(), &view, shown));
     }
-    let verified = proven_file(file, &genesis, &known)?;
+    let verified = proven_file(file, &genesis, &compared.known(session, &genesis))?;
     if require_pages {
         let message = format!("{}: NOT PROVEN: pages are required, and an exported list has none", file.display());
         return Err(
@@ -60,6 +54,23 @@ pub(crate) fn run(
     known_voters::remember(session, &genesis, &verified);
     let view = VerifiedView::new(&verified, &genesis, None);
     session.output.show(&view, |style| page(style, &verified, &view, shown))
+}
+
+/// Proves a published folder, and remembers its edition and voters for the next time.
+pub(crate) fn verified_folder(
+    session: &mut Session<'_>,
+    dir: &Path,
+    genesis: &Arc<Genesis>,
+    compared: &ComparedOption,
+    require_pages: bool,
+) -> Result<VerifiedFolder, Failure> {
+    let folder = proven_folder(dir, genesis, &compared.known(session, genesis))?;
+    editions::check_and_remember(session, dir, &folder.index)?;
+    if require_pages && !folder.pages_proven {
+        return Err(unproven_pages(dir, &folder));
+    }
+    known_voters::remember(session, genesis, folder.proven.list());
+    Ok(folder)
 }
 
 /// The failure of `--require-pages`.

@@ -8,7 +8,6 @@ use crate::exit::Exit;
 use crate::failure::Failure;
 use crate::following::{self, ConnectionState, Ended, retry_or_fail, retry_or_refuse};
 use crate::list::publication::in_words;
-use crate::output::Format;
 use crate::page::clean;
 use crate::refusal::Asked;
 use crate::session::Session;
@@ -81,14 +80,7 @@ impl Feed {
             return Err(Failure::new(Exit::VerificationFailed, message).next("comity list status"));
         }
         let leaf = leaf.parse()?;
-        let text = match session.output.format() {
-            Format::Table => line(&leaf),
-            Format::Json => serde_json::to_string(&leaf.to_json())
-                .map_err(|e| Failure::error(format!("the leaf cannot be written as JSON: {e}")))?,
-            Format::Yaml => format!("---\n{}", crate::output::yaml(&leaf.to_json())?),
-        };
-        session.output.line(&text)?;
-        session.output.flush()?;
+        session.output.show_next(&leaf.to_json(), || line(&leaf))?;
         self.next += 1;
         Ok(())
     }

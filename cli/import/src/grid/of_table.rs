@@ -1,9 +1,9 @@
 //! Finds the encoding, the separator and the header of CSV, and reads its rows.
 
-use std::io::Read as _;
+use std::io::{BufRead as _, Read as _};
 use std::path::Path;
 
-use super::part::{GridRow, HEADER_MAX_ROWS, NO_TABLE, Part, TEXT_MAX_BYTES, malformed};
+use super::part::{GridRow, HEADER_MAX_ROWS, NO_TABLE, Part, malformed};
 use crate::error::ImportError;
 use crate::hints::Hints;
 use crate::input::{Input, Progress};
@@ -11,7 +11,13 @@ use crate::layout::{ENDS, SEPARATORS};
 use crate::rows::{Rows, UNCLOSED_QUOTE};
 use crate::text::{CodePage, Recognition};
 
-pub(super) fn read(path: &Path, hints: &Hints, is_known: &dyn Fn(&str) -> bool) -> Result<Part, ImportError> {
+/// The rows from the beginning of the file, the position of the header among them, and its number of columns.
+pub(super) fn open(
+    path: &Path,
+    hints: &Hints,
+    is_known: &dyn Fn(&str) -> bool,
+    progress: &Progress,
+) -> Result<(Rows, usize, usize), ImportError> {
     let code_page = hints.code_page.map_or_else(|| code_page(path), Ok)?;
     let open = |separator| Input::open(path, &Progress::default()).map(|input| Rows::open(input, separator, code_page));
     let (mut best, mut header) = ((0, 0), None);
@@ -27,8 +33,12 @@ pub(super) fn read(path: &Path, hints: &Hints, is_known: &dyn Fn(&str) -> bool) 
         }
     }
     let (separator, header_at, columns) = header.ok_or_else(|| malformed(path, 1, NO_TABLE))?;
+    Ok((Rows::open(Input::open(path, progress)?, separator, code_page), header_at, columns))
+}
 
-    let (mut rows, mut number, mut part) = (open(separator)?, 0, Part::with_header_at(header_at));
+pub(super) fn read(path: &Path, hints: &Hints, is_known: &dyn Fn(&str) -> bool) -> Result<Part, ImportError> {
+    let (mut rows, header_at, columns) = open(path, hints, is_known, &Progress::default())?;
+    let (mut number, mut part) = (0, Part::with_header_at(header_at));
     let mut short = Vec::new();
     while let Some(row) = next_row(&mut rows, &mut number)? {
         if part.rows.len() >= header_at && rows.is_misquoted() {
@@ -57,7 +67,7 @@ pub(super) fn read(path: &Path, hints: &Hints, is_known: &dyn Fn(&str) -> bool) 
 }
 
 /// The next row that is not blank. `number` counts the rows as a spreadsheet does.
-fn next_row(rows: &mut Rows, number: &mut u64) -> Result<Option<GridRow>, ImportError> {
+pub(super) fn next_row(rows: &mut Rows, number: &mut u64) -> Result<Option<GridRow>, ImportError> {
     while rows.advance()? {
         *number += 1 + rows.empty_lines_before();
         let row = GridRow::new(rows.file(), *number, rows.texts())?;
@@ -69,15 +79,22 @@ fn next_row(rows: &mut Rows, number: &mut u64) -> Result<Option<GridRow>, Import
 }
 
 fn code_page(path: &Path) -> Result<CodePage, ImportError> {
-    let mut bytes = Vec::new();
-    let mut reader = Input::open(path, &Progress::default())?.into_reader().take(TEXT_MAX_BYTES as u64);
-    reader.read_to_end(&mut bytes).map_err(|source| ImportError::Read { file: path.to_owned(), source })?;
-    if bytes.starts_with(b"%PDF") || bytes.contains(&0) {
+    const LINE_MAX_BYTES: u64 = 1024 * 1024;
+    let failed = |source| ImportError::Read { file: path.to_owned(), source };
+    let mut input = Input::open(path, &Progress::default())?;
+    let start = input.peek()?;
+    // Text has few of these, if any.
+    let controls = start.iter().filter(|byte| byte.is_ascii_control() && !byte.is_ascii_whitespace()).count();
+    if start.starts_with(b"%PDF") || (start.contains(&0) && controls * 20 > start.len()) {
         return Err(malformed(path, 1, NO_TABLE));
     }
-    let mut recognition = Recognition::default();
-    let cells = bytes.split(|byte| matches!(byte, b'\n' | b',' | b';' | b'\t'));
-    cells.filter(|cell| !cell.is_ascii()).for_each(|cell| recognition.add(cell));
+    let (mut reader, mut line, mut recognition) = (input.into_reader(), Vec::new(), Recognition::default());
+    while reader.by_ref().take(LINE_MAX_BYTES).read_until(b'\n', &mut line).map_err(failed)? > 0 {
+        if std::str::from_utf8(&line).is_err() {
+            line.split(|byte| matches!(byte, b'\n' | b',' | b';' | b'\t')).for_each(|cell| recognition.add(cell));
+        }
+        line.clear();
+    }
     recognition.finish().ok_or_else(|| ImportError::Unclear {
         file: path.to_owned(),
         line: 1,

@@ -10,7 +10,7 @@ use crate::text::{received, unguarded, without_entities};
 pub(super) const HEADER_MAX_ROWS: usize = 20;
 const ROWS_MAX: usize = 10_000;
 const COLUMNS_MAX: usize = 256;
-pub(super) const TEXT_MAX_BYTES: usize = 128 * 1024 * 1024;
+const TEXT_MAX_BYTES: usize = 128 * 1024 * 1024;
 
 /// A row that is not blank.
 #[derive(Debug, Clone, PartialEq, Eq)]

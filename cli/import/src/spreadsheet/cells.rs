@@ -15,7 +15,7 @@ use crate::grid::{Grid, GridRow};
 use crate::text::{clean, number_as_issued, word};
 
 /// What spreadsheets show for a formula that failed.
-const FORMULA_ERRORS: [&str; 7] = ["#N/A", "#NAME?", "#REF!", "#VALUE!", "#DIV/0!", "#NUM!", "#NULL!"];
+pub const FORMULA_ERRORS: [&str; 7] = ["#N/A", "#NAME?", "#REF!", "#VALUE!", "#DIV/0!", "#NUM!", "#NULL!"];
 
 /// A column that is mapped to a field.
 pub(super) struct ReadColumn<'a> {
@@ -120,8 +120,8 @@ impl<'a> Cells<'a> {
 
     pub(super) fn countries(&mut self, field: Field) -> Vec<CountryCode> {
         self.values(field, &[",", "/", " and ", " et "], |text, _| {
-            let country = countries::of_people(text).or_else(|| countries::by_code(&text.to_uppercase()));
-            country.ok_or_else(|| "is not a known country: expected its English name, or a code such as SY".to_owned())
+            country(text)
+                .ok_or_else(|| "is not a known country: expected its English name, or a code such as SY".to_owned())
         })
     }
 
@@ -184,8 +184,13 @@ pub fn subject_kind(text: &str) -> Result<SubjectKind, &'static str> {
     })
 }
 
+/// Reads a country as people write it: `sy`, `Syria`, `Syrian`.
+pub fn country(text: &str) -> Option<CountryCode> {
+    countries::by_code(&text.to_uppercase()).or_else(|| countries::of_people(text))
+}
+
 /// `None` for what people write into a cell that has no value.
-fn known(text: &str) -> Option<&str> {
+pub fn known(text: &str) -> Option<&str> {
     let is_filler = |text: &str| {
         ["unknown", "not known", "none", "inconnu", "inconnue"].iter().any(|it| it.eq_ignore_ascii_case(text))
     };

@@ -8,6 +8,22 @@ use serde::Deserialize;
 
 use crate::layout::is_column;
 
+/// The fields of one kind of spreadsheet.
+pub trait ColumnField: Copy + PartialEq {
+    /// For a column that is not read.
+    const IGNORE: Self;
+
+    /// The field that a header usually means.
+    fn of_header(header: &str) -> Option<Self>;
+
+    /// Whether a header is one of these, which `|` separates. Letter case and punctuation do not matter, nor the end of `Alias 2` or `Name(s)`.
+    fn is_among(header: &str, known: &str) -> bool {
+        let header = header.replace("(s)", "");
+        let header = header.trim_end_matches(|c: char| c.is_ascii_digit());
+        known.split_terminator('|').any(|known| is_column(known, header))
+    }
+}
+
 /// What a column contains. Several columns can have the same field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -101,17 +117,6 @@ impl Field {
         }
     }
 
-    /// The field that a header usually means. Letter case and punctuation do not matter, nor the end of `Alias 2` or `Name(s)`.
-    pub(super) fn of_header(header: &str) -> Option<Self> {
-        let header = header.replace("(s)", "");
-        let header = header.trim_end_matches(|c: char| c.is_ascii_digit());
-        let is_meant = |field: &Self| {
-            let mut known = field.usual_headers().split_terminator('|').chain([field.as_str()]);
-            known.any(|known| is_column(known, header))
-        };
-        Self::ALL.into_iter().find(is_meant)
-    }
-
     /// The headers other than its own name, separated by `|`.
     const fn usual_headers(self) -> &'static str {
         match self {
@@ -161,6 +166,16 @@ impl Field {
             Self::Sources => "source|quellen",
             Self::Ignore => "",
         }
+    }
+}
+
+impl ColumnField for Field {
+    const IGNORE: Self = Self::Ignore;
+
+    fn of_header(header: &str) -> Option<Self> {
+        Self::ALL
+            .into_iter()
+            .find(|it| Self::is_among(header, it.as_str()) || Self::is_among(header, it.usual_headers()))
     }
 }
 

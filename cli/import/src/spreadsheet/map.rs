@@ -5,28 +5,34 @@ use std::fmt;
 
 use serde::Deserialize;
 
-use super::field::Field;
+use super::field::{ColumnField, Field};
 use super::problem::SpreadsheetError;
 use crate::grid::Grid;
 use crate::text::title;
 
 /// Fields by the headers of their columns. A column without a header is called `column F`. The default recognises the usual headers.
-#[derive(Debug, Clone, Default, Deserialize)]
-#[serde(from = "BTreeMap<String, Field>")]
-pub struct ColumnMap(Option<BTreeMap<String, (String, Field)>>);
+#[derive(Debug, Clone, Deserialize)]
+#[serde(from = "BTreeMap<String, F>")]
+pub struct ColumnMap<F = Field>(Option<BTreeMap<String, (String, F)>>);
 
-impl From<BTreeMap<String, Field>> for ColumnMap {
-    fn from(fields: BTreeMap<String, Field>) -> Self {
+impl<F> Default for ColumnMap<F> {
+    fn default() -> Self {
+        Self(None)
+    }
+}
+
+impl<F> From<BTreeMap<String, F>> for ColumnMap<F> {
+    fn from(fields: BTreeMap<String, F>) -> Self {
         Self(Some(fields.into_iter().map(|(header, field)| (comparable(&header), (header, field))).collect()))
     }
 }
 
-impl ColumnMap {
+impl<F: ColumnField> ColumnMap<F> {
     /// The field of the column with this header.
-    pub fn field(&self, header: &str) -> Option<Field> {
+    pub fn field(&self, header: &str) -> Option<F> {
         match &self.0 {
             Some(fields) => fields.get(&comparable(header)).map(|(_, field)| *field),
-            None => Field::of_header(header),
+            None => F::of_header(header),
         }
     }
 
@@ -34,17 +40,17 @@ impl ColumnMap {
     ///
     /// # Errors
     /// The map reads a column that the file lacks.
-    pub fn columns(&self, grid: &Grid) -> Result<Vec<Column>, SpreadsheetError> {
+    pub fn columns(&self, grid: &Grid) -> Result<Vec<Column<F>>, SpreadsheetError> {
         let is_filled = |at: usize| grid.rows.iter().any(|row| row.cells.get(at).is_some_and(|cell| !cell.is_empty()));
         let column = |(at, header): (usize, &String)| {
             let header = if header.is_empty() { format!("column {}", letters(at)) } else { title(header) };
             Column { at, field: self.field(&header), header }
         };
         let headers = grid.header.iter().enumerate();
-        let columns: Vec<Column> =
+        let columns: Vec<Column<F>> =
             headers.filter(|(at, header)| !header.is_empty() || is_filled(*at)).map(column).collect();
         let present: Vec<String> = columns.iter().map(|column| comparable(&column.header)).collect();
-        let mapped = self.0.iter().flatten().filter(|(_, (_, field))| *field != Field::Ignore);
+        let mapped = self.0.iter().flatten().filter(|(_, (_, field))| *field != F::IGNORE);
         let missing: Vec<String> =
             mapped.filter(|(key, _)| !present.contains(key)).map(|(_, (header, _))| title(header)).collect();
         if missing.is_empty() { Ok(columns) } else { Err(SpreadsheetError::MissingColumns(missing)) }
@@ -53,16 +59,16 @@ impl ColumnMap {
 
 /// A column of a spreadsheet.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Column {
+pub struct Column<F = Field> {
     /// From 0.
     pub at: usize,
     /// In one line.
     pub header: String,
     /// `None` if it is not mapped.
-    pub field: Option<Field>,
+    pub field: Option<F>,
 }
 
-impl fmt::Display for Column {
+impl<F> fmt::Display for Column<F> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let place = format!("column {}", letters(self.at));
         if self.header == place { f.write_str(&place) } else { write!(f, "{place} ({})", self.header) }

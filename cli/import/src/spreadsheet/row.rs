@@ -63,19 +63,24 @@ fn kind(cells: &mut Cells<'_>, default: Option<SubjectKind>) -> Option<SubjectKi
 fn name(cells: &mut Cells<'_>) -> Option<String> {
     let [whole, given, family] =
         [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| cells.joined(field, " "));
+    let name = whole_name(whole, given, family);
+    if name.is_none() {
+        cells.report(Field::Name, "is empty: expected a name".to_owned());
+    }
+    name
+}
+
+/// The name in the columns for the whole name, the given names and the family name.
+pub fn whole_name(whole: Option<String>, given: Option<String>, family: Option<String>) -> Option<String> {
     let has_words = |whole: &str, part: &str| words(part).iter().all(|word| words(whole).contains(word));
     // Beside a column with one part of the name, a column `Name` may have the other.
-    let name = match (given, whole, family) {
+    match (given, whole, family) {
         (Some(given), Some(whole), None) if !has_words(&whole, &given) => Some(format!("{given} {whole}")),
         (None, Some(whole), Some(family)) if !has_words(&whole, &family) => Some(format!("{whole} {family}")),
         (_, Some(whole), _) => Some(whole),
         (Some(given), None, Some(family)) => Some(format!("{given} {family}")),
         (given, None, family) => given.or(family),
-    };
-    if name.is_none() {
-        cells.report(Field::Name, "is empty: expected a name".to_owned());
     }
-    name
 }
 
 fn subject(cells: &mut Cells<'_>, kind: SubjectKind, name: &str) -> Subject {

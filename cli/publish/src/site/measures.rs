@@ -103,6 +103,11 @@ pub(crate) fn stands(measure: &Measure, ended: Option<PartialDate>, now: Timesta
     }
 }
 
+/// What a kind of measure requires, in the English words of the site.
+pub fn duty(kind: &str) -> &'static str {
+    Language::English.known_term("asked", duty_term(kind)).unwrap_or_default()
+}
+
 /// The duty under a kind of measure, as a term of the group `asked`.
 fn duty_term(kind: &str) -> &'static str {
     match kind {

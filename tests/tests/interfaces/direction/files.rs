@@ -18,6 +18,8 @@ const SOURCES: &[&str] = &[
     "cli/src",
     "cli/import/src",
     "cli/publish/src",
+    "cli/screen/src",
+    "node/names/src",
     "cli/demo/src",
     "node/consensus/src",
     "node/bin/src",
@@ -32,7 +34,7 @@ fn files_import_each_other_one_way() {
     let mut wrong = Vec::new();
     for folder in SOURCES {
         let texts = texts_in(&Path::new(env!("CARGO_MANIFEST_DIR")).join("..").join(folder));
-        assert!(texts.len() > 10, "{folder} has {} files", texts.len());
+        assert!(texts.len() > 5, "{folder} has {} files", texts.len());
         wrong.extend(circles(&texts).iter().map(|circle| format!("{folder}: {circle}")));
     }
     assert!(wrong.is_empty(), "files that import each other:\n{}", wrong.join("\n"));

@@ -1,0 +1,47 @@
+//! The result for one customer, as programs get it.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use comity_names::{NotChecked, Reason, Verdict};
+use serde::Serialize;
+
+use crate::customer_field::CustomerField;
+use crate::lists::Entry;
+
+#[derive(Debug, Serialize)]
+pub struct Answer<'a> {
+    pub id: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub row: Option<u64>,
+    pub name: String,
+    pub verdict: Verdict,
+    /// With this, the verdict `none` does not clear the customer.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_checked: Option<Unchecked>,
+    /// The fields with a value that was left out.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub unread: Vec<CustomerField>,
+    /// The best first.
+    pub hits: Vec<ListHit<'a>>,
+}
+
+#[derive(Debug, Serialize)]
+pub struct ListHit<'a> {
+    #[serde(flatten)]
+    pub entry: &'a Entry,
+    /// `None` if only an identifier matched.
+    pub matched_name: Option<String>,
+    pub verdict: Verdict,
+    /// From 0 to 1.
+    pub score: f64,
+    pub reasons: Vec<Reason>,
+}
+
+/// Why a customer was not checked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Unchecked {
+    BrokenRow,
+    #[serde(untagged)]
+    Name(NotChecked),
+}

@@ -1,0 +1,162 @@
+//! Reads customers from CSV or a workbook. A value that cannot be read is left out and reported: the name is screened without it.
+
+use std::path::Path;
+
+use comity_core::edtf::DateRange;
+use comity_import::spreadsheet::{self, Column, ColumnMap, SpreadsheetError, known};
+use comity_import::text::number_as_issued;
+use comity_import::{DayOrder, Grid, GridRow, Hints, ImportError, Progress, RowStream, StreamedRow};
+use comity_names::{Customer, Screener};
+
+use crate::customer_field::CustomerField as Field;
+
+/// The most values of one field that are read from a row.
+const VALUES_MAX: usize = 50;
+
+/// Why a file has no customers.
+#[derive(Debug, thiserror::Error)]
+pub enum CustomersError {
+    /// The file cannot be read. The error names it.
+    #[error(transparent)]
+    Read(#[from] ImportError),
+    /// The columns or the rows are missing.
+    #[error(transparent)]
+    Table(#[from] SpreadsheetError),
+    /// The column of the names has numbers, dates, e-mail addresses or nothing.
+    #[error("{0} holds no names")]
+    NotNames(Column<Field>),
+}
+
+/// A customer, and where it came from.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub struct CustomerRow {
+    /// The number of the row, if the file has no id for it.
+    pub id: String,
+    /// As a spreadsheet shows it.
+    pub row: Option<u64>,
+    pub customer: Customer,
+    /// The fields with a value that was left out.
+    pub unread: Vec<Field>,
+    /// Whether its cells may be in the wrong columns.
+    pub is_broken: bool,
+}
+
+/// How the rows of one file are read.
+#[derive(Debug)]
+pub struct CustomerFile {
+    sample: Grid,
+    columns: Vec<Column<Field>>,
+    day_order: Option<DayOrder>,
+}
+
+impl CustomerFile {
+    /// Finds the columns, and checks them with the first rows.
+    ///
+    /// # Errors
+    /// The file cannot be read, or has no rows or no column of names.
+    pub fn open(
+        path: &Path,
+        sheet: Option<&str>,
+        map: &ColumnMap<Field>,
+        hints: &Hints,
+        progress: &Progress,
+    ) -> Result<(Self, RowStream), CustomersError> {
+        let (sample, rows) = Grid::stream(path, sheet, hints, &|header| map.field(header).is_some(), progress)?;
+        let columns = map.columns(&sample)?;
+        let column = |field| columns.iter().find(|column| column.field == Some(field));
+        let names = column(Field::Name).or(column(Field::FamilyName)).ok_or(SpreadsheetError::NoNames)?.clone();
+        let day_order = column(Field::BirthDate).and_then(|column| sample.day_order(column.at, hints));
+        let file = Self { sample, columns, day_order };
+        // A few rows can all be wrong by chance. Each of them is then reported.
+        let count = file.sample.rows.len();
+        if count > 2 && file.sample.rows.iter().filter(|row| may_be_name(&file.name(row))).count() * 10 < count {
+            return Err(CustomersError::NotNames(names));
+        }
+        Ok((file, rows))
+    }
+
+    /// All columns that have a header or a cell.
+    pub fn columns(&self) -> &[Column<Field>] {
+        &self.columns
+    }
+
+    /// The sheets that have rows and are not read.
+    pub fn other_sheets(&self) -> &[String] {
+        &self.sample.other_sheets
+    }
+
+    /// Reads a row of this file.
+    pub fn customer(&self, StreamedRow { row, is_broken }: &StreamedRow) -> CustomerRow {
+        let mut unread = Vec::new();
+        let identifier =
+            |text: &str| Some(number_as_issued(text).into_owned()).filter(|it| Screener::compares_identifier(it));
+        let kinds = self.values(row, Field::Kind, &mut unread, |text| spreadsheet::subject_kind(text).ok());
+        let mut customer = Customer {
+            name: self.name(row),
+            aliases: self.values(row, Field::Aliases, &mut unread, |text| Some(text.to_owned())),
+            kind: kinds.first().copied().filter(|first| kinds.iter().all(|kind| kind == first)),
+            birth_dates: self.values(row, Field::BirthDate, &mut unread, |text| self.dates(text)).concat(),
+            countries: self.values(row, Field::Country, &mut unread, spreadsheet::country),
+            identifiers: self.values(row, Field::Identifier, &mut unread, identifier),
+        };
+        // Further lines are often an address.
+        customer.aliases.extend(customer.name.split_once('\n').map(|(first, _)| first.to_owned()));
+        let id = self.cells(row, Field::Id).next().map_or_else(|| row.number.to_string(), str::to_owned);
+        CustomerRow { id, row: Some(row.number), customer, unread, is_broken: *is_broken }
+    }
+
+    fn cells<'a>(&'a self, row: &'a GridRow, field: Field) -> impl Iterator<Item = &'a str> {
+        let columns = self.columns.iter().filter(move |column| column.field == Some(field));
+        columns.filter_map(|column| row.cells.get(column.at)).map(String::as_str).filter(|cell| !cell.is_empty())
+    }
+
+    fn name(&self, row: &GridRow) -> String {
+        let [whole, given, family] = [Field::Name, Field::GivenNames, Field::FamilyName].map(|field| {
+            let cells =
+                self.cells(row, field).filter_map(known).filter(|cell| !spreadsheet::FORMULA_ERRORS.contains(cell));
+            Some(cells.collect::<Vec<_>>().join(" ")).filter(|name| !name.is_empty())
+        });
+        spreadsheet::whole_name(whole, given, family).unwrap_or_default()
+    }
+
+    /// Semicolons and line breaks separate the values in a cell.
+    fn values<T>(
+        &self,
+        row: &GridRow,
+        field: Field,
+        unread: &mut Vec<Field>,
+        read: impl Fn(&str) -> Option<T>,
+    ) -> Vec<T> {
+        let texts: Vec<&str> =
+            self.cells(row, field).flat_map(|cell| cell.split([';', '\n'])).filter_map(known).collect();
+        let values: Vec<T> = texts.iter().copied().take(VALUES_MAX).filter_map(read).collect();
+        unread.extend((values.len() < texts.len()).then_some(field));
+        values
+    }
+
+    /// Both readings of `07/02/1961`, if the file does not show which is meant.
+    fn dates(&self, text: &str) -> Option<Vec<DateRange>> {
+        let both =
+            || [DayOrder::DayFirst, DayOrder::MonthFirst].into_iter().filter_map(|it| self.sample.date(text, Some(it)));
+        let mut dates = self.sample.date(text, self.day_order).map_or_else(|| both().collect(), |date| vec![date]);
+        dates.retain(|date| !is_placeholder(date));
+        Some(dates).filter(|dates| !dates.is_empty())
+    }
+}
+
+/// What databases have in place of an unknown date. It would exclude the right person.
+fn is_placeholder(date: &DateRange) -> bool {
+    !(1902..2099).contains(&date.from.year()) || date.span() == ((1970, 1, 1), (1970, 1, 1))
+}
+
+fn may_be_name(text: &str) -> bool {
+    let count = |is: fn(char) -> bool| text.chars().filter(|c| is(*c)).count();
+    count(char::is_alphabetic) > count(char::is_numeric)
+        && !(text.contains('@') && text.contains('.'))
+        && spreadsheet::subject_kind(text).is_err()
+        && spreadsheet::country(text).is_none()
+}
+
+#[cfg(test)]
+mod tests;

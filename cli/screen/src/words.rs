@@ -1,0 +1,125 @@
+//! The results in English.
+
+use std::collections::BTreeMap;
+
+use comity_core::subject::{Name, Slug};
+use comity_names::{NotChecked, Reason, Verdict};
+
+use crate::answer::{ListHit, Unchecked};
+use crate::lists::{Entry, ListInfo};
+
+impl ListInfo {
+    /// Its name and date.
+    pub fn in_words(&self) -> String {
+        match self.date {
+            Some(date) => format!("{} of {date}", self.list),
+            None => format!("{} without a date", self.list),
+        }
+    }
+
+    /// Why somebody who is listed today may be missing from it.
+    pub fn warnings(&self) -> impl Iterator<Item = String> {
+        let list = &self.list;
+        let warnings = [
+            self.is_old
+                .then(|| format!("{} is more than {} days old: fetch it again", self.in_words(), Self::FRESH_DAYS)),
+            self.date.is_none().then(|| format!("{list} has no date in its file: make sure that it is the newest")),
+            self.ended.map(|ended| format!("{list}: {ended}")),
+            (self.left_out > 0).then(|| {
+                let records = comity_core::counted(self.left_out, "record");
+                format!("{list}: {records} could not be read, and nobody was compared with these: download it again")
+            }),
+        ];
+        warnings.into_iter().flatten()
+    }
+}
+
+impl Unchecked {
+    /// The cause, and what to do.
+    pub fn in_words(self) -> String {
+        let text = match self {
+            Self::BrokenRow => "the row's cells do not fit the columns: check its quotes",
+            Self::Name(NotChecked::NoName) => "no name, or only initials or numbers: give the whole name",
+            Self::Name(NotChecked::TooLong) => {
+                return format!("too many words, or more than {} characters: give only the name", Name::MAX_CHARS);
+            }
+            Self::Name(NotChecked::UnknownLetters) => "letters that cannot be compared: give the Latin spelling",
+            Self::Name(NotChecked::OnlyCommonWords) => "only words that many companies have: give the whole name",
+            Self::Name(NotChecked::OneWord) => "one word is too little for a person: give the whole name, or the kind",
+        };
+        text.to_owned()
+    }
+}
+
+impl ListHit<'_> {
+    /// `certain`, `possible` or `former entry`.
+    pub fn verdict_in_words(&self) -> &'static str {
+        match self.verdict {
+            _ if self.entry.former => "former entry",
+            Verdict::Certain => "certain",
+            Verdict::Possible | Verdict::None => "possible",
+        }
+    }
+
+    /// What speaks for and against it.
+    pub fn reasons_in_words(&self) -> String {
+        self.reasons.iter().map(reason).collect::<Vec<_>>().join("; ")
+    }
+}
+
+impl Entry {
+    /// Each state's measures. States with the same are named together.
+    pub fn measures_in_words(&self) -> String {
+        let mut states = BTreeMap::<String, Vec<String>>::new();
+        for measure in &self.measures {
+            let imposes = measure.imposes.iter().map(spaced).collect::<Vec<_>>().join(", ");
+            let imposes = if imposes.is_empty() { "see the list itself" } else { &imposes };
+            let begins = measure.begins.map(|day| format!(", not in force before {day}")).unwrap_or_default();
+            let state = measure.state.map_or_else(|| self.list.to_string(), |state| state.to_string());
+            let same = states.entry(format!("{imposes}{begins}")).or_default();
+            same.extend((!same.contains(&state)).then_some(state));
+        }
+        let all: Vec<String> = states.iter().map(|(what, states)| format!("{}: {what}", states.join(", "))).collect();
+        if all.is_empty() { "none in force".to_owned() } else { all.join("; ") }
+    }
+
+    /// A sentence for each kind of its measures: who must do what.
+    pub fn duties(&self) -> impl Iterator<Item = String> {
+        let kinds = self.measures.iter().flat_map(|measure| &measure.imposes);
+        kinds.map(|kind| format!("{}. {}", spaced(kind), comity_publish::duty(kind.as_str())))
+    }
+}
+
+fn spaced(code: &Slug) -> String {
+    code.as_str().replace('_', " ")
+}
+
+fn reason(reason: &Reason) -> String {
+    match reason {
+        Reason::SameName => "same name".to_owned(),
+        Reason::OtherSpelling { customer, listed } => format!("“{customer}” is a spelling of “{listed}”"),
+        Reason::SimilarWord { customer, listed } => format!("“{customer}” is similar to “{listed}”"),
+        Reason::ShortenedWord { customer, listed } => format!("“{customer}” may stand for “{listed}”"),
+        Reason::OtherOrder => "words in another order".to_owned(),
+        Reason::MissingWords { listed } => format!("only the list has “{listed}”"),
+        Reason::ExtraWords { customer } => format!("only the customer has “{customer}”"),
+        Reason::OtherName => "another name".to_owned(),
+        Reason::WeakAlias => "the list calls this alias weak".to_owned(),
+        Reason::OtherKind { listed } => format!("listed as another kind: {}", listed.as_str().replace('_', " ")),
+        Reason::SameBirthDay => "same day of birth".to_owned(),
+        Reason::BirthDateFits { listed } => format!("date of birth fits {}", listed.in_words()),
+        Reason::NearBirthDate { listed } => format!("date of birth is close to {}", listed.in_words()),
+        Reason::OtherBirthDate { listed } => format!("listed with another date of birth: {}", listed.in_words()),
+        Reason::SameCountry { country } => format!("same country {country}"),
+        Reason::OtherCountry { listed } => {
+            format!(
+                "listed with another country: {}",
+                listed.iter().map(|it| it.as_str()).collect::<Vec<_>>().join(", ")
+            )
+        }
+        Reason::SameIdentifier { kind, listed } => format!("same number as {} {listed}", spaced(kind)),
+        Reason::ForgedIdentifier { kind, listed } => {
+            format!("same number as the forged {} {listed}, whose true holder is somebody else", spaced(kind))
+        }
+    }
+}

@@ -1,0 +1,79 @@
+//! The matcher with whole official lists.
+#![allow(clippy::unwrap_used, clippy::indexing_slicing, reason = "tests")]
+
+use std::collections::BTreeMap;
+use std::path::Path;
+
+use comity_core::Timestamp;
+use comity_core::subject::SubjectKind;
+use comity_import::spreadsheet::ColumnMap;
+use comity_import::{Hints, Progress};
+use comity_names::{Customer, DEFAULT_MIN_SCORE, Verdict, WordCounts};
+use comity_screen::{CustomerFile, CustomerRow, List, ListFile, Screening};
+use comity_testkit::{Need, need};
+
+const US: &str = "ofac-csv:us-ofac-sdn-2021-07";
+const UN: &str = "un-xml:un/consolidated-2026-02-27.xml";
+const AU: &str = "au-xlsx:au/regulation8_consolidated-2024.xlsx";
+
+fn files(folder: &str, lists: &[&str]) -> Vec<ListFile> {
+    lists.iter().map(|list| list.replace(':', &format!(":{folder}/")).parse().unwrap()).collect()
+}
+
+/// `COMITY_WRITE_GENERATED=1` writes them.
+#[test]
+fn the_built_in_counts_of_words_are_those_of_five_lists() {
+    let Some(folder) = need(Need::Slow).and_then(|_| need(Need::Shared("data/lists"))) else { return };
+    let lists = [
+        "us-csl:us-csl/consolidated-2022-05-16.csv.gz",
+        "uk-ofsi-csv:uk/ofsi-sanctionsconlist-2018-04-13.csv",
+        "ca-xml:ca/sema-lmes-2025-05.xml",
+        UN,
+        AU,
+    ];
+    let lists: Vec<List> =
+        files(&folder, &lists).iter().map(|file| List::official(file, Timestamp::MAX).unwrap()).collect();
+    for (name, of_people) in [("people", true), ("organizations", false)] {
+        let mut counts = WordCounts::default();
+        for list in &lists {
+            counts.add_list(
+                list.entries.iter().map(|it| &it.1).filter(|it| (it.kind == SubjectKind::Person) == of_people),
+            );
+        }
+        let file = format!("{}/../../node/names/counts/{name}.txt", env!("CARGO_MANIFEST_DIR"));
+        if std::env::var_os("COMITY_WRITE_GENERATED").is_some() {
+            std::fs::write(&file, counts.to_text()).unwrap();
+        }
+        assert!(std::fs::read_to_string(&file).unwrap() == counts.to_text(), "{file} differs: see its README");
+    }
+}
+
+#[test]
+fn customers_with_known_answers_are_found_by_name_with_few_false_alarms() {
+    let Some(cases) = need(Need::Slow).and_then(|_| need(Need::Shared("data/screening/cases.csv"))) else { return };
+    let Some(folder) = need(Need::Shared("data/lists")) else { return };
+    let screening = |lists| Screening::new(None, &files(&folder, lists), DEFAULT_MIN_SCORE, Timestamp::MAX).unwrap();
+    let runs = BTreeMap::from([("us", screening(&[US])), ("au", screening(&[AU])), ("all", screening(&[US, UN, AU]))]);
+    let opened =
+        CustomerFile::open(Path::new(&cases), None, &ColumnMap::default(), &Hints::default(), &Progress::default());
+    let (file, rows) = opened.unwrap();
+    let mut results = BTreeMap::<String, Vec<bool>>::new();
+    for row in rows.map(Result::unwrap) {
+        let cell = |header| row.row.cells[file.columns().iter().find(|it| it.header == header).unwrap().at].as_str();
+        let Customer { name, kind, .. } = file.customer(&row).customer;
+        let customer = Customer { name, kind, ..Customer::default() };
+        let answer = runs[cell("run")].answer(CustomerRow { customer, ..CustomerRow::default() });
+        assert_ne!(answer.verdict, Verdict::Certain);
+        let mut records = answer.hits.iter().take(10).map(|hit| format!("{}:{}", hit.entry.list, hit.entry.record));
+        let is_right =
+            if cell("expect") == "hit" { records.any(|it| it == cell("record")) } else { answer.hits.is_empty() };
+        let group = if cell("group") == "other-script" { cell("variant") } else { cell("group") };
+        results.entry(group.to_owned()).or_default().push(is_right);
+    }
+    for (group, percent) in
+        [("exact", 100), ("manipulated", 97), ("other-list", 94), ("cyrillic", 98), ("arabic", 85), ("clean", 99)]
+    {
+        let (right, all) = (results[group].iter().filter(|is_right| **is_right).count(), results[group].len());
+        assert!(right * 100 >= all * percent, "{group}: {right} of {all} are right");
+    }
+}

@@ -1,0 +1,233 @@
+//! Compares two names. Each difference has a cost, and the rarer their common words are, the more cost is allowed.
+
+use smallvec::SmallVec;
+
+use crate::name::{Class, Name, Places, Term};
+use crate::verdict::Reason;
+use crate::word::Likeness;
+
+/// The score of names whose differences cost exactly what is allowed.
+pub(crate) const SCORE_AT_ALLOWANCE: u8 = 80;
+
+// The allowance is BASE, and PER_BIT for the rarity of the common words, between MIN and MAX.
+const PERSON_BASE: f32 = -1.5;
+const PERSON_PER_BIT: f32 = 0.42;
+const OTHER_BASE: f32 = -1.0;
+const OTHER_PER_BIT: f32 = 0.5;
+/// Added if neither name has a word that the other lacks.
+const COMPLETE: f32 = 2.0;
+const ALLOWANCE_MIN: f32 = 1.0;
+const ALLOWANCE_MAX: f32 = 16.0;
+
+const INITIAL: f32 = 1.0;
+const ABBREVIATED: f32 = 1.5;
+const OTHER_ENDING: f32 = 2.0;
+const CUT: f32 = 3.0;
+/// The family name is at the other end.
+const ROTATED: f32 = 0.75;
+const SHUFFLED: f32 = 3.0;
+
+// A word that only one name has.
+const MINOR_WORD: f32 = 0.25;
+const BRACKETED_WORD: f32 = 1.0;
+const MISSING_MIDDLE: f32 = 1.5;
+const MISSING_FIRST: f32 = 5.0;
+const MISSING_LAST: f32 = 4.0;
+const EXTRA_MIDDLE: f32 = 2.25;
+const EXTRA_FIRST: f32 = 6.0;
+const EXTRA_LAST: f32 = 5.0;
+const MISSING_PER_BIT: f32 = 0.9;
+const EXTRA_PER_BIT: f32 = 1.0;
+/// Each name has a word that the other lacks, as those of brothers have.
+const PERSON_CONFLICT: f32 = 11.0;
+const OTHER_CONFLICT: f32 = 4.0;
+
+/// A name of this length may fill its field. A line of a SWIFT message has 35 characters, with punctuation.
+const FULL_FIELD_CHARS: usize = 30;
+
+/// The words of a customer's name, paired with those of a listed one.
+pub(crate) struct Comparison<'a> {
+    asked: &'a Name,
+    listed: &'a Name,
+    /// In the order of the customer's name.
+    pairs: SmallVec<[Pair; 12]>,
+    /// The words of each name that are in no pair.
+    extra: Places,
+    missing: Places,
+}
+
+#[derive(Clone, Copy)]
+struct Pair {
+    asked: Places,
+    listed: Places,
+    likeness: Likeness,
+    cost: f32,
+}
+
+impl<'a> Comparison<'a> {
+    pub(crate) fn new(asked: &'a Name, listed: &'a Name) -> Self {
+        let mut pairs: SmallVec<[Pair; 12]> = SmallVec::new();
+        // Most words are equal or sound the same. Only the others are compared more closely, which takes much longer.
+        for a in asked.words(asked.all()) {
+            for b in listed.words(listed.all()).filter(|b| a.outline.other_consonants(b.outline) == 0) {
+                let Some((likeness, cost)) = a.word.same_sound(&b.word) else { continue };
+                pairs.push(Pair { asked: a.places, listed: b.places, likeness, cost });
+            }
+        }
+        // A word that occurs twice can still be needed for another pair.
+        let is_only = |pair: &&Pair| {
+            pairs.iter().filter(|it| it.asked == pair.asked || it.listed == pair.listed).nth(1).is_none()
+        };
+        let (asked_done, listed_done) =
+            pairs.iter().filter(is_only).fold((0, 0), |done, it| (done.0 | it.asked, done.1 | it.listed));
+        for a in asked.terms.iter().filter(|term| term.places & asked_done == 0) {
+            for b in listed.terms.iter().filter(|term| term.places & listed_done == 0) {
+                let ways = alike(a, b).into_iter().chain(shortened(asked, a, b));
+                let Some((likeness, cost)) = ways.min_by(|a, b| a.1.total_cmp(&b.1)) else { continue };
+                if (a.places & asked.main) | (b.places & listed.main) != 0 {
+                    pairs.push(Pair { asked: a.places, listed: b.places, likeness, cost });
+                }
+            }
+        }
+        // Take the cheapest pairs first. An initial fits many words, so it gets what is left.
+        let rank = |pair: &Pair| {
+            let apart = pair.asked.trailing_zeros().abs_diff(pair.listed.trailing_zeros());
+            (pair.likeness == Likeness::Shortened, pair.cost.to_bits(), apart)
+        };
+        pairs.sort_by_key(rank);
+        let (mut extra, mut missing) = (asked.all(), listed.all());
+        pairs.retain(|pair| {
+            let is_free = pair.asked & !extra == 0 && pair.listed & !missing == 0;
+            if is_free {
+                (extra, missing) = (extra & !pair.asked, missing & !pair.listed);
+            }
+            is_free
+        });
+        pairs.sort_by_key(|pair| pair.asked);
+        Self { asked, listed, pairs, extra, missing }
+    }
+
+    /// From 0 to 100, which only equal names have.
+    pub(crate) fn score(&self) -> u8 {
+        let is_person = self.asked.class == Class::Person;
+        let is_partial = (self.extra & self.asked.main) | (self.missing & self.listed.main) != 0;
+        let needed = if is_person && is_partial { 2 } else { 1 };
+        if self.main_pairs().count() < needed || self.main_pairs().all(|pair| pair.likeness == Likeness::Shortened) {
+            return 0;
+        }
+        let rarity = |pair: &Pair| {
+            let is_initial = |name: &Name, places| name.words(places).all(|term| term.word.letters.len() == 1);
+            let bits = self.asked.rarity(pair.asked).min(self.listed.rarity(pair.listed));
+            if is_initial(self.asked, pair.asked) || is_initial(self.listed, pair.listed) {
+                bits.min(2.0)
+            } else {
+                bits
+            }
+        };
+        let (base, per_bit) = if is_person { (PERSON_BASE, PERSON_PER_BIT) } else { (OTHER_BASE, OTHER_PER_BIT) };
+        let allowance =
+            base + per_bit * self.main_pairs().map(rarity).sum::<f32>() + if is_partial { 0.0 } else { COMPLETE };
+        let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost() + self.unpaired_cost();
+        let lost = f32::from(100 - SCORE_AT_ALLOWANCE) * cost / allowance.clamp(ALLOWANCE_MIN, ALLOWANCE_MAX);
+        100u8.saturating_sub(lost.ceil() as u8)
+    }
+
+    fn main_pairs(&self) -> impl Iterator<Item = &Pair> {
+        self.pairs.iter().filter(|pair| (pair.asked & self.asked.main) | (pair.listed & self.listed.main) != 0)
+    }
+
+    fn order_cost(&self) -> f32 {
+        let places = || self.main_pairs().map(|pair| pair.listed);
+        match places().zip(places().skip(1)).filter(|(before, after)| before > after).count() {
+            0 => 0.0,
+            1 if places().last() < places().next() => ROTATED,
+            _ => SHUFFLED,
+        }
+    }
+
+    fn unpaired_cost(&self) -> f32 {
+        let (asked, listed) = (self.asked, self.listed);
+        let counts = |name: &Name, places: Places| places & name.main & !name.bracketed != 0;
+        let missing = self.missing & !self.cut_off();
+        let have_remarks = self.extra & asked.bracketed != 0 && missing & listed.bracketed != 0;
+        let conflict = match have_remarks || (counts(asked, self.extra) && counts(listed, missing)) {
+            true if asked.class == Class::Person => PERSON_CONFLICT,
+            true => OTHER_CONFLICT,
+            false => 0.0,
+        };
+        conflict
+            + unpaired(asked, self.extra, [EXTRA_FIRST, EXTRA_MIDDLE, EXTRA_LAST], EXTRA_PER_BIT)
+            + if missing == self.missing { 0.0 } else { CUT }
+            + unpaired(listed, missing, [MISSING_FIRST, MISSING_MIDDLE, MISSING_LAST], MISSING_PER_BIT)
+    }
+
+    /// The listed words after the end of the customer's name, if a field seems to have cut that.
+    fn cut_off(&self) -> Places {
+        let Some(last) = self.pairs.last().filter(|_| self.extra & !self.asked.cut == 0) else { return 0 };
+        let letters: usize = self.asked.words(self.asked.all()).map(|term| term.word.letters.len() + 1).sum();
+        let ends_in_word = last.asked == self.asked.cut && last.likeness == Likeness::Shortened;
+        let after = !(Places::MAX >> last.listed.leading_zeros());
+        let is_beginning = self.missing & self.listed.main == after & self.listed.main && after & self.listed.main != 0;
+        if is_beginning && (ends_in_word || letters >= FULL_FIELD_CHARS) { after } else { 0 }
+    }
+
+    /// The differences, or that there are none.
+    pub(crate) fn reasons(&self) -> Vec<Reason> {
+        let mut reasons = Vec::new();
+        for pair in self.pairs.iter().filter(|pair| pair.cost > 0.0) {
+            let (customer, listed) = (self.asked.text(pair.asked), self.listed.text(pair.listed));
+            reasons.push(match pair.likeness {
+                Likeness::Equal | Likeness::Spelling => Reason::OtherSpelling { customer, listed },
+                Likeness::Similar => Reason::SimilarWord { customer, listed },
+                Likeness::Shortened => Reason::ShortenedWord { customer, listed },
+            });
+        }
+        reasons.extend((self.order_cost() > 0.0).then_some(Reason::OtherOrder));
+        reasons.extend((self.missing != 0).then(|| Reason::MissingWords { listed: self.listed.text(self.missing) }));
+        reasons.extend((self.extra != 0).then(|| Reason::ExtraWords { customer: self.asked.text(self.extra) }));
+        if reasons.is_empty() { vec![Reason::SameName] } else { reasons }
+    }
+}
+
+fn alike(asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
+    let are_joined = (asked.is_joined(), listed.is_joined());
+    let may_be_alike = match are_joined {
+        (false, false) => asked.outline.may_be_like(listed.outline),
+        (true, true) => asked.outline.other_consonants(listed.outline) == 0,
+        _ => asked.outline.other_consonants(listed.outline) <= 1 && asked.outline.may_be_like(listed.outline),
+    };
+    may_be_alike.then(|| asked.word.likeness_joined(&listed.word, are_joined))?
+}
+
+fn shortened(name: &Name, asked: &Term, listed: &Term) -> Option<(Likeness, f32)> {
+    let (a, b) = (&asked.word, &listed.word);
+    if asked.is_joined() || listed.is_joined() || asked.outline.initial != listed.outline.initial {
+        return None;
+    }
+    let (short, long) = if a.letters.len() < b.letters.len() { (a, b) } else { (b, a) };
+    let cost = match name.class {
+        Class::Person if short.letters.len() == 1 && short.is_beginning_of(long) => INITIAL,
+        Class::Organization if short.abbreviates(long) => ABBREVIATED,
+        Class::Organization if short.has_stem_of(long) => return Some((Likeness::Similar, OTHER_ENDING)),
+        _ if asked.places == name.cut && a.is_beginning_of(b) => CUT,
+        _ => return None,
+    };
+    Some((Likeness::Shortened, cost))
+}
+
+/// The cost of words that only this name has. For a person it depends on their places, and otherwise on their rarity.
+fn unpaired(name: &Name, places: Places, [first, middle, last]: [f32; 3], per_bit: f32) -> f32 {
+    let cost = |term: &Term| match name.class {
+        _ if term.places & name.main == 0 => MINOR_WORD,
+        _ if term.places & name.bracketed != 0 => BRACKETED_WORD,
+        Class::Organization | Class::Craft => per_bit * term.word.rarity,
+        Class::Person if term.word.letters.len() == 1 => INITIAL,
+        Class::Person if term.places.trailing_zeros() == name.main.trailing_zeros() => first,
+        Class::Person if term.places.leading_zeros() == name.main.leading_zeros() => last,
+        Class::Person => middle,
+    };
+    name.words(places).map(cost).sum()
+}
+
+#[cfg(test)]
+mod tests;

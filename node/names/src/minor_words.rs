@@ -1,0 +1,61 @@
+//! Words that a name can have or lack without becoming another: titles, particles, legal forms, and the prefixes of ships.
+
+use std::sync::LazyLock;
+
+use rustc_hash::FxHashMap;
+
+use crate::letters::{Letters, Token, tokens};
+
+const TITLES: &str = "mr, mrs, ms, miss, mme, mlle, monsieur, madame, herr, frau, senor, senora, sra, sir, dame, lord, dr, doctor, prof, \
+    professor, eng, engineer, ing, phd, esq, jr, junior, sr, senior, ii, iii, president, minister, excellency, honourable, general, gen, \
+    brigadier, brig, major, maj, colonel, col, lieutenant, lt, captain, capt, admiral, commander, sheikh, shaikh, shaykh, sheik, cheikh, \
+    haji, hajji, hajj, hadji, alhaj, mullah, maulavi, mawlawi, maulana, qari, mufti, ayatollah, الشيخ, الدكتور, الحاج, حاجي, اللواء, العميد";
+
+const PARTICLES: &str = "al, el, ul, ur, ud, ad, ar, as, ash, at, az, bin, ben, ibn, bint, binti, ould, de, del, della, di, da, dos, du, \
+    la, las, los, van, von, der, den, ogly, oglu, kyzy, بن, ابن, بنت, ولد, آل";
+
+const LEGAL_FORMS: &str = "co, company, corp, corporation, inc, incorporated, ltd, limited, llc, llp, lp, plc, pte, pty, pvt, private limited, \
+    public limited, limited liability, limited partnership, joint stock, open joint stock, closed joint stock, public joint stock, \
+    private joint stock, jsc, ojsc, cjsc, pjsc, ooo, oao, zao, pao, ao, too, tov, fgup, gup, eood, ood, doo, sro, sp zoo, sia, uab, \
+    federal state unitary enterprise, state unitary enterprise, общество с ограниченной ответственностью, акционерное общество, \
+    obshchestvo s ogranichennoy otvetstvennostyu, открытое, закрытое, публичное, gmbh, mbh, ag, kg, ev, aktiengesellschaft, \
+    gesellschaft mit beschränkter haftung, sa, sas, sarl, sprl, bvba, bv, nv, ab, as, oy, spa, srl, sl, sal, sac, scs, ca, cv, rl, eu, s de rl, \
+    s en c, s en cs, ltda, lda, limitada, cia, cie, compania, compagnie, sociedad anonima, sociedad limitada, capital variable, \
+    sociedad de responsabilidad limitada, société anonyme, société à responsabilité limitée, società per azioni, anonim şirketi, \
+    şirketi, sti, fze, fzc, fzco, fz, fzllc, free zone establishment, dmcc, wll, est, establishment, sdn, bhd, berhad, شركة, شرکت, 有限公司";
+
+const CONNECTIVES: &str = "the, of, and, for, in, de, del, des, du, la, las, le, les, los, el, al, et, y, e, und, für";
+
+const SHIP_PREFIXES: &str = "mv, mt, ms, ss, fv, my, sv, motor vessel, motor tanker, vessel, tanker, ship, the, no";
+
+pub(crate) static OF_PEOPLE: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, PARTICLES]));
+pub(crate) static OF_ORGANIZATIONS: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[LEGAL_FORMS, CONNECTIVES]));
+pub(crate) static OF_CRAFT: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[SHIP_PREFIXES]));
+
+/// How many words remain without titles and articles. Other particles can be names: `Ben`, `Di`.
+pub(crate) fn without_titles(words: &[Token]) -> usize {
+    static NO_NAMES: LazyLock<Phrases> = LazyLock::new(|| Phrases::of(&[TITLES, "al, el"]));
+    words.chunks(1).filter(|word| NO_NAMES.longest(word) == 0).count()
+}
+
+/// Sequences of words, by their first word.
+pub(crate) struct Phrases(FxHashMap<Letters, Vec<Vec<Letters>>>);
+
+impl Phrases {
+    fn of(lists: &[&str]) -> Self {
+        let mut phrases = FxHashMap::<_, Vec<_>>::default();
+        for phrase in lists.iter().flat_map(|list| list.split(',')) {
+            let words: Vec<Letters> = tokens(phrase).into_iter().map(|token| token.letters).collect();
+            phrases.entry(words.first().cloned().unwrap_or_default()).or_default().push(words);
+        }
+        Self(phrases)
+    }
+
+    /// The length of the longest phrase with which these words begin, or 0.
+    pub(crate) fn longest(&self, words: &[Token]) -> usize {
+        let phrases = words.first().and_then(|first| self.0.get(&first.letters)).into_iter().flatten();
+        let found =
+            phrases.filter(|phrase| words.iter().take(phrase.len()).map(|word| &word.letters).eq(phrase.iter()));
+        found.map(Vec::len).max().unwrap_or(0)
+    }
+}

@@ -1,0 +1,186 @@
+//! A name that is prepared for comparisons.
+
+use std::sync::{Arc, LazyLock};
+
+use comity_core::subject::SubjectKind;
+use rustc_hash::FxHashSet;
+
+use crate::letters::{Letters, Script, Token};
+use crate::minor_words;
+use crate::rarity::{self, Rarity};
+use crate::word::{Outline, Word};
+
+/// A bit for each word of a name.
+pub(crate) type Places = u64;
+/// Further words are ignored.
+pub(crate) const WORDS_MAX: usize = Places::BITS as usize - 1;
+
+/// Kinds of subjects whose names are read in the same way.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Class {
+    Person,
+    Organization,
+    Craft,
+}
+
+impl Class {
+    pub(crate) const ALL: [Self; 3] = [Self::Person, Self::Organization, Self::Craft];
+
+    pub(crate) fn of(kind: SubjectKind) -> Self {
+        match kind {
+            SubjectKind::Person => Self::Person,
+            SubjectKind::Organization | SubjectKind::PublicBody => Self::Organization,
+            SubjectKind::Vessel | SubjectKind::Aircraft => Self::Craft,
+        }
+    }
+
+    pub(crate) fn counts(self) -> &'static Rarity {
+        if self == Self::Person { &rarity::OF_PEOPLE } else { &rarity::OF_ORGANIZATIONS }
+    }
+}
+
+#[derive(Debug)]
+pub(crate) struct Name {
+    pub(crate) class: Class,
+    /// Its words as they are written. A family name that stood before a comma is at the end.
+    pub(crate) written: Vec<String>,
+    /// Each word, and then neighbouring words written together.
+    pub(crate) terms: Vec<Term>,
+    /// All words but titles, particles and legal forms.
+    pub(crate) main: Places,
+    pub(crate) bracketed: Places,
+    /// The word that a short field may have cut, if the name is long enough for that.
+    pub(crate) cut: Places,
+}
+
+#[derive(Debug)]
+pub(crate) struct Term {
+    pub(crate) places: Places,
+    pub(crate) word: Arc<Word>,
+    pub(crate) outline: Outline,
+}
+
+impl Term {
+    pub(crate) fn is_joined(&self) -> bool {
+        !self.places.is_power_of_two()
+    }
+}
+
+/// A name with fewer letters was not cut by a field.
+const CUT_MIN_LETTERS: usize = 14;
+
+const KOREAN_FAMILY_NAMES: &str = "kim gim lee ri yi rhee pak park bak choe choi jong chong jung jeong chung kang gang jo cho yun yoon \
+    jang chang rim lim im han o oh so seo sin shin kwon gwon hwang an ahn song ryu yoo hong jon chon jeon ko go mun moon son paek baek ho heo";
+
+impl Name {
+    pub(crate) fn new(tokens: Vec<Token>, class: Class) -> Self {
+        Self::with(tokens, class, |letters, script, is_korean| {
+            Arc::new(Word::new(letters, script, is_korean, class.counts()))
+        })
+    }
+
+    /// `word` takes the first arguments of [`Word::new`]. It lets many names share their words.
+    pub(crate) fn with(
+        tokens: Vec<Token>,
+        class: Class,
+        mut word: impl FnMut(&[u8], Script, bool) -> Arc<Word>,
+    ) -> Self {
+        let mut tokens = merged(tokens, class);
+        tokens.truncate(WORDS_MAX);
+        let count = tokens.len();
+        let comma = tokens.iter().position(|token| token.follows_comma).filter(|_| class == Class::Person).unwrap_or(0);
+        tokens.rotate_left(comma);
+        let main = main_words(&tokens, class);
+        let is_korean = is_korean(&tokens, main, class);
+
+        let mut terms = Vec::with_capacity(2 * count + 1);
+        for length in 1..=count.min(3) {
+            // The family name can also be written together with the given name after it.
+            let starts = if comma > 0 && length == 2 { count } else { count + 1 - length };
+            for start in 0..starts {
+                let places = (start..start + length).fold(0, |places, at| places | (1 << (at % count)));
+                let words = || tokens.iter().cycle().skip(start).take(length);
+                let script = words().next().map_or(Script::Latin, |token| token.script);
+                let is_usual = length < 3 || main & (2 << start) == 0 || words().all(|token| token.letters.len() < 5);
+                if is_usual && words().all(|token| token.script == script) {
+                    let letters: Letters = words().flat_map(|token| token.letters.iter().copied()).collect();
+                    let word = word(&letters, script, is_korean);
+                    terms.push(Term { places, outline: word.outline, word });
+                }
+            }
+        }
+        let bracketed = tokens.iter().rev().fold(0, |places, token| (places << 1) | Places::from(token.is_bracketed));
+        let is_long = tokens.iter().map(|token| token.letters.len()).sum::<usize>() >= CUT_MIN_LETTERS;
+        let cut = if is_long { 1 << (count - 1 - comma) } else { 0 };
+        let written = tokens.into_iter().map(|token| token.written).collect();
+        Self { class, written, terms, main, bracketed, cut }
+    }
+
+    pub(crate) fn all(&self) -> Places {
+        (1 << self.written.len()) - 1
+    }
+
+    /// The single words at these places.
+    pub(crate) fn words(&self, places: Places) -> impl Iterator<Item = &Term> {
+        self.terms.iter().take(self.written.len()).filter(move |term| term.places & places != 0)
+    }
+
+    /// The rarity of the main words at these places, in bits.
+    pub(crate) fn rarity(&self, places: Places) -> f32 {
+        self.words(places & self.main).map(|term| term.word.rarity).sum()
+    }
+
+    pub(crate) fn text(&self, places: Places) -> String {
+        let words = self.written.iter().enumerate().filter(|(at, _)| places & (1 << at) != 0);
+        words.map(|(_, word)| word.as_str()).collect::<Vec<_>>().join(" ")
+    }
+}
+
+/// Makes one word of `Abd al` and of `S.A.`.
+fn merged(tokens: Vec<Token>, class: Class) -> Vec<Token> {
+    let mut words: Vec<Token> = Vec::with_capacity(tokens.len());
+    let mut follows_letter = false;
+    for token in tokens {
+        let is_letter =
+            class != Class::Person && token.script == Script::Latin && matches!(*token.letters, [b'a'..=b'z']);
+        let is_article =
+            matches!(*token.letters, [b'a' | b'e' | b'u', b'l' | b'r' | b's']) || *token.letters == *b"allah";
+        match words.last_mut().filter(|_| !token.follows_comma) {
+            Some(last) if (follows_letter && is_letter) || (is_article && *last.letters == *b"abd") => {
+                last.written.extend([" ", &token.written]);
+                last.letters.extend(token.letters);
+            }
+            _ => words.push(token),
+        }
+        follows_letter = is_letter;
+    }
+    words
+}
+
+fn main_words(tokens: &[Token], class: Class) -> Places {
+    let phrases = match class {
+        Class::Person => &minor_words::OF_PEOPLE,
+        Class::Organization => &minor_words::OF_ORGANIZATIONS,
+        Class::Craft => &minor_words::OF_CRAFT,
+    };
+    let all: Places = (1 << tokens.len()) - 1;
+    let minor = tokens.iter().enumerate().map(|(at, token)| {
+        let is_number = token.script == Script::Latin && token.letters.iter().all(u8::is_ascii_digit);
+        let length = if is_number && class == Class::Person { 1 } else { phrases.longest(tokens.split_at(at).1) };
+        ((1 << length) - 1) << at
+    });
+    let main = minor.fold(all, |main, minor: Places| main & !minor);
+    // `Ben Smith` and `Li Bin` have no particle.
+    let needed = if class == Class::Person { 2 } else { 1 };
+    if main.count_ones() < needed { all } else { main }
+}
+
+fn is_korean(tokens: &[Token], main: Places, class: Class) -> bool {
+    static NAMES: LazyLock<FxHashSet<&[u8]>> =
+        LazyLock::new(|| KOREAN_FAMILY_NAMES.split(' ').map(str::as_bytes).collect());
+    let is_family_name = |token: &Token| NAMES.contains(token.letters.as_slice());
+    tokens.iter().any(|token| token.script == Script::Hangul)
+        || (class == Class::Person
+            && main.count_ones() <= 3
+            && tokens.iter().any(|token| token.script == Script::Latin && is_family_name(token)))
+}

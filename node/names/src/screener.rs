@@ -1,0 +1,295 @@
+//! Decides whether a customer is one of the listed subjects, by name, date of birth, country and identifiers.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use comity_core::edtf::DateRange;
+use comity_core::subject::{self, CountryCode, Identifier, NameQuality, Subject, SubjectKind, is_filler, is_rounded};
+use rustc_hash::FxHashMap;
+
+use crate::birth::{self, Agreement};
+use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
+use crate::index::Index;
+use crate::letters::{Letters, Script, Token, tokens};
+use crate::minor_words;
+use crate::name::{Class, Name, WORDS_MAX};
+use crate::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
+
+/// The lowest score of a hit, unless the user chooses another.
+pub const DEFAULT_MIN_SCORE: u8 = SCORE_AT_ALLOWANCE;
+/// The lowest score of a name that the day of birth makes certain.
+const CERTAIN_MIN_SCORE: u8 = 90;
+/// The score of an equal name with other spaces.
+const OTHER_SPACES_SCORE: u8 = 97;
+/// The score of an equal identifier under another name.
+const IDENTIFIER_SCORE: u8 = 95;
+
+// What is added to the score of the name.
+const SAME_BIRTH_DAY: i8 = 10;
+const OTHER_BIRTH_DATE: i8 = -12;
+const OTHER_COUNTRY: i8 = -6;
+const OTHER_KIND: i8 = -10;
+
+/// An organisation's name needs a word of this rarity, or three words.
+const DISTINCTIVE_BITS: f32 = 6.0;
+/// Shorter identifiers are often equal by chance.
+const IDENTIFIER_MIN_CHARS: usize = 5;
+
+/// Whom to look for. Only the name is needed.
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
+#[allow(missing_docs, reason = "a name that says everything needs no comment")]
+pub struct Customer {
+    pub name: String,
+    pub aliases: Vec<String>,
+    /// Without it, subjects of all kinds are compared.
+    pub kind: Option<SubjectKind>,
+    /// Several, if the date is ambiguous. Then it makes no hit certain.
+    pub birth_dates: Vec<DateRange>,
+    pub countries: Vec<CountryCode>,
+    pub identifiers: Vec<String>,
+}
+
+/// The position of a subject, and that of one of its names or identifiers.
+type Place = (usize, usize);
+
+/// Listed subjects, indexed for screening.
+pub struct Screener {
+    /// Each with whether it is a former entry.
+    subjects: Vec<(Subject, bool)>,
+    /// For each class, with the place of each name.
+    indexes: [(Index, Vec<Place>); 3],
+    by_letters: FxHashMap<Letters, Vec<Place>>,
+    by_identifier: FxHashMap<String, Vec<Place>>,
+}
+
+/// What a customer has in common with one subject.
+#[derive(Default)]
+struct Evidence<'a> {
+    names: Vec<NameMatch>,
+    identifiers: Vec<&'a Identifier>,
+}
+
+struct NameMatch {
+    /// The position among the subject's names.
+    position: usize,
+    score: u8,
+    reasons: Vec<Reason>,
+}
+
+impl Screener {
+    /// Takes each subject with whether it is a former entry.
+    pub fn new(subjects: Vec<(Subject, bool)>) -> Self {
+        let mut by_letters = FxHashMap::<_, Vec<_>>::default();
+        let indexes = Class::ALL.map(|class| {
+            let own = subjects.iter().enumerate().filter(|(_, (subject, _))| Class::of(subject.kind) == class);
+            let names = own.flat_map(|(at, (subject, _))| subject.names.iter().zip((0..).map(move |n| (at, n))));
+            let mut places = Vec::new();
+            let names = names.map(|(name, place)| {
+                let tokens = tokens(&name.full);
+                without_spaces(&tokens).for_each(|letters| by_letters.entry(letters).or_default().push(place));
+                places.push(place);
+                tokens
+            });
+            (Index::new(class, names), places)
+        });
+        let mut by_identifier = FxHashMap::<_, Vec<_>>::default();
+        for (at, (subject, _)) in subjects.iter().enumerate() {
+            // Many firms have the same code of a tax office or an industry.
+            let own = subject.identifiers.iter().zip(0..).filter(|(it, _)| it.kind.as_str() != "classification_code");
+            for (number, n) in own.filter_map(|(identifier, n)| Some((comparable(&identifier.value)?, n))) {
+                by_identifier.entry(number).or_default().push((at, n));
+            }
+        }
+        Self { subjects, indexes, by_letters, by_identifier }
+    }
+
+    /// Whether an identifier is long enough to be compared, and neither rounded nor typed only to fill a field.
+    pub fn compares_identifier(identifier: &str) -> bool {
+        comparable(identifier).is_some()
+    }
+
+    /// Finds the subjects with this score or more, and those with one of the customer's identifiers.
+    pub fn screen(&self, customer: &Customer, min_score: u8) -> Finding {
+        let mut found = BTreeMap::<usize, Evidence<'_>>::new();
+        let numbers = customer.identifiers.iter().filter_map(|number| self.by_identifier.get(&comparable(number)?));
+        for (subject, n) in numbers.flatten() {
+            let identifier = self.subjects.get(*subject).and_then(|(subject, _)| subject.identifiers.get(*n));
+            found.entry(*subject).or_default().identifiers.extend(identifier);
+        }
+        let least = min_score.min(DEFAULT_MIN_SCORE).saturating_sub_signed(SAME_BIRTH_DAY).max(1);
+        let class = customer.kind.map(Class::of);
+        let not_checked = self.find_name(&customer.name, class, least, &mut found);
+        for alias in &customer.aliases {
+            self.find_name(alias, class, least, &mut found);
+        }
+        let hits = found.into_iter().filter_map(|(subject, evidence)| self.hit(customer, subject, evidence, min_score));
+        let mut hits: Vec<Hit> = hits.collect();
+        hits.sort_by_key(|hit| Reverse((hit.verdict, hit.score)));
+        Finding { hits, not_checked }
+    }
+
+    fn find_name(
+        &self,
+        text: &str,
+        class: Option<Class>,
+        least: u8,
+        found: &mut BTreeMap<usize, Evidence<'_>>,
+    ) -> Option<NotChecked> {
+        if text.trim().chars().count() > subject::Name::MAX_CHARS {
+            return Some(NotChecked::TooLong);
+        }
+        let mut add = |(subject, position): Place, score, reasons| {
+            found.entry(subject).or_default().names.push(NameMatch { position, score, reasons });
+        };
+        let tokens = tokens(text);
+        // An equal name is found under any kind, because banks and authorities can have that wrong.
+        for place in without_spaces(&tokens).filter_map(|letters| self.by_letters.get(&letters)).flatten() {
+            add(*place, OTHER_SPACES_SCORE, vec![Reason::SameName]);
+        }
+        if tokens.len() > WORDS_MAX {
+            return Some(NotChecked::TooLong);
+        }
+        let has_lost_letters = text.contains('\u{fffd}') || text.contains("??");
+        let is_unknown = has_lost_letters || tokens.iter().any(|token| token.script == Script::Other);
+        let mut problem = is_unknown.then_some(NotChecked::UnknownLetters);
+        let mut has_name = false;
+        for (index, places) in self.indexes.iter().filter(|(index, _)| class.is_none_or(|class| class == index.class)) {
+            let asked = Name::new(tokens.clone(), index.class);
+            if !has_word(&asked) {
+                continue;
+            }
+            has_name = true;
+            let candidates = index.candidates(&asked);
+            let is_common = index.class == Class::Organization && has_only_common_words(&asked);
+            let is_part = index.class == Class::Person && minor_words::without_titles(&tokens) < 2;
+            problem = problem
+                .or(is_common.then_some(NotChecked::OnlyCommonWords))
+                .or((is_part && (class.is_some() || !candidates.is_empty())).then_some(NotChecked::OneWord));
+            for (listed, place) in candidates.into_iter().filter_map(|at| index.names.get(at).zip(places.get(at))) {
+                let comparison = Comparison::new(&asked, listed);
+                let score = comparison.score();
+                if score >= least {
+                    add(*place, score, comparison.reasons());
+                }
+            }
+        }
+        problem.or((!has_name).then_some(NotChecked::NoName))
+    }
+
+    fn hit(&self, customer: &Customer, at: usize, evidence: Evidence<'_>, min_score: u8) -> Option<Hit> {
+        let (subject, is_former) = self.subjects.get(at)?;
+        // A company is founded, registered and renamed on different days.
+        let birth =
+            birth::best(&customer.birth_dates, &subject.birth_dates).filter(|_| subject.kind == SubjectKind::Person);
+        let agreement = birth.map(|(agreement, _)| agreement);
+        let (has_day, has_identifier) = (agreement == Some(Agreement::SameDay), !evidence.identifiers.is_empty());
+        if agreement == Some(Agreement::FarApart) && !has_identifier {
+            return None;
+        }
+        let is_weak =
+            |name: &NameMatch| subject.names.get(name.position).is_some_and(|it| it.quality == NameQuality::Weak);
+        // INVARIANT: a weak alias alone is never a hit.
+        let names = evidence.names.into_iter().filter(|name| !is_weak(name) || has_day || has_identifier);
+        let strong_score = |name: &NameMatch| if is_weak(name) { 0 } else { name.score };
+        let best = names.max_by_key(|name| {
+            (strong_score(name) >= DEFAULT_MIN_SCORE, name.score, !is_weak(name), Reverse(name.position))
+        });
+        let best_strong = best.as_ref().map_or(0, strong_score);
+        let (name, mut score, mut reasons) = match best {
+            Some(mut best) => {
+                best.reasons.extend(is_weak(&best).then_some(Reason::WeakAlias));
+                (subject.names.get(best.position).map(|name| name.full.clone()), best.score, best.reasons)
+            }
+            None if has_identifier => (None, 0, vec![Reason::OtherName]),
+            None => return None,
+        };
+        for (reason, points) in other_data(customer, subject, birth) {
+            // Only an equal name has 100.
+            score = score.saturating_add_signed(points).min(score.max(99));
+            reasons.push(reason);
+        }
+        for identifier in &evidence.identifiers {
+            let (kind, listed) = (identifier.kind.clone(), identifier.value.clone());
+            reasons.push(match identifier.is_forged() {
+                true => Reason::ForgedIdentifier { kind, listed },
+                false => Reason::SameIdentifier { kind, listed },
+            });
+            score = score.max(IDENTIFIER_SCORE);
+        }
+        reasons.dedup();
+        // INVARIANT: a name alone is never certain. The true holder of a forged document has its name and its day of birth.
+        let is_confirmed = match has_identifier {
+            true => best_strong >= DEFAULT_MIN_SCORE && !evidence.identifiers.iter().any(|it| it.is_forged()),
+            false => best_strong >= CERTAIN_MIN_SCORE && has_day && customer.birth_dates.len() == 1,
+        };
+        let is_certain = is_confirmed && !is_former && agreement < Some(Agreement::Different);
+        let verdict = if is_certain { Verdict::Certain } else { Verdict::Possible };
+        (score >= min_score || has_identifier).then_some(Hit { subject: at, name, verdict, score, reasons })
+    }
+}
+
+/// What kind, date of birth and country say, and what each adds to the score.
+fn other_data(
+    customer: &Customer,
+    subject: &Subject,
+    birth: Option<(Agreement, DateRange)>,
+) -> impl Iterator<Item = (Reason, i8)> {
+    let is_other_kind = customer.kind.is_some_and(|kind| Class::of(kind) != Class::of(subject.kind));
+    let kind = is_other_kind.then_some((Reason::OtherKind { listed: subject.kind }, OTHER_KIND));
+    let date = birth.map(|(agreement, listed)| match agreement {
+        Agreement::SameDay => (Reason::SameBirthDay, SAME_BIRTH_DAY),
+        Agreement::Fits => (Reason::BirthDateFits { listed }, 0),
+        Agreement::Slip => (Reason::NearBirthDate { listed }, 0),
+        Agreement::Different | Agreement::FarApart => (Reason::OtherBirthDate { listed }, OTHER_BIRTH_DATE),
+    });
+    let mut listed = subject.nationalities.clone();
+    listed.extend(subject.addresses.iter().filter_map(|address| address.country));
+    listed.extend(subject.identifiers.iter().filter_map(|identifier| identifier.country));
+    listed.sort_unstable();
+    listed.dedup();
+    let country = match customer.countries.iter().find(|country| listed.contains(country)) {
+        Some(country) => Some((Reason::SameCountry { country: *country }, 0)),
+        None if listed.is_empty() || customer.countries.is_empty() => None,
+        // People move, and have second passports.
+        None if birth.is_some_and(|(agreement, _)| agreement <= Agreement::Slip) => {
+            Some((Reason::OtherCountry { listed }, 0))
+        }
+        None => Some((Reason::OtherCountry { listed }, OTHER_COUNTRY)),
+    };
+    [kind, date, country].into_iter().flatten()
+}
+
+/// Whether it is more than initials and numbers. Ships and aircraft can be named by a code.
+fn has_word(name: &Name) -> bool {
+    name.words(name.all()).map(|term| &term.word).any(|word| {
+        let letters = word.letters.iter().filter(|letter| letter.is_ascii_lowercase()).count();
+        let is_counted =
+            word.script != Script::Latin || name.class == Class::Craft && letters > 0 && name.written.len() > 1;
+        word.letters.len() > 1 && (is_counted || 2 * letters >= word.letters.len())
+    })
+}
+
+fn has_only_common_words(name: &Name) -> bool {
+    let mut words = name.words(name.main).map(|term| &term.word);
+    name.main.count_ones() < 3 && words.all(|word| word.is_frequent && word.rarity < DISTINCTIVE_BITS)
+}
+
+/// All letters of a name: as it is written, and with what stands before a comma at the end.
+fn without_spaces(tokens: &[Token]) -> impl Iterator<Item = Letters> {
+    let starts = [0].into_iter().chain(tokens.iter().position(|token| token.follows_comma));
+    let from = |start| tokens.iter().cycle().skip(start).take(tokens.len()).flat_map(|token| &token.letters).copied();
+    starts.map(move |start| from(start).collect::<Letters>()).filter(|letters| letters.len() > 1)
+}
+
+/// An identifier's letters and digits, without `IMO` and the leading zeros, which spreadsheets remove.
+fn comparable(identifier: &str) -> Option<String> {
+    let all: String = identifier.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_uppercase).collect();
+    let all = all.strip_prefix("IMO").unwrap_or(&all);
+    // Of the codes without digits, only a BIC is surely more than a word such as "unknown".
+    let is_code = all.contains(|c: char| c.is_ascii_digit()) || (matches!(all.len(), 8 | 11) && all == identifier);
+    let is_usable = is_code && all.len() >= IDENTIFIER_MIN_CHARS && !is_filler(identifier) && !is_rounded(identifier);
+    is_usable.then(|| all.trim_start_matches('0').to_owned())
+}
+
+#[cfg(test)]
+mod tests;

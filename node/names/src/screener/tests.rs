@@ -1,0 +1,174 @@
+use comity_core::subject::{FALSE_SCHEME, NameKind};
+use proptest::prelude::*;
+use proptest::test_runner::RngSeed;
+
+use super::*;
+
+/// A name after `~` is weak.
+fn listed(kind: SubjectKind, names: &[&str]) -> Subject {
+    let name = |full: &&str| {
+        let quality = if full.starts_with('~') { NameQuality::Weak } else { NameQuality::Strong };
+        subject::Name { full: (*full).to_owned(), kind: NameKind::Alias, quality, script: None, language: None }
+    };
+    Subject { names: names.iter().map(name).collect(), ..Subject::new(kind) }
+}
+
+fn oskar(born: &str) -> Subject {
+    let number = |kind: &str, value: &str, scheme: Option<&str>| Identifier {
+        kind: kind.parse().unwrap(),
+        value: value.to_owned(),
+        country: None,
+        scheme: scheme.map(str::to_owned),
+    };
+    Subject {
+        birth_dates: vec![born.parse().unwrap()],
+        nationalities: vec!["SY".parse().unwrap()],
+        identifiers: vec![
+            number("passport", "N 48-21/77", None),
+            number("national_id", "00731905", None),
+            number("passport", "F550913", Some(FALSE_SCHEME)),
+            number("classification_code", "770401001", None),
+            number("tax_id", "99999999", None),
+        ],
+        ..listed(SubjectKind::Person, &["DRAVENNE, Oskar", "~Ivo Halden"])
+    }
+}
+
+fn customer(name: &str, born: &str, identifier: &str) -> Customer {
+    Customer {
+        name: name.to_owned(),
+        birth_dates: born.split_whitespace().map(|date| date.parse().unwrap()).collect(),
+        countries: vec!["MT".parse().unwrap()],
+        identifiers: vec![identifier.to_owned()],
+        ..Customer::default()
+    }
+}
+
+fn screen(subject: Subject, customer: &Customer) -> Finding {
+    Screener::new(vec![(subject, false)]).screen(customer, DEFAULT_MIN_SCORE)
+}
+
+#[test]
+fn only_the_same_day_of_birth_makes_a_name_certain() {
+    for (listed, born, verdict) in [
+        ("1961-03-04", "", Verdict::Possible),
+        ("1961-03-04", "1961-03-04", Verdict::Certain),
+        ("1961-03-04", "1961", Verdict::Possible),
+        ("1961-03-04", "1962-03-04", Verdict::Possible),
+        ("1961-03-04", "1961-04-03", Verdict::Possible),
+        ("1961-03-04", "1961-04-03 1961-03-04", Verdict::Possible),
+        ("1961-03-04", "1962-11-30", Verdict::Possible),
+        ("1961-03-04", "1971-03-04", Verdict::None),
+        ("1961-01-01", "1961-01-01", Verdict::Possible),
+        ("1961", "1961-06-17", Verdict::Possible),
+        ("1961", "1965", Verdict::None),
+        ("1961~", "1965", Verdict::Possible),
+        ("1961~", "1971", Verdict::None),
+        ("1955/1965", "1966-02-01", Verdict::Possible),
+    ] {
+        assert_eq!(screen(oskar(listed), &customer("Oskar Dravenne", born, "")).verdict(), verdict, "{listed} {born}");
+    }
+}
+
+#[test]
+fn an_identifier_is_a_hit_under_any_name_and_a_weak_alias_alone_is_none() {
+    for (name, born, identifier, verdict) in [
+        ("Oskar Dravenne", "", "n482177", Verdict::Certain),
+        ("Oskar Dravenne", "", "731905", Verdict::Certain),
+        ("Oskar Dravenne", "1991", "N482177", Verdict::Possible),
+        ("Oskar Dravenne", "1961-03-04", "F550913", Verdict::Possible),
+        ("Mira Orlante", "1991", "N482177", Verdict::Possible),
+        ("", "", "N482177", Verdict::Possible),
+        ("Mira Orlante", "1961-03-04", "", Verdict::None),
+        ("Mira Orlante", "", "770401001", Verdict::None),
+        ("Mira Orlante", "", "99999999", Verdict::None),
+        ("Ivo Halden", "1961", "", Verdict::None),
+        ("Ivo Halden", "1961-03-04", "", Verdict::Possible),
+    ] {
+        let found = screen(oskar("1961-03-04"), &customer(name, born, identifier));
+        assert_eq!(found.verdict(), verdict, "{name} {born} {identifier}");
+    }
+}
+
+#[test]
+fn a_former_entry_is_never_certain() {
+    let screener = Screener::new(vec![(oskar("1961-03-04"), true), (oskar("1961-03-04"), false)]);
+    let hits = screener.screen(&customer("Oskar Dravenne", "1961-03-04", "N482177"), DEFAULT_MIN_SCORE).hits;
+    let verdicts: Vec<_> = hits.iter().map(|hit| (hit.subject, hit.verdict)).collect();
+    assert_eq!(verdicts, [(1, Verdict::Certain), (0, Verdict::Possible)]);
+}
+
+#[test]
+fn under_another_kind_only_an_equal_name_is_found() {
+    let firm = |name| Customer { kind: Some(SubjectKind::Organization), ..customer(name, "", "") };
+    let hits = screen(oskar("1961"), &firm("OSKAR DRAVENNE")).hits;
+    assert!(hits[0].reasons.contains(&Reason::OtherKind { listed: SubjectKind::Person }));
+    assert_eq!(screen(oskar("1961"), &firm("Oskar Darvenne")).hits, []);
+}
+
+#[test]
+fn a_name_that_cannot_be_compared_is_not_cleared() {
+    let firm = listed(SubjectKind::Organization, &["Halden Trading Company", "M Trading Co"]);
+    let screener = Screener::new(vec![(oskar("1961"), false), (firm, false)]);
+    for (name, not_checked) in [
+        ("", Some(NotChecked::NoName)),
+        ("X", Some(NotChecked::NoName)),
+        ("\u{1}\u{1b} -", Some(NotChecked::NoName)),
+        ("1961-03-04", Some(NotChecked::NoName)),
+        (&"a".repeat(1024), Some(NotChecked::TooLong)),
+        (&"ab ".repeat(100), Some(NotChecked::TooLong)),
+        ("Trading Company", Some(NotChecked::OnlyCommonWords)),
+        ("Dravenne", Some(NotChecked::OneWord)),
+        ("Mr Dravenne", Some(NotChecked::OneWord)),
+        ("สมชาย ใจดี", Some(NotChecked::UnknownLetters)),
+        ("Ivan ??????", Some(NotChecked::UnknownLetters)),
+        ("Mira Orlante", None),
+        ("Khimvolna", None),
+    ] {
+        let found = screener.screen(&customer(name, "", ""), DEFAULT_MIN_SCORE);
+        assert_eq!(found, Finding { hits: Vec::new(), not_checked }, "{name}");
+    }
+}
+
+fn kinds() -> impl Strategy<Value = SubjectKind> {
+    prop::sample::select(vec![SubjectKind::Person, SubjectKind::Organization, SubjectKind::Vessel])
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(1), cases: 1_000, ..ProptestConfig::default() })]
+
+    #[test]
+    fn case_accents_and_spacing_change_nothing(
+        name in "[a-z]{2,9}( [a-z]{1,9}){1,3}|[а-я]{4,9}( [а-я]{4,9}){1,2}",
+        more in "[a-z]?( [a-z]{4})?",
+        kind in kinds(),
+        ways in prop::collection::vec(0..6usize, 50),
+    ) {
+        use unicode_normalization::UnicodeNormalization as _;
+        let written = |(c, way): (char, usize)| match (c, way) {
+            (' ', _) => [" ", "  ", "\t", "\u{a0}", " \n", "\u{2009}"][way].to_owned(),
+            (_, 0 | 1) => c.to_uppercase().collect(),
+            (_, 2) => [c, '\u{301}'].into_iter().nfc().collect(),
+            (_, 3) => format!("{c}\u{308}"),
+            _ => c.to_string(),
+        };
+        let changed: String = format!(" {name} ").chars().zip(ways).map(written).collect();
+        let result = |asked: &str, full: &str| {
+            let found = screen(listed(kind, &[full]), &customer(asked, "", ""));
+            (found.hits.first().map(|hit| hit.score), found.not_checked)
+        };
+        let other = format!("{name}{more}");
+        prop_assert_eq!(result(&changed, &name).0, Some(100));
+        prop_assert_eq!(result(&changed, &other), result(&name, &other));
+        prop_assert_eq!(result(&other, &changed), result(&other, &name));
+    }
+
+    #[test]
+    fn any_text_finds_itself_or_is_not_checked_and_is_never_certain(
+        name in ".{0,80}|[a-e1 ,(ء-ي김]{0,200}|([ab] ){60,70}",
+        kind in kinds(),
+    ) {
+        let found = screen(listed(kind, &[&format!(" {name}")]), &customer(&name, "", ""));
+        prop_assert!(found.verdict() == Verdict::Possible || (found.hits.is_empty() && found.not_checked.is_some()));
+    }
+}

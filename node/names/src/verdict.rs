@@ -1,0 +1,84 @@
+//! What a screening found, as codes. The caller chooses the words.
+
+#![allow(missing_docs, reason = "a name that says everything needs no comment")]
+
+use comity_core::edtf::DateRange;
+use comity_core::subject::{CountryCode, Slug, SubjectKind};
+use serde::Serialize;
+
+/// The result for one customer.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Finding {
+    /// The best first.
+    pub hits: Vec<Hit>,
+    /// Why other hits may be missing. Identifiers and equal names are found all the same.
+    pub not_checked: Option<NotChecked>,
+}
+
+impl Finding {
+    pub fn verdict(&self) -> Verdict {
+        self.hits.first().map_or(Verdict::None, |hit| hit.verdict)
+    }
+}
+
+/// Whether a customer is on a list.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Verdict {
+    /// Nothing was found in the lists that were screened.
+    None,
+    Possible,
+    /// The name agrees with a present entry's, and so does the day of birth or an identifier.
+    Certain,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Hit {
+    /// The position among the subjects that the screener was made of.
+    pub subject: usize,
+    /// The listed name that matched. `None` if only an identifier did.
+    pub name: Option<String>,
+    pub verdict: Verdict,
+    /// Up to 100. It is not a probability.
+    pub score: u8,
+    pub reasons: Vec<Reason>,
+}
+
+/// Why a name cannot be compared.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum NotChecked {
+    /// It is empty, or has only initials, digits and signs.
+    NoName,
+    TooLong,
+    /// It is in a script that cannot be compared with Latin spellings, or has lost letters in a wrong encoding.
+    UnknownLetters,
+    /// `Trading Company`.
+    OnlyCommonWords,
+    /// A part of a person's name.
+    OneWord,
+}
+
+/// What speaks for or against a hit.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize)]
+#[serde(tag = "code", rename_all = "snake_case")]
+pub enum Reason {
+    SameName,
+    OtherSpelling { customer: String, listed: String },
+    SimilarWord { customer: String, listed: String },
+    ShortenedWord { customer: String, listed: String },
+    OtherOrder,
+    MissingWords { listed: String },
+    ExtraWords { customer: String },
+    OtherName,
+    WeakAlias,
+    OtherKind { listed: SubjectKind },
+    SameBirthDay,
+    BirthDateFits { listed: DateRange },
+    NearBirthDate { listed: DateRange },
+    OtherBirthDate { listed: DateRange },
+    SameCountry { country: CountryCode },
+    OtherCountry { listed: Vec<CountryCode> },
+    SameIdentifier { kind: Slug, listed: String },
+    ForgedIdentifier { kind: Slug, listed: String },
+}
