@@ -20,6 +20,7 @@ mod process;
 mod publish;
 mod reference;
 mod report;
+mod screen;
 mod turns;
 mod watch;
 
@@ -110,6 +111,11 @@ enum Bench {
     /// A case is a format, for example un-xml. An operation is a record, a latency is that of a whole list, and the memory is that of the
     /// benchmark. Needs the lists in ../shared/data/lists beside the checkout.
     Import(Options),
+    /// `comity screen` for many customers against 37,000 listed names, compared with rapidfuzz
+    ///
+    /// Needs ../shared/data beside the checkout. Without a Python that has rapidfuzz and numpy, only comity is measured. An operation is a
+    /// customer, and the latency is the time of the whole command. --seconds and --case have no effect.
+    Screen(screen::ScreenOptions),
     /// Durable records of the access log a second, compared with commits of SQLite alone
     ///
     /// A case is the number of callers (1, 16, 64), or page: the record of a full page of an exchange. With --grow, also an append and an
@@ -188,6 +194,10 @@ pub fn main_with(arguments: Vec<OsString>) -> ExitCode {
         Bench::Backup(backup) => {
             let measured = runtime.block_on(backup::run(&backup));
             (backup.options, measured)
+        }
+        Bench::Screen(screen) => {
+            let measured = screen::run(&screen);
+            (screen.options, measured)
         }
         Bench::Import(options) => {
             let measured = import::run(&options);

@@ -13,11 +13,20 @@ const TICKS_PER_SECOND: f64 = 100.0;
 
 /// The CPU time that a process has used, user and system, in seconds.
 pub(super) fn cpu_seconds(pid: u32) -> f64 {
+    seconds_in_stat(pid, 11)
+}
+
+/// The same for the children that this process has waited for.
+pub(super) fn children_cpu_seconds() -> f64 {
+    seconds_in_stat(std::process::id(), 13)
+}
+
+fn seconds_in_stat(pid: u32, user_field: usize) -> f64 {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).unwrap_or_default();
     // The second field is the name in brackets, which can contain anything.
     let fields: Vec<&str> = stat.rsplit(')').next().unwrap_or_default().split_whitespace().collect();
     let ticks = |n: usize| fields.get(n).and_then(|f| f.parse::<f64>().ok()).unwrap_or(0.0);
-    (ticks(11) + ticks(12)) / TICKS_PER_SECOND
+    (ticks(user_field) + ticks(user_field + 1)) / TICKS_PER_SECOND
 }
 
 /// The highest memory of a process so far, in MiB.
