@@ -32,7 +32,7 @@ pub(crate) const HELP: &str = "Examples:
   comity screen --customers customers.xlsx --list un-xml:consolidated.xml -o csv > results.csv
 
 The table has hits, and customers that were not checked. -o csv and -o jsonl have every customer.
-Exit codes: 0 nothing found, 10 a hit, 8 the folder is not proven, 1 an error, or no customer could be checked";
+Exit codes: 0 no hit among those that were checked, 10 a hit, 8 the folder is not proven, 1 an error, or no customer could be checked";
 
 #[derive(Debug, Clone, Args)]
 #[command(group(ArgGroup::new("whom").required(true)), group(ArgGroup::new("lists").required(true).multiple(true)))]
@@ -122,6 +122,7 @@ fn screen_file(options: &ScreenOptions, path: &Path, session: &mut Session<'_>) 
     let opened = CustomerFile::open(path, sheet.as_deref(), &map, &hints, &progress);
     let (file, mut rows) = opened.map_err(|error| match error {
         CustomersError::Read(error) => unreadable(error),
+        CustomersError::TwoHeaders => Failure::error(format!("{}: {error}", path.display())),
         CustomersError::Table(_) | CustomersError::NotNames(_) => Failure::error(format!("{}: {error}", path.display()))
             .next("give the column of names the header `name`, or repeat this with a --map FILE that has the line \"YOUR HEADER\" = \"name\""),
     })?;

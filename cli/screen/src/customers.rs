@@ -25,6 +25,9 @@ pub enum CustomersError {
     /// The column of the names has numbers, dates, e-mail addresses or nothing.
     #[error("{0} holds no names")]
     NotNames(Column<Field>),
+    /// Two tables were appended. The rows of the first would be taken for titles.
+    #[error("it has two different headers: screen each table as a file of its own")]
+    TwoHeaders,
 }
 
 /// A customer, and where it came from.
@@ -66,6 +69,9 @@ impl CustomerFile {
         let columns = map.columns(&sample)?;
         let column = |field| columns.iter().find(|column| column.field == Some(field));
         let names = column(Field::Name).or(column(Field::FamilyName)).ok_or(SpreadsheetError::NoNames)?.clone();
+        if sample.above.iter().rev().skip(1).flatten().any(|cell| map.field(cell) == names.field) {
+            return Err(CustomersError::TwoHeaders);
+        }
         let day_order = column(Field::BirthDate).and_then(|column| sample.day_order(column.at, hints));
         let file = Self { sample, columns, day_order };
         // A few rows can all be wrong by chance. Each of them is then reported.
@@ -100,8 +106,11 @@ impl CustomerFile {
             countries: self.values(row, Field::Country, &mut unread, spreadsheet::country),
             identifiers: self.values(row, Field::Identifier, &mut unread, identifier),
         };
-        // Further lines are often an address.
-        customer.aliases.extend(customer.name.split_once('\n').map(|(first, _)| first.to_owned()));
+        // Several columns or lines can be parts of one name, several names, or a name and an address.
+        let lines = self.cells(row, Field::Name).flat_map(str::lines).map(str::to_owned);
+        let given: Vec<&str> = self.cells(row, Field::GivenNames).chain(self.cells(row, Field::FamilyName)).collect();
+        let others = (given.len() > 1).then(|| given.join(" ")).into_iter().chain(lines);
+        customer.aliases.extend(others.filter(|other| *other != customer.name).take(VALUES_MAX));
         let id = self.cells(row, Field::Id).next().map_or_else(|| row.number.to_string(), str::to_owned);
         CustomerRow { id, row: Some(row.number), customer, unread, is_broken: *is_broken }
     }
@@ -139,15 +148,9 @@ impl CustomerFile {
     fn dates(&self, text: &str) -> Option<Vec<DateRange>> {
         let both =
             || [DayOrder::DayFirst, DayOrder::MonthFirst].into_iter().filter_map(|it| self.sample.date(text, Some(it)));
-        let mut dates = self.sample.date(text, self.day_order).map_or_else(|| both().collect(), |date| vec![date]);
-        dates.retain(|date| !is_placeholder(date));
+        let dates = self.sample.date(text, self.day_order).map_or_else(|| both().collect(), |date| vec![date]);
         Some(dates).filter(|dates| !dates.is_empty())
     }
-}
-
-/// What databases have in place of an unknown date. It would exclude the right person.
-fn is_placeholder(date: &DateRange) -> bool {
-    !(1902..2099).contains(&date.from.year()) || date.span() == ((1970, 1, 1), (1970, 1, 1))
 }
 
 fn may_be_name(text: &str) -> bool {

@@ -3,11 +3,13 @@
 use std::convert::Infallible;
 
 use comity_core::Timestamp;
+use comity_core::edtf::DateRange;
 use comity_import::{ImportError, StreamedRow};
 use comity_names::Screener;
 use comity_publish::map_in_parallel;
 
 use crate::answer::{Answer, ListHit, Unchecked};
+use crate::customer_field::CustomerField;
 use crate::customers::{CustomerFile, CustomerRow};
 use crate::lists::{Entry, List, ListFile, ListInfo};
 
@@ -17,6 +19,7 @@ pub struct Screening {
     entries: Vec<Entry>,
     screener: Screener,
     min_score: u8,
+    now: Timestamp,
 }
 
 impl Screening {
@@ -39,7 +42,7 @@ impl Screening {
                 entries.push(entry);
             }
         }
-        Ok(Self { lists, entries, screener: Screener::new(subjects), min_score })
+        Ok(Self { lists, entries, screener: Screener::new(subjects), min_score, now })
     }
 
     /// The agreed list is the first.
@@ -48,7 +51,13 @@ impl Screening {
     }
 
     /// Screens one customer.
-    pub fn answer(&self, CustomerRow { id, row, customer, unread, is_broken }: CustomerRow) -> Answer<'_> {
+    pub fn answer(&self, CustomerRow { id, row, mut customer, mut unread, is_broken }: CustomerRow) -> Answer<'_> {
+        let is_left_out =
+            customer.birth_dates.extract_if(.., |date| is_placeholder(date) || date.from.is_after(self.now)).count()
+                > 0;
+        if is_left_out && !unread.contains(&CustomerField::BirthDate) {
+            unread.push(CustomerField::BirthDate);
+        }
         let finding = self.screener.screen(&customer, self.min_score);
         let verdict = finding.verdict();
         let not_checked = if is_broken { Some(Unchecked::BrokenRow) } else { finding.not_checked.map(Unchecked::Name) };
@@ -64,4 +73,10 @@ impl Screening {
         let Ok(answers) = map_in_parallel(rows, |row| Ok::<_, Infallible>(self.answer(file.customer(row))));
         answers
     }
+}
+
+/// What databases and spreadsheets have in place of an unknown date. It would exclude the right person.
+fn is_placeholder(date: &DateRange) -> bool {
+    let (first, last) = date.span();
+    first.0 < 1905 || (first == last && matches!(first, (1970, 1, 1) | (1969, 12, 31)))
 }

@@ -93,6 +93,9 @@ async fn exit_code_0_needs_a_proven_folder_and_a_checked_customer() {
     let home = published();
     assert_eq!(screen(&home, "name\nMira Orlante\n", "").await.0, Exit::Ok);
     assert_eq!(screen(&home, "name\nTrading Company\n", "").await.0, Exit::Error);
+    for no_date in ["1900-01-01", "1970-01-01", "2061-03-04"] {
+        assert_eq!(screen(&home, &format!("name,dob\nOskar Dravenne,{no_date}\n"), "").await.0, Exit::Hit);
+    }
     assert_eq!(screen(&home, "name\n", "").await.0, Exit::Error);
     assert_eq!(screen(&home, CUSTOMERS, "--kind person").await.0, Exit::Usage);
     assert_eq!(screen(&home, CUSTOMERS, "--list un-xml:~/genesis.json").await.0, Exit::Error);

@@ -38,6 +38,9 @@ const EXTRA_FIRST: f32 = 6.0;
 const EXTRA_LAST: f32 = 5.0;
 const MISSING_PER_BIT: f32 = 0.9;
 const EXTRA_PER_BIT: f32 = 1.0;
+/// All words after the name of an organisation, if that has a word of this rarity: `Dubai Branch`.
+const BRANCH: f32 = 4.0;
+const BRANCH_BITS: f32 = 9.0;
 /// Each name has a word that the other lacks, as those of brothers have.
 const PERSON_CONFLICT: f32 = 11.0;
 const OTHER_CONFLICT: f32 = 4.0;
@@ -127,9 +130,24 @@ impl<'a> Comparison<'a> {
         let (base, per_bit) = if is_person { (PERSON_BASE, PERSON_PER_BIT) } else { (OTHER_BASE, OTHER_PER_BIT) };
         let allowance =
             base + per_bit * self.main_pairs().map(rarity).sum::<f32>() + if is_partial { 0.0 } else { COMPLETE };
-        let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost() + self.unpaired_cost();
+        let unpaired = if self.may_be_branch() { self.unpaired_cost().min(BRANCH) } else { self.unpaired_cost() };
+        let cost = self.pairs.iter().map(|pair| pair.cost).sum::<f32>() + self.order_cost() + unpaired;
         let lost = f32::from(100 - SCORE_AT_ALLOWANCE) * cost / allowance.clamp(ALLOWANCE_MIN, ALLOWANCE_MAX);
         100u8.saturating_sub(lost.ceil() as u8)
+    }
+
+    /// Whether the customer's name begins with the whole name of an organisation that no other would have by chance.
+    fn may_be_branch(&self) -> bool {
+        let (asked, listed) = (self.asked, self.listed);
+        let begins = self
+            .main_pairs()
+            .all(|pair| pair.cost < 1.0 && pair.asked.trailing_zeros() < (self.extra & asked.main).trailing_zeros());
+        let letters_min = if listed.main.is_power_of_two() { 9 } else { 4 };
+        let is_own = |term: &Term| term.word.rarity >= BRANCH_BITS && term.word.letters.len() >= letters_min;
+        asked.class == Class::Organization
+            && self.missing & listed.main == 0
+            && begins
+            && listed.words(listed.main).any(is_own)
     }
 
     fn main_pairs(&self) -> impl Iterator<Item = &Pair> {

@@ -90,10 +90,13 @@ fn divided(text: impl Iterator<Item = char>) -> Vec<Token> {
     tokens
 }
 
-/// Apostrophes, which stand for ayn, hamza or a soft sign, and invisible characters. They do not end a word.
+/// Apostrophes, which stand for ayn, hamza or a soft sign, signs for lost letters, and invisible characters. They do not end a word.
 fn is_ignored(c: char) -> bool {
-    matches!(c, '\'' | '`' | '‘' | '’' | '′' | '\u{2b9}'..='\u{2bf}' | 'ـ' | '\u{ad}' | '\u{61c}' | '\u{feff}')
-        || matches!(c, '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}')
+    matches!(
+        c,
+        '\'' | '`' | '?' | '\u{fffd}' | '‘' | '’' | '′' | '\u{2b9}'
+            ..='\u{2bf}' | 'ـ' | '\u{ad}' | '\u{61c}' | '\u{feff}'
+    ) || matches!(c, '\u{200b}'..='\u{200f}' | '\u{202a}'..='\u{202e}' | '\u{2060}'..='\u{2069}')
         || (c.is_control() && !c.is_whitespace())
 }
 
@@ -124,7 +127,7 @@ fn look_alikes() -> impl Iterator<Item = (char, char)> {
 }
 
 /// `None` if a letter looks like no Latin one.
-fn as_latin(word: &str) -> Option<String> {
+pub(crate) fn as_latin(word: &str) -> Option<String> {
     let find = |c: char| look_alikes().find(|(other, _)| *other == c).map(|(_, latin)| latin);
     let latin = |c: char| find(c).or_else(|| c.to_lowercase().find_map(find));
     word.nfd().map(|c| if is_greek_or_cyrillic(c) { latin(c) } else { Some(c) }).collect()

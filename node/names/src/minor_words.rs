@@ -9,7 +9,7 @@ use crate::letters::{Letters, Token, tokens};
 const TITLES: &str = "mr, mrs, ms, miss, mme, mlle, monsieur, madame, herr, frau, senor, senora, sra, sir, dame, lord, dr, doctor, prof, \
     professor, eng, engineer, ing, phd, esq, jr, junior, sr, senior, ii, iii, president, minister, excellency, honourable, general, gen, \
     brigadier, brig, major, maj, colonel, col, lieutenant, lt, captain, capt, admiral, commander, sheikh, shaikh, shaykh, sheik, cheikh, \
-    haji, hajji, hajj, hadji, alhaj, mullah, maulavi, mawlawi, maulana, qari, mufti, ayatollah, الشيخ, الدكتور, الحاج, حاجي, اللواء, العميد";
+    haji, hajji, hajj, hadji, alhaj, mullah, maulavi, mawlawi, maulana, qari, mufti, ayatollah, ип, الشيخ, الدكتور, الحاج, حاجي, اللواء, العميد";
 
 const PARTICLES: &str = "al, el, ul, ur, ud, ad, ar, as, ash, at, az, bin, ben, ibn, bint, binti, ould, de, del, della, di, da, dos, du, \
     la, las, los, van, von, der, den, ogly, oglu, kyzy, بن, ابن, بنت, ولد, آل";

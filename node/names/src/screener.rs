@@ -10,7 +10,7 @@ use rustc_hash::FxHashMap;
 use crate::birth::{self, Agreement};
 use crate::comparison::{Comparison, SCORE_AT_ALLOWANCE};
 use crate::index::Index;
-use crate::letters::{Letters, Script, Token, tokens};
+use crate::letters::{Letters, Script, Token, as_latin, tokens};
 use crate::minor_words;
 use crate::name::{Class, Name, WORDS_MAX};
 use crate::verdict::{Finding, Hit, NotChecked, Reason, Verdict};
@@ -111,7 +111,15 @@ impl Screener {
     /// Finds the subjects with this score or more, and those with one of the customer's identifiers.
     pub fn screen(&self, customer: &Customer, min_score: u8) -> Finding {
         let mut found = BTreeMap::<usize, Evidence<'_>>::new();
-        let numbers = customer.identifiers.iter().filter_map(|number| self.by_identifier.get(&comparable(number)?));
+        // A long word is a number of its own: `Passport AB483920, X1234987`.
+        let words =
+            customer.identifiers.iter().flat_map(|text| text.split([' ', ',', ':'])).filter(|word| word.len() > 6);
+        let numbers = customer
+            .identifiers
+            .iter()
+            .map(String::as_str)
+            .chain(words)
+            .filter_map(|number| self.by_identifier.get(&comparable(number)?));
         for (subject, n) in numbers.flatten() {
             let identifier = self.subjects.get(*subject).and_then(|(subject, _)| subject.identifiers.get(*n));
             found.entry(*subject).or_default().identifiers.extend(identifier);
@@ -121,6 +129,9 @@ impl Screener {
         let not_checked = self.find_name(&customer.name, class, least, &mut found);
         for alias in &customer.aliases {
             self.find_name(alias, class, least, &mut found);
+        }
+        for (part, class) in parts(&customer.name, class) {
+            self.find_name(&part, class, least, &mut found);
         }
         let hits = found.into_iter().filter_map(|(subject, evidence)| self.hit(customer, subject, evidence, min_score));
         let mut hits: Vec<Hit> = hits.collect();
@@ -149,7 +160,7 @@ impl Screener {
         if tokens.len() > WORDS_MAX {
             return Some(NotChecked::TooLong);
         }
-        let has_lost_letters = text.contains('\u{fffd}') || text.contains("??");
+        let has_lost_letters = text.contains(['\u{fffd}', '?']);
         let is_unknown = has_lost_letters || tokens.iter().any(|token| token.script == Script::Other);
         let mut problem = is_unknown.then_some(NotChecked::UnknownLetters);
         let mut has_name = false;
@@ -218,14 +229,38 @@ impl Screener {
         }
         reasons.dedup();
         // INVARIANT: a name alone is never certain. The true holder of a forged document has its name and its day of birth.
+        // Twins have one day of birth, and often similar names.
+        let is_doubtful = |reason: &Reason| {
+            matches!(reason, Reason::SimilarWord { .. } | Reason::ShortenedWord { .. } | Reason::OtherKind { .. })
+        };
         let is_confirmed = match has_identifier {
             true => best_strong >= DEFAULT_MIN_SCORE && !evidence.identifiers.iter().any(|it| it.is_forged()),
-            false => best_strong >= CERTAIN_MIN_SCORE && has_day && customer.birth_dates.len() == 1,
+            false => {
+                best_strong >= CERTAIN_MIN_SCORE
+                    && has_day
+                    && customer.birth_dates.len() == 1
+                    && !reasons.iter().any(is_doubtful)
+            }
         };
         let is_certain = is_confirmed && !is_former && agreement < Some(Agreement::Different);
         let verdict = if is_certain { Verdict::Certain } else { Verdict::Possible };
         (score >= min_score || has_identifier).then_some(Hit { subject: at, name, verdict, score, reasons })
     }
+}
+
+/// Other names that may be in a customer's: the holders of a joint account, or a sole trader.
+fn parts(name: &str, class: Option<Class>) -> Vec<(String, Option<Class>)> {
+    const PARTS_MAX: usize = 8;
+    let is_conjunction =
+        |word: &&str| ["&", "+", "and", "or", "und", "et", "и", "c/o"].contains(&word.to_lowercase().as_str());
+    let words: Vec<&str> = name.split_whitespace().collect();
+    let people = words.split(is_conjunction).filter(|part| (2..words.len()).contains(&part.len()));
+    let people = people.map(|part| (part.join(" "), Some(Class::Person)));
+    let lines =
+        name.split([';', '/', '|']).filter(|part| part.len() < name.len() && part.split_whitespace().count() > 1);
+    let may_be_trader = class == Some(Class::Organization) && words.len() <= 4;
+    let trader = may_be_trader.then(|| (name.to_owned(), Some(Class::Person)));
+    trader.into_iter().chain(lines.map(|part| (part.to_owned(), class))).chain(people).take(PARTS_MAX).collect()
 }
 
 /// What kind, date of birth and country say, and what each adds to the score.
@@ -239,7 +274,7 @@ fn other_data(
     let date = birth.map(|(agreement, listed)| match agreement {
         Agreement::SameDay => (Reason::SameBirthDay, SAME_BIRTH_DAY),
         Agreement::Fits => (Reason::BirthDateFits { listed }, 0),
-        Agreement::Slip => (Reason::NearBirthDate { listed }, 0),
+        Agreement::Near => (Reason::NearBirthDate { listed }, 0),
         Agreement::Different | Agreement::FarApart => (Reason::OtherBirthDate { listed }, OTHER_BIRTH_DATE),
     });
     let mut listed = subject.nationalities.clone();
@@ -251,7 +286,7 @@ fn other_data(
         Some(country) => Some((Reason::SameCountry { country: *country }, 0)),
         None if listed.is_empty() || customer.countries.is_empty() => None,
         // People move, and have second passports.
-        None if birth.is_some_and(|(agreement, _)| agreement <= Agreement::Slip) => {
+        None if birth.is_some_and(|(agreement, _)| agreement <= Agreement::Near) => {
             Some((Reason::OtherCountry { listed }, 0))
         }
         None => Some((Reason::OtherCountry { listed }, OTHER_COUNTRY)),
@@ -283,7 +318,14 @@ fn without_spaces(tokens: &[Token]) -> impl Iterator<Item = Letters> {
 
 /// An identifier's letters and digits, without `IMO` and the leading zeros, which spreadsheets remove.
 fn comparable(identifier: &str) -> Option<String> {
-    let all: String = identifier.chars().filter(|c| c.is_alphanumeric()).flat_map(char::to_uppercase).collect();
+    let latin = if identifier.is_ascii() { None } else { as_latin(identifier) };
+    let all: String = latin
+        .as_deref()
+        .unwrap_or(identifier)
+        .chars()
+        .filter(|c| c.is_alphanumeric())
+        .flat_map(char::to_uppercase)
+        .collect();
     let all = all.strip_prefix("IMO").unwrap_or(&all);
     // Of the codes without digits, only a BIC is surely more than a word such as "unknown".
     let is_code = all.contains(|c: char| c.is_ascii_digit()) || (matches!(all.len(), 8 | 11) && all == identifier);

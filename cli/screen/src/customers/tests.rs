@@ -42,7 +42,7 @@ fn a_customer_is_the_same_however_the_bank_saves_it() {
 #[test]
 fn a_doubtful_value_cannot_exclude_anybody() {
     let rows =
-        read("name,kind,birth_date,identifier\nAl Nour,trust,1900-01-01,2.87E+11\nAl Nour,,04/03/1961,n/a\n").unwrap();
+        read("name,kind,birth_date,identifier\nAl Nour,trust,31.02.1961,2.87E+11\nAl Nour,,04/03/1961,n/a\n").unwrap();
     assert_eq!(rows[0].customer, Customer { name: "Al Nour".into(), ..Customer::default() });
     assert_eq!(rows[0].unread, [Field::Kind, Field::BirthDate, Field::Identifier]);
     assert_eq!(rows[1].customer.birth_dates, ["1961-03-04", "1961-04-03"].map(|day| day.parse().unwrap()));
@@ -56,7 +56,13 @@ fn no_row_is_lost_to_a_wrong_quote_or_separator() {
     let found: Vec<_> = rows.iter().map(|row| (row.row.unwrap(), row.is_broken)).collect();
     assert_eq!(found, [(2, false), (3, true), (4, true), (5, false)]);
     assert_eq!(read("name\nHalden, Ivo\n").unwrap()[0].customer.name, "Halden, Ivo");
-    assert_eq!(read("name\n\"Ivo Halden\n4 Quay Street\"\n").unwrap()[0].customer.aliases, ["Ivo Halden"]);
+    assert_eq!(
+        read("name\n\"Ivo Halden\n4 Quay Street\"\n").unwrap()[0].customer.aliases,
+        ["Ivo Halden", "4 Quay Street"]
+    );
+    let names = read("customer name,legal name,first name,last name\nTern Air,Tern Ltd,Ivo,Halden\n").unwrap();
+    assert_eq!(names[0].customer.aliases, ["Ivo Halden", "Tern Air", "Tern Ltd"]);
+    assert!(matches!(read("id,name\n1,Ivo Halden\nid,name,country\n2,Ali Nour,DE\n"), Err(CustomersError::TwoHeaders)));
     let joined = read("id,name,country\na,\"Ali Nour,SY\nb,Ivo Halden\n").unwrap_err().to_string();
     assert!(joined.contains("line 2: a quote is not closed"), "{joined}");
 }

@@ -59,7 +59,7 @@ fn companies_and_ships_are_told_apart_by_their_rare_words() {
         &[
             "Halden International Industries, L.L.C. = Halden Intl Industry Limited Liability Company | The Halden Industries (HI) GmbH",
             "Halden International Industries, L.L.C. = Haldne International Industries | !Orlante International Industries LLC | !Industries LLC",
-            "OOO Khimvolna = Общество с ограниченной ответственностью «Химволна» | Khim Volna JSC | Khimvolan | !Khimvolna Orlante Bakery",
+            "OOO Khimvolna = Общество с ограниченной ответственностью «Химволна» | Khim Volna JSC | Khimvolan | Khimvolna Dubai Branch | !Orlante Khimvolna Bakery",
             "Halden Scientific Instruments and Chemical Supplies Factory = Halden Scientific Instruments and C",
         ],
     );

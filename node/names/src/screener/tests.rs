@@ -78,6 +78,11 @@ fn an_identifier_is_a_hit_under_any_name_and_a_weak_alias_alone_is_none() {
         ("Oskar Dravenne", "1991", "N482177", Verdict::Possible),
         ("Oskar Dravenne", "1961-03-04", "F550913", Verdict::Possible),
         ("Mira Orlante", "1991", "N482177", Verdict::Possible),
+        ("Mira Orlante", "", "Passport N482177, X1234987", Verdict::Possible),
+        ("O. Dravenne", "1961-03-04", "", Verdict::Possible),
+        ("Oskara Dravenne", "1961-03-04", "", Verdict::Possible),
+        ("Mira Orlante and Oskar Dravenne", "", "", Verdict::Possible),
+        ("Mira Orlante / Osk?r Dravenne", "", "", Verdict::Possible),
         ("", "", "N482177", Verdict::Possible),
         ("Mira Orlante", "1961-03-04", "", Verdict::None),
         ("Mira Orlante", "", "770401001", Verdict::None),
@@ -99,11 +104,14 @@ fn a_former_entry_is_never_certain() {
 }
 
 #[test]
-fn under_another_kind_only_an_equal_name_is_found() {
-    let firm = |name| Customer { kind: Some(SubjectKind::Organization), ..customer(name, "", "") };
+fn a_sole_trader_is_found_and_under_any_kind_an_equal_name() {
+    let firm =
+        |name| Customer { kind: Some(SubjectKind::Organization), countries: Vec::new(), ..customer(name, "", "") };
     let hits = screen(oskar("1961"), &firm("OSKAR DRAVENNE")).hits;
     assert!(hits[0].reasons.contains(&Reason::OtherKind { listed: SubjectKind::Person }));
-    assert_eq!(screen(oskar("1961"), &firm("Oskar Darvenne")).hits, []);
+    assert_eq!(screen(oskar("1961"), &firm("ИП Дравенне Оскар")).verdict(), Verdict::Possible);
+    let ship = |name| screen(listed(SubjectKind::Vessel, &["Silver Tern"]), &firm(name)).verdict();
+    assert_eq!(["Silver Tern", "Silver Tern Ltd"].map(ship), [Verdict::Possible, Verdict::None]);
 }
 
 #[test]
